@@ -89,6 +89,9 @@ importers:
       '@touchmark/state':
         specifier: workspace:*
         version: link:../packages/state
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../packages/tasks
       classic-level:
         specifier: 3.0.0
         version: 3.0.0
@@ -141,6 +144,9 @@ importers:
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
       commander:
         specifier: 15.1.0
         version: 15.1.0
@@ -229,6 +235,9 @@ importers:
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
       mqtt:
         specifier: 5.17.0
         version: 5.17.0(supports-color@10.2.2)
@@ -248,6 +257,9 @@ importers:
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
       fastify:
         specifier: 5.12.10
         version: 5.12.10
@@ -365,6 +377,9 @@ importers:
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
       jose:
         specifier: 6.3.1
         version: 6.3.1
@@ -395,6 +410,30 @@ importers:
         specifier: 4.10.2
         version: 4.10.2
 
+  packages/tasks:
+    dependencies:
+      '@noble/hashes':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@scure/base':
+        specifier: 2.4.0
+        version: 2.4.0
+      '@touchmark/client':
+        specifier: workspace:*
+        version: link:../client
+      '@touchmark/consensus':
+        specifier: workspace:*
+        version: link:../consensus
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+
   packages/web:
     dependencies:
       '@fontsource-variable/inter':
@@ -409,6 +448,9 @@ importers:
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
       idb:
         specifier: 8.0.4
         version: 8.0.4
@@ -458,6 +500,9 @@ importers:
       '@touchmark/state':
         specifier: workspace:*
         version: link:../packages/state
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../packages/tasks
     devDependencies:
       '@aas-core-works/aas-core3.0-typescript':
         specifier: 1.0.5

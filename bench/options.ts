@@ -21,7 +21,7 @@ Each figure is printed with a baseline from the same run and the ratio value / b
 for times, and higher is better for rates.
 
 compare shows the changes between two files written with --json. flame renders a CPU profile (from
-touchmark admin profile or node --cpu-prof) as an SVG, optionally limited to one function.
+touchmark node admin profile or node --cpu-prof) as an SVG, optionally limited to one function.
 
 Flags:
   --quick         only the headline figures of net: throughput, latency and memory

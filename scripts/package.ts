@@ -24,6 +24,7 @@ const PACKAGES = [
   "simulator",
   "state",
   "client",
+  "tasks",
   "standards",
   "integrations",
   "gateway",

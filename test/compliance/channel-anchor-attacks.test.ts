@@ -1,4 +1,4 @@
-import { certificateVerifier, type GenesisPlan, op, planRelay, type ReadableChain } from "@touchmark/client";
+import { certificateVerifier, type GenesisPlan, op } from "@touchmark/client";
 import { finalityCertificate, isValidatorKey, VALIDATORS_MAX } from "@touchmark/consensus";
 import {
   addNanos,
@@ -19,6 +19,7 @@ import {
   channelAnchors,
   parameterOf,
 } from "@touchmark/state";
+import { planRelay, type ReadableChain } from "@touchmark/tasks/channels";
 import { describe, expect, test } from "vitest";
 import { certify } from "../../packages/client/test/light/signed-chain.ts";
 import { anchorBlockOp, anchorChangesOp, confirmClosureOp, receiveOp } from "../support/cross-chain-ops.ts";

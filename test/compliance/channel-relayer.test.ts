@@ -1,15 +1,4 @@
-import {
-  type ChainName,
-  ClientError,
-  isFailure,
-  op,
-  planRelay,
-  type RelayChain,
-  Relayer,
-  type RelayRound,
-  type RelaySource,
-  readPoolClaims,
-} from "@touchmark/client";
+import { ClientError, op } from "@touchmark/client";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { Amount, addNanos, DAY, equalBytes, HOUR, MINUTE, must, SECOND, ZERO_DIGEST } from "@touchmark/core";
 import {
@@ -22,6 +11,16 @@ import {
   sentTransfers,
   storeKey,
 } from "@touchmark/state";
+import {
+  type ChainName,
+  isFailure,
+  planRelay,
+  type RelayChain,
+  Relayer,
+  type RelayRound,
+  type RelaySource,
+  readPoolClaims,
+} from "@touchmark/tasks/channels";
 import { expect, test } from "vitest";
 import { anchorBlockOp, receiveOp } from "../support/cross-chain-ops.ts";
 import { START_BALANCE, startMainChain, TestChannel } from "../support/linked-chains.ts";

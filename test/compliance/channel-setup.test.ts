@@ -1,25 +1,4 @@
-import {
-  Api,
-  addChannelMember,
-  type ChannelGenesis,
-  type ChannelInvitation,
-  type ChannelPlan,
-  type ChannelRequest,
-  channelGenesisOf,
-  encryptionKeyPairOf,
-  GenesisDraft,
-  joinChannel,
-  newLedgerSecret,
-  openInvitation,
-  parseInvitation,
-  planChannel,
-  provenPeers,
-  requestChannelMembership,
-  type Summary,
-  sealInvitation,
-  verifyChannelRequest,
-  WorkflowClient,
-} from "@touchmark/client";
+import { Api, encryptionKeyPairOf, GenesisDraft, newLedgerSecret } from "@touchmark/client";
 import {
   bytesToHex,
   Duration,
@@ -34,6 +13,23 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { channels, type GenesisChannel, genesisSchema, participants } from "@touchmark/state";
+import { type Summary, WorkflowClient } from "@touchmark/tasks";
+import {
+  addChannelMember,
+  type ChannelGenesis,
+  type ChannelInvitation,
+  type ChannelPlan,
+  type ChannelRequest,
+  channelGenesisOf,
+  joinChannel,
+  openInvitation,
+  parseInvitation,
+  planChannel,
+  provenPeers,
+  requestChannelMembership,
+  sealInvitation,
+  verifyChannelRequest,
+} from "@touchmark/tasks/channels";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { startMainChain, TestChannel } from "../support/linked-chains.ts";
 import { type MemoryChain, NATIVE_CRYPTO, signerNamed } from "../support/memory-chain.ts";

@@ -2,7 +2,6 @@
 import {
   type DisclosureExtra,
   disclosureProofToJson,
-  disclosureSummary,
   type Evidence,
   evidenceToJson,
   op,
@@ -39,6 +38,7 @@ import {
   SINGLETON_KEY,
   storeKey,
 } from "@touchmark/state";
+import { disclosureSummary } from "@touchmark/tasks/channels";
 import { describe, expect, test } from "vitest";
 import { idIn, REASON } from "../../packages/state/test/modules/certification/world.ts";
 import { DisclosureFixture, validatorsNamed } from "../support/disclosure-fixture.ts";

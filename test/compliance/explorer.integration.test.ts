@@ -1,16 +1,7 @@
-import {
-  Api,
-  ApiError,
-  ClientError,
-  LightClient,
-  listTransactions,
-  lookUp,
-  readBlockDetails,
-  readRecordDetails,
-  readTransactionDetails,
-  WorkflowClient,
-} from "@touchmark/client";
+import { Api, ApiError, ClientError, LightClient, listTransactions } from "@touchmark/client";
 import { bytesToHex, idToText, must } from "@touchmark/core";
+import { WorkflowClient } from "@touchmark/tasks";
+import { lookUp, readBlockDetails, readRecordDetails, readTransactionDetails } from "@touchmark/tasks/views";
 import { expect, onTestFinished, test } from "vitest";
 import { payment, txidOf } from "../../packages/node/test/api/node.ts";
 import { keyOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";

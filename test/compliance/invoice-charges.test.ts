@@ -1,9 +1,10 @@
 /** Compares the totals of exported invoices with the money that the ledger moves. */
-import { WorkflowClient } from "@touchmark/client";
+
 import { DAY, idToText } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { readInvoiceCharge, readOrderCharge } from "@touchmark/standards";
 import { type Keyspace, PAY_IN_FULL } from "@touchmark/state";
+import { WorkflowClient } from "@touchmark/tasks";
 import { expect, test } from "vitest";
 import { FinanceFixture, NET_60, SHARE } from "../../packages/state/test/modules/finance/finance-fixture.ts";
 import { amount } from "../../packages/state/test/support/money.ts";

@@ -1,7 +1,8 @@
 /** The payouts that the client shows for an order that has ended must equal the changes in the ledger's balances. */
-import { actualPayouts } from "@touchmark/client";
+
 import { DAY, equalBytes, type Id, must } from "@touchmark/core";
 import { escrowTotal, orderOutcomes, PAY_IN_FULL, type PaymentTerms } from "@touchmark/state";
+import { actualPayouts } from "@touchmark/tasks/trade";
 import { expect, test } from "vitest";
 import { NET_60 } from "../../packages/state/test/modules/finance/finance-fixture.ts";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";

@@ -1,7 +1,8 @@
 /** Compares the payouts that the client shows with the balances after the ledger has settled. */
-import { type OrderPayout, plannedPayouts, settlementPayouts } from "@touchmark/client";
+
 import { DAY, equalBytes, type Id } from "@touchmark/core";
 import { bpsOf, escrowTotal, PAY_IN_FULL } from "@touchmark/state";
+import { type OrderPayout, plannedPayouts, settlementPayouts } from "@touchmark/tasks/trade";
 import { expect, test } from "vitest";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
 import { amount } from "../../packages/state/test/support/money.ts";

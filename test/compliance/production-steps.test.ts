@@ -1,7 +1,8 @@
 /** The client's next steps for an order, on records that the real ledger rules produced. */
-import { productionSteps, readOrderProduction } from "@touchmark/client";
+
 import { equalBytes, type Id, must } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/state";
+import { productionSteps, readOrderProduction } from "@touchmark/tasks/production";
 import { expect, test } from "vitest";
 import { PassportFixture } from "../support/passport-fixture.ts";
 

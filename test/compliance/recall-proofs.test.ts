@@ -4,7 +4,6 @@ import {
   keyFromSeed,
   LightClient,
   type ProofResponse,
-  signCodeUse,
   signerOf,
   verifyAuthenticity,
 } from "@touchmark/client";
@@ -32,6 +31,7 @@ import {
   storeKey,
   TreeCommitment,
 } from "@touchmark/state";
+import { signCodeUse } from "@touchmark/tasks/units";
 import { describe, expect, test } from "vitest";
 import { CHAIN, certify, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
 import { idIn } from "../../packages/state/test/modules/certification/world.ts";

@@ -1,24 +1,23 @@
 import {
   Amount,
   type AsyncSigner,
-  activeSessions,
-  DAILY_OPERATION_NAMES,
   DAY,
   Duration,
-  grantSession,
-  memoryStore,
   newWebCryptoKey,
   op,
-  revokeSession,
-  type StepToSign,
   Submitter,
-  sessionCovers,
-  sessionOfKey,
-  WorkflowClient,
-  type WorkflowOptions,
   webCryptoSigner,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { memoryStore, type StepToSign, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import {
+  activeSessions,
+  DAILY_OPERATION_NAMES,
+  grantSession,
+  revokeSession,
+  sessionCovers,
+  sessionOfKey,
+} from "@touchmark/tasks/identity";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, TRUSTED } from "../support/provable-node.ts";

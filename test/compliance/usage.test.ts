@@ -1,12 +1,7 @@
-import {
-  confirmRemoval,
-  parseReadings,
-  readUsage,
-  signedReadingSchema,
-  signReading,
-} from "@touchmark/client";
+import { readUsage } from "@touchmark/client";
 import { HOUR, toJson } from "@touchmark/core";
 import { type Keyspace, publicUnits } from "@touchmark/state";
+import { confirmRemoval, parseReadings, signedReadingSchema, signReading } from "@touchmark/tasks/service";
 import { expect, test, vi } from "vitest";
 import { hours, installOp, MeterFixture } from "../../packages/state/test/modules/meters/meter-fixture.ts";
 import { signerOf } from "../../packages/state/test/support/parties.ts";

@@ -1,18 +1,7 @@
-import {
-  Api,
-  ApiError,
-  ClientError,
-  type Id,
-  InputError,
-  memoryStore,
-  op,
-  resolveParticipant,
-  TransactionError,
-  WorkflowClient,
-  type WorkflowOptions,
-} from "@touchmark/client";
+import { Api, ApiError, ClientError, type Id, InputError, op, TransactionError } from "@touchmark/client";
 import { Amount, idToText } from "@touchmark/core";
 import { holds } from "@touchmark/state";
+import { memoryStore, resolveParticipant, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { expect, onTestFinished, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ByzantineProxy } from "../support/byzantine-proxy.ts";

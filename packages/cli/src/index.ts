@@ -1,5 +1,3 @@
-export { EXIT, type ExitCode } from "./common/errors.ts";
-export type { Io } from "./common/io.ts";
 export { Actors } from "./devnet/actors.ts";
 export { CHANNEL_NAME, DevnetChannel } from "./devnet/channel.ts";
 export { DEMOS } from "./devnet/demo/all.ts";
@@ -9,3 +7,5 @@ export { giveMoney } from "./devnet/faucet.ts";
 export { NodeProcesses } from "./devnet/node-processes.ts";
 export { runCliMain } from "./process.ts";
 export { run } from "./program.ts";
+export { EXIT, type ExitCode } from "./terminal/errors.ts";
+export type { Io } from "./terminal/io.ts";

@@ -1,6 +1,6 @@
 import { homedir } from "node:os";
-import { confirm, promptHidden, watchOutput } from "./common/io.ts";
 import { run } from "./program.ts";
+import { confirm, promptHidden, watchOutput } from "./terminal/io.ts";
 
 async function readInput(): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];

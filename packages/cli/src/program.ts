@@ -1,48 +1,24 @@
 import { Command, CommanderError } from "commander";
 import manifest from "../package.json" with { type: "json" };
-import { addAdminCommands } from "./commands/admin.ts";
-import { addAuthCommands, addSignInFlag } from "./commands/auth.ts";
-import { addChipCommands } from "./commands/chip.ts";
-import { addCompletionCommand } from "./commands/completion.ts";
-import { addCustodianCommands } from "./commands/custodian.ts";
-import { addDevnetCommand } from "./commands/devnet.ts";
-import { addGenesisCommands } from "./commands/genesis.ts";
-import { addKeyCommands } from "./commands/key.ts";
-import { addLoadCommand } from "./commands/load.ts";
-import { addModuleCommands } from "./commands/module.ts";
-import { addNetworkCommands } from "./commands/network.ts";
-import { addAuditCommand, addNodeCommands } from "./commands/node.ts";
-import { addNouns, addReadCommands } from "./commands/nouns.ts";
-import { addNtagCommands } from "./commands/ntag.ts";
-import { addOperationCommands } from "./commands/operations.ts";
-import { addProofCommands } from "./commands/proof.ts";
-import { addAccountCommands, addEventsCommand, addQueryCommands } from "./commands/queries.ts";
-import { addTransactionCommands } from "./commands/tx.ts";
-import { addValidatorCommands } from "./commands/validator.ts";
-import { runsInChannel, withChannelAdvice } from "./common/channel-hints.ts";
-import { checkCsvFlag } from "./common/csv.ts";
-import { CliError, EXIT, toCliError, usageError } from "./common/errors.ts";
-import { checkRequiredOptions, collect, commandPath } from "./common/flags.ts";
-import type { Io } from "./common/io.ts";
-import { loadSessionModules } from "./common/modules.ts";
-import { printable } from "./common/output.ts";
-import { type GlobalOptions, Session, type SessionOf } from "./common/session.ts";
-import { paint } from "./common/terminal.ts";
-import { addTaskCommands } from "./tasks/all.ts";
+import { runsInChannel, withChannelAdvice } from "./session/channel-hints.ts";
+import { loadSessionModules } from "./session/modules.ts";
+import { type GlobalOptions, Session, type SessionOf } from "./session/session.ts";
+import { withFix } from "./session/suggestions.ts";
+import { checkCsvFlag } from "./terminal/csv.ts";
+import { CliError, EXIT, toCliError, usageError } from "./terminal/errors.ts";
+import { checkRequiredOptions, collect, commandPath } from "./terminal/flags.ts";
+import type { Io } from "./terminal/io.ts";
+import { printable } from "./terminal/output.ts";
+import { paint } from "./terminal/terminal.ts";
+import { TOP_LEVEL, TOP_LEVEL_SUMMARIES } from "./terminal/top-level.ts";
 
 const VERSION = manifest.version;
-const QUERY_GROUP = "Query commands:";
-const LEDGER_GROUP = "Ledger commands (run `touchmark COMMAND --help` for subcommands):";
-/** The commands in these groups read from a node, and so may need to sign in. */
-const READING_GROUPS = [QUERY_GROUP, LEDGER_GROUP];
 
 interface ProgramHooks {
   /** Receives commander's error output. */
   readonly err: (text: string) => void;
   readonly setExit: (code: number) => void;
   readonly onSession?: (session: Session) => void;
-  /** Whether to build the commands under `op NOUN`. They are half of the tree. The default builds them all. */
-  readonly needsVerbs?: (noun: string) => boolean;
 }
 
 function withGlobalFlags(program: Command): Command {
@@ -69,9 +45,22 @@ function channelOf(command: string, options: GlobalOptions, { env }: Io): string
   return (options.channel ?? (runsInChannel(command) ? env["TOUCHMARK_CHANNEL"] : undefined)) || undefined;
 }
 
-/** Builds the command tree. */
-export function createProgram(argv: readonly string[], io: Io, hooks: ProgramHooks): Command {
-  const { err, setExit, needsVerbs = () => true } = hooks;
+/** The command's words and its global flags. Undefined if a flag is invalid, which the full parse reports. */
+function parseGlobalFlags(argv: readonly string[]) {
+  const parser = withGlobalFlags(new Command())
+    .exitOverride()
+    .configureOutput({ writeErr: () => undefined });
+  try {
+    return { words: parser.parseOptions([...argv]).operands, options: parser.opts<GlobalOptions>() };
+  } catch (error) {
+    if (error instanceof CommanderError) return undefined;
+    throw error;
+  }
+}
+
+/** Builds the part of the command tree that `argv` needs. Only `completion` needs all of it. */
+export async function createProgram(argv: readonly string[], io: Io, hooks: ProgramHooks): Promise<Command> {
+  const { err, setExit } = hooks;
   const program = withGlobalFlags(new Command("touchmark"))
     .description(
       "Run and use Touchmark, a permissioned blockchain for manufacturing.\n\nTo try it, run `touchmark devnet` and follow docs/guide/tutorial.md.",
@@ -86,44 +75,21 @@ export function createProgram(argv: readonly string[], io: Io, hooks: ProgramHoo
     hooks.onSession?.(session);
     return session;
   };
-  program.commandsGroup(LEDGER_GROUP);
-  addNouns(program);
-  addNtagCommands(program, sessionOf);
-  addTaskCommands(program, sessionOf);
-  addOperationCommands(program, sessionOf, needsVerbs);
-  addReadCommands(program, sessionOf);
-  addAuditCommand(program, sessionOf, setExit);
-  addValidatorCommands(program, sessionOf);
-  addCustodianCommands(program, sessionOf);
-  addAccountCommands(program, sessionOf);
-  program.commandsGroup("Node commands:");
-  addDevnetCommand(program, sessionOf, setExit);
-  addNodeCommands(program, sessionOf, setExit);
-  addAdminCommands(program, sessionOf);
-  addGenesisCommands(program, sessionOf);
-  addModuleCommands(program, sessionOf);
-  program.commandsGroup(QUERY_GROUP);
-  addQueryCommands(program, sessionOf);
-  addEventsCommand(program, sessionOf);
-  addProofCommands(program, sessionOf);
-  program.commandsGroup("Client commands:");
-  addKeyCommands(program, sessionOf);
-  addAuthCommands(program, sessionOf);
-  addChipCommands(program, sessionOf);
-  addTransactionCommands(program, sessionOf);
-  addLoadCommand(program, sessionOf, setExit);
-  addNetworkCommands(program, sessionOf);
-  program.commandsGroup("Additional commands:");
-  addCompletionCommand(program, sessionOf);
-  program
-    .command("help")
-    .description("Show help")
-    .action(() => program.outputHelp());
-  // Some operations have their own --version flag, so add the global one only when there is no subcommand.
-  if (!argv.some((word) => program.commands.some((it) => it.name() === word)))
+  const [name = ""] = parseGlobalFlags(argv)?.words ?? [];
+  if (TOP_LEVEL_SUMMARIES.has(name)) {
+    const isComplete = name === "completion";
+    const needsVerbs = (noun: string) => isComplete || (argv.includes("op") && argv.includes(noun));
+    const { addTopLevelCommands } = await import("./commands.ts");
+    const names = isComplete ? [...TOP_LEVEL_SUMMARIES.keys()] : [name];
+    await addTopLevelCommands(program, names, { sessionOf, setExit, needsVerbs });
+  } else {
+    // Some operations have their own --version flag, so the global one exists only without a subcommand.
     program.version(VERSION, "-V, --version", "Show the version");
-  for (const it of program.commands)
-    if (READING_GROUPS.includes(it.helpGroup()) || it.name() === "tx") addSignInFlag(it);
+    for (const [heading, commands] of Object.entries(TOP_LEVEL))
+      for (const [it, summary] of Object.entries(commands))
+        program.command(it).description(summary).helpGroup(`${heading}:`);
+    program.command("help", { hidden: true }).action(() => program.outputHelp());
+  }
   checkCsvFlag(program);
   checkRequiredOptions(program);
   addUsageHints(program);
@@ -136,25 +102,14 @@ function addUsageHints(command: Command): void {
   for (const it of command.commands) addUsageHints(it);
 }
 
-/** These commands must work while a channel's module is missing, because they install it. */
-const INSTALLING_COMMANDS = ["module", "channel"];
-
 /** N-476: a channel's modules add commands, so the channel is read from the global flags before all others. */
 function channelSessionOf(argv: readonly string[], io: Io): Session | undefined {
-  const parser = withGlobalFlags(new Command())
-    .exitOverride()
-    .configureOutput({ writeErr: () => undefined });
-  try {
-    const { operands } = parser.parseOptions([...argv]);
-    const options = parser.opts<GlobalOptions>();
-    const channel = channelOf(operands.join(" "), options, io);
-    if (channel === undefined || INSTALLING_COMMANDS.includes(operands[0] ?? "")) return undefined;
-    return new Session(io, { ...options, channel });
-  } catch (error) {
-    // The full parse reports the same error, with the right advice.
-    if (error instanceof CommanderError) return undefined;
-    throw error;
-  }
+  const { words = [], options = {} } = parseGlobalFlags(argv) ?? {};
+  const channel = channelOf(words.join(" "), options, io);
+  // These commands must work while a channel's module is missing, because they install it.
+  return channel === undefined || words[0] === "channel"
+    ? undefined
+    : new Session(io, { ...options, channel });
 }
 
 /** Runs one command and returns its exit code. `argv` excludes the binary's name. */
@@ -168,15 +123,13 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   const setExit = (code: number) => {
     exit = code;
   };
-  const needsVerbs = (noun: string) =>
-    argv.includes("completion") || (argv.includes("op") && argv.includes(noun));
   let session: Session | undefined;
   const onSession = (it: Session) => {
     session = it;
   };
   try {
     await loadSessionModules(channelSessionOf(argv, io));
-    const program = createProgram(argv, io, { err, setExit, needsVerbs, onSession });
+    const program = await createProgram(argv, io, { err, setExit, onSession });
     if (argv.length === 0) {
       io.out(`touchmark ${VERSION}\n\n${program.helpInformation()}`);
       return EXIT.ok;
@@ -192,9 +145,10 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     const cliError =
       error instanceof CommanderError ? fromCommanderError(error, commanderOutput) : toCliError(error);
     if (cliError === undefined) throw error;
+    const explained = await withFix(cliError, error);
     printError(
       io,
-      session === undefined ? cliError : withChannelAdvice(cliError, error, session),
+      session === undefined ? explained : withChannelAdvice(explained, error, session),
       argv.includes("--json"),
     );
     return cliError.exit;

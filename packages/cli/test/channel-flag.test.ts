@@ -2,7 +2,6 @@ import { join } from "node:path";
 import {
   buildGenesis,
   ClientError,
-  channelGenesisOf,
   DAY,
   Duration,
   InputError,
@@ -13,11 +12,12 @@ import {
   toDigest,
   trustGenesis,
 } from "@touchmark/client";
+import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { rethrowInChannel, withChannelFlag } from "../src/common/channel-hints.ts";
-import { Channels } from "../src/common/channels.ts";
-import { Networks } from "../src/common/networks.ts";
-import { objectOf } from "../src/common/output.ts";
+import { rethrowInChannel, withChannelFlag } from "../src/session/channel-hints.ts";
+import { Channels } from "../src/session/channels.ts";
+import { Networks } from "../src/session/networks.ts";
+import { objectOf } from "../src/terminal/output.ts";
 import { EXIT, TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
@@ -58,7 +58,7 @@ afterAll(() => user.stop());
 
 test("TOUCHMARK_CHANNEL selects the channel's node, and an error says how to start it", async () => {
   const env = { TOUCHMARK_CHANNEL: "supply", TOUCHMARK_API_KEY: "not sent, and so not checked" };
-  for (const command of ["status", "admin stop"]) {
+  for (const command of ["status", "node admin stop"]) {
     const { code, err } = await user.runIn({ env }, ...command.split(" "));
     expect(code).toBe(EXIT.unreachable);
     expect(err).toContain("`touchmark start --channel supply`");
@@ -67,8 +67,8 @@ test("TOUCHMARK_CHANNEL selects the channel's node, and an error says how to sta
   expect((await user.runIn({ env: { TOUCHMARK_CHANNEL: "unknown" } }, "key", "list")).code).toBe(EXIT.ok);
 });
 
-test("genesis show reads a saved channel's genesis", async () => {
-  const { out } = await user.run("genesis", "show", "--channel", "supply");
+test("node genesis show reads a saved channel's genesis", async () => {
+  const { out } = await user.run("node", "genesis", "show", "--channel", "supply");
   expect(out).toContain(`Complete. Chain id: ${channel.chainId}`);
   expect(out).toContain(`of ${channelGenesisOf(channel.json)?.mainChainId}`);
 });
@@ -76,14 +76,14 @@ test("genesis show reads a saved channel's genesis", async () => {
 test("a suggested command gets --channel, unless it names its channel or uses no chain", () => {
   const commands = [
     "inbox",
-    "validator request KEY > request.json",
+    "node validator request KEY > request.json",
     'order show "a > b"',
     "channel list",
     "key list",
   ];
   expect(commands.map((it) => withChannelFlag(it, "supply"))).toEqual([
     "inbox --channel supply",
-    "validator request KEY --channel supply > request.json",
+    "node validator request KEY --channel supply > request.json",
     'order show "a > b" --channel supply',
     "channel list",
     "key list",

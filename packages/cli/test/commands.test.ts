@@ -2,8 +2,8 @@ import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { operationTexts } from "@touchmark/client";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { subcommand } from "../src/common/flags.ts";
 import { EXIT } from "../src/index.ts";
+import { group } from "../src/terminal/groups.ts";
 import { helpOf, parser } from "./support/parser.ts";
 import { ACCOUNT } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
@@ -17,12 +17,23 @@ beforeEach(async () => {
 afterEach(() => user.stop());
 
 const PLAIN = "--insecure-plain-keys";
-const PAY = ["op", "pay", "transfer", "--to", ACCOUNT, "--currency", "EUR", "--amount", "5"] as const;
+const PAY = [
+  "chain",
+  "op",
+  "pay",
+  "transfer",
+  "--to",
+  ACCOUNT,
+  "--currency",
+  "EUR",
+  "--amount",
+  "5",
+] as const;
 
 describe("keys", () => {
   test("a key can be created, listed, shown, exported and imported", async () => {
     expect((await user.run("key", "list")).out).toContain("touchmark key new");
-    const created = await user.run("key", "new", "mine", PLAIN);
+    const created = await user.run("key", "create", "mine", PLAIN);
     expect(created).toMatchObject({ code: EXIT.ok, err: "" });
     const secret = (await user.run("key", "export", "mine", "--secret")).out.trim();
     const imported = await user.runIn({ input: `${secret}\n` }, "key", "import", "copy", "-", PLAIN);
@@ -38,7 +49,7 @@ describe("keys", () => {
 
   test("a new passphrase is prompted twice, and can later come from a file or the environment", async () => {
     const typedTwice = { typed: ["correct horse", "correct horse"] };
-    expect((await user.runIn(typedTwice, "key", "new", "a")).code).toBe(EXIT.ok);
+    expect((await user.runIn(typedTwice, "key", "create", "a")).code).toBe(EXIT.ok);
     expect(user.questions).toHaveLength(2);
     const file = join(user.directory, "phrase");
     writeFileSync(file, "correct horse\n");
@@ -55,22 +66,24 @@ describe("keys", () => {
   });
 
   test("a mismatched, missing, empty or wrong passphrase fails and writes no key", async () => {
-    expect((await user.runIn({ typed: ["a", "b"] }, "key", "new", "k")).err).toContain("PASSPHRASE_MISMATCH");
-    expect(await user.run("key", "new", "k")).toMatchObject({ code: EXIT.key });
-    expect(await user.runIn({ typed: [""] }, "key", "new", "k")).toMatchObject({ code: EXIT.usage });
+    expect((await user.runIn({ typed: ["a", "b"] }, "key", "create", "k")).err).toContain(
+      "PASSPHRASE_MISMATCH",
+    );
+    expect(await user.run("key", "create", "k")).toMatchObject({ code: EXIT.key });
+    expect(await user.runIn({ typed: [""] }, "key", "create", "k")).toMatchObject({ code: EXIT.usage });
     expect((await user.run("--json", "key", "list")).out).toBe("");
-    await user.runIn({ typed: ["right", "right"] }, "key", "new", "k");
+    await user.runIn({ typed: ["right", "right"] }, "key", "create", "k");
     expect(await user.runIn({ typed: ["wrong"] }, "key", "export", "k", "--secret")).toMatchObject({
       code: EXIT.key,
     });
   });
 
   test("overwriting a key, path traversal and loose permissions are rejected", async () => {
-    await user.run("key", "new", "mine", PLAIN);
+    await user.run("key", "create", "mine", PLAIN);
     const before = readFileSync(join(user.directory, ".touchmark/keys/mine.json"), "utf8");
-    expect(await user.run("key", "new", "mine", PLAIN)).toMatchObject({ code: EXIT.key });
+    expect(await user.run("key", "create", "mine", PLAIN)).toMatchObject({ code: EXIT.key });
     expect(readFileSync(join(user.directory, ".touchmark/keys/mine.json"), "utf8")).toBe(before);
-    expect(await user.run("key", "new", "../mine", PLAIN)).toMatchObject({ code: EXIT.usage });
+    expect(await user.run("key", "create", "../mine", PLAIN)).toMatchObject({ code: EXIT.usage });
     expect(await user.run("key", "show", "other")).toMatchObject({ code: EXIT.notFound });
     expect(await user.run("key", "export", "mine")).toMatchObject({ code: EXIT.usage, out: "" });
     chmodSync(join(user.directory, ".touchmark/keys/mine.json"), 0o644);
@@ -80,14 +93,14 @@ describe("keys", () => {
 });
 
 test("N-66 validator replace uses a node's key file", async () => {
-  await user.run("key", "new", "operator", PLAIN);
-  await user.run("key", "new", "node", PLAIN);
+  await user.run("key", "create", "operator", PLAIN);
+  await user.run("key", "create", "node", PLAIN);
   const [file, actorFlags] = [
     join(user.directory, ".touchmark/keys/node.json"),
     ["--as", "operator", "--for", ACCOUNT],
   ];
-  const signed = await user.run("validator", "replace", file, ...actorFlags, "--dry-run");
-  const decoded = await user.runIn({ input: signed.out }, "tx", "decode", "-", "--json");
+  const signed = await user.run("node", "validator", "replace", file, ...actorFlags, "--dry-run");
+  const decoded = await user.runIn({ input: signed.out }, "chain", "tx", "decode", "-", "--json");
   const key = (await user.run("key", "show", "node", "--public")).out.trim();
   const proof = expect.stringMatching(/^[0-9a-f]{128}$/);
   expect(JSON.parse(decoded.out).ops).toEqual([
@@ -97,40 +110,51 @@ test("N-66 validator replace uses a node's key file", async () => {
 
 describe("operations and transactions", () => {
   test("an operation is signed, submitted and can be looked up", async () => {
-    await user.run("key", "new", "mine", PLAIN);
+    await user.run("key", "create", "mine", PLAIN);
     const paid = await user.run(...PAY, "--json");
     expect(paid).toMatchObject({ code: EXIT.ok, err: "" });
     const { txid, status } = JSON.parse(paid.out);
     expect(status).toBe("ok");
-    const lookup = await user.run("tx", "get", txid);
+    const lookup = await user.run("chain", "tx", "get", txid);
     expect(lookup.out).toContain("fromTime");
     expect(lookup.out).toContain("-1000000 ns");
-    expect(JSON.parse((await user.run("tx", "get", txid, "--json")).out)).toMatchObject({ txid, height: 1 });
+    expect(JSON.parse((await user.run("chain", "tx", "get", txid, "--json")).out)).toMatchObject({
+      txid,
+      height: 1,
+    });
     expect((await user.run(...PAY.slice(0, -1), "6", "--wait", "received")).code).toBe(0);
     expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("0.11");
   });
 
   test("a transaction signed offline can be decoded, and sending it twice executes it once", async () => {
-    await user.run("key", "new", "mine", PLAIN);
+    await user.run("key", "create", "mine", PLAIN);
     const ops = JSON.stringify({ kind: "pay.transfer", to: ACCOUNT, currency: "EUR", amount: 9 });
-    const signed = await user.runIn({ input: ops }, "tx", "sign", "-", "--chain", "story-0011223344556677");
-    const decoded = await user.runIn({ input: signed.out }, "tx", "decode", "-", "--json");
+    const signed = await user.runIn(
+      { input: ops },
+      "chain",
+      "tx",
+      "sign",
+      "-",
+      "--chain",
+      "story-0011223344556677",
+    );
+    const decoded = await user.runIn({ input: signed.out }, "chain", "tx", "decode", "-", "--json");
     expect(JSON.parse(decoded.out)).toMatchObject({ isSigned: true, chainId: "story-0011223344556677" });
     const file = join(user.directory, "signed.txt");
     writeFileSync(file, signed.out);
-    const first = await user.run("tx", "send", file, "--json");
-    expect(await user.run("tx", "send", file, "--json")).toEqual(first);
+    const first = await user.run("chain", "tx", "send", file, "--json");
+    expect(await user.run("chain", "tx", "send", file, "--json")).toEqual(first);
     expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("0.09");
     const dry = await user.run(...PAY, "--dry-run");
-    expect((await user.runIn({ input: dry.out }, "tx", "decode", "-")).out).toContain("isSigned");
+    expect((await user.runIn({ input: dry.out }, "chain", "tx", "decode", "-")).out).toContain("isSigned");
   });
 
   test("every operation has a command and appears in op list", async () => {
-    const listed = (await user.run("op", "list")).out;
-    const op = subcommand(parser(), "op");
+    const listed = (await user.run("chain", "op", "list")).out;
+    const op = group(await parser(), "chain op");
     for (const { name, fields } of operationTexts()) {
       expect(listed).toContain(name);
-      const help = helpOf(name.split(".").reduce(subcommand, op));
+      const help = helpOf(group(op, name.replace(".", " ")));
       for (const field of fields) {
         const flag = field.name.replaceAll(/[A-Z]/g, (it) => `-${it.toLowerCase()}`);
         expect(help).toContain(`--${flag === "channel" ? "channel-id" : flag} <value>`);
@@ -139,35 +163,35 @@ describe("operations and transactions", () => {
   });
 
   test.each<[string, readonly string[], string]>([
-    ["an unknown operation", ["op", "pay", "transfr"], "Did you mean transfer?"],
+    ["an unknown operation", ["chain", "op", "pay", "transfr"], "Did you mean transfer?"],
     [
       "an invalid id",
-      ["op", "pay", "transfer", "--to", "bob", "--currency", "EUR", "--amount", "1"],
+      ["chain", "op", "pay", "transfer", "--to", "bob", "--currency", "EUR", "--amount", "1"],
       "--trust",
     ],
     ["an invalid number", [...PAY.slice(0, -1), "1.5"], "number"],
-    ["a missing field", ["op", "pay", "transfer"], "--to"],
+    ["a missing field", ["chain", "op", "pay", "transfer"], "--to"],
     ["an invalid --for", [...PAY, "--for", "bob"], "--trust"],
     ["an invalid --valid-for", [...PAY, "--valid-for", "0s"], "--valid-for"],
     ["a --valid-for without a unit", [...PAY, "--valid-for", "30"], "with a unit, from 1s to 1h"],
-    ["an invalid txid", ["tx", "get", "12"], "64 hexadecimal"],
-    ["invalid transaction", ["tx", "decode", "-"], "invalid transaction"],
-    ["an empty operations file", ["tx", "sign", "-"], "not valid JSON"],
-    ["a missing file", ["tx", "send", "nowhere"], "cannot read"],
+    ["an invalid txid", ["chain", "tx", "get", "12"], "64 hexadecimal"],
+    ["invalid transaction", ["chain", "tx", "decode", "-"], "invalid transaction"],
+    ["an empty operations file", ["chain", "tx", "sign", "-"], "not valid JSON"],
+    ["a missing file", ["chain", "tx", "send", "nowhere"], "cannot read"],
     ["an invalid cursor", ["events", "--from", "5"], "height.index"],
     ["an invalid height", ["block", "first"], "invalid height"],
     ["an invalid timeout", ["--timeout", "soon", "status"], "--timeout"],
     ["an invalid node URL", ["--node", "localhost", "status"], "http://"],
   ])("%s is a usage error with a hint", async (_, argv, hint) => {
-    await user.run("key", "new", "mine", PLAIN);
+    await user.run("key", "create", "mine", PLAIN);
     const { code, err } = await user.run(...argv);
     expect({ code, hint: err.includes(hint) ? hint : err }).toEqual({ code: EXIT.usage, hint });
   });
 
   test("--as is required unless there is exactly one key", async () => {
     expect((await user.run(...PAY)).err).toContain("touchmark key new");
-    await user.run("key", "new", "a", PLAIN);
-    await user.run("key", "new", "b", PLAIN);
+    await user.run("key", "create", "a", PLAIN);
+    await user.run("key", "create", "b", PLAIN);
     expect((await user.run(...PAY)).err).toContain("--as");
     expect((await user.run(...PAY, "--as", "b")).code).toBe(EXIT.ok);
   });
@@ -201,7 +225,7 @@ describe("queries", () => {
   });
 
   test("control characters from a node never reach the terminal", async () => {
-    const { out } = await user.run("peers");
+    const { out } = await user.run("chain peers");
     expect(out).not.toContain("\u001b");
     expect(out).toContain("\ufffd[2Jgone");
   });
@@ -220,7 +244,7 @@ describe("queries", () => {
     const unreachable = await user.run("--node", "http://127.0.0.1:1", "status", "--json");
     expect(unreachable.code).toBe(EXIT.unreachable);
     expect(JSON.parse(unreachable.err)).toMatchObject({ error: "NODE_UNREACHABLE" });
-    expect(await user.run("tx", "get", "00".repeat(32))).toMatchObject({ code: EXIT.notFound });
+    expect(await user.run("chain", "tx", "get", "00".repeat(32))).toMatchObject({ code: EXIT.notFound });
     expect(await user.run("participant", "show", ACCOUNT)).toMatchObject({ code: EXIT.notFound });
   });
 });
@@ -228,21 +252,21 @@ describe("queries", () => {
 describe("chips", () => {
   test("a chip can be created, shown and tampered with, but not overwritten", async () => {
     const file = join(user.directory, "chip.json");
-    const created = JSON.parse((await user.run("chip", "new", file, "--json")).out);
-    expect(JSON.parse((await user.run("chip", "show", file, "--json")).out)).toMatchObject({
+    const created = JSON.parse((await user.run("unit", "chip", "create", file, "--json")).out);
+    expect(JSON.parse((await user.run("unit", "chip", "show", file, "--json")).out)).toMatchObject({
       ...{ uid: created.uid, publicKey: created.publicKey },
       ...{ profile: "counter", algorithm: "p256", counter: 0, isOpened: false },
     });
-    expect((await user.run("chip", "tamper", file)).code).toBe(EXIT.ok);
-    expect((await user.run("chip", "show", file)).out).toContain("true");
-    expect(await user.run("chip", "new", file)).toMatchObject({ code: EXIT.key });
+    expect((await user.run("unit", "chip", "tamper", file)).code).toBe(EXIT.ok);
+    expect((await user.run("unit", "chip", "show", file)).out).toContain("true");
+    expect(await user.run("unit", "chip", "create", file)).toMatchObject({ code: EXIT.key });
   });
 });
 
 describe("the journal", () => {
   test("a payment is not signed again after its output was lost, with or without a new idempotency key", async () => {
-    await user.run("key", "new", "mine", PLAIN);
-    const pay = ["op", "pay", "transfer", "--currency", "EUR", "--amount", "5", "--to", ACCOUNT];
+    await user.run("key", "create", "mine", PLAIN);
+    const pay = ["chain", "op", "pay", "transfer", "--currency", "EUR", "--amount", "5", "--to", ACCOUNT];
     const lost = await user.runIn({ outputError: new Error("disk full") }, ...pay);
     expect(lost).toMatchObject({ code: EXIT.internal, err: expect.stringContaining("disk full") });
     expect((await user.run(...pay, "--once", "retry")).code).toBe(EXIT.pending);
@@ -251,12 +275,24 @@ describe("the journal", () => {
   });
 
   test("a command with an unknown outcome is resent, also with a relative time, until it is forgotten", async () => {
-    await user.run("key", "new", "mine", PLAIN);
+    await user.run("key", "create", "mine", PLAIN);
     const parties = ["--releaser", ACCOUNT, "--payee", ACCOUNT];
-    const hold = ["op", "pay", "hold", "--currency", "EUR", "--amount", "5", ...parties, "--until", "+1h"];
+    const hold = [
+      "chain",
+      "op",
+      "pay",
+      "hold",
+      "--currency",
+      "EUR",
+      "--amount",
+      "5",
+      ...parties,
+      "--until",
+      "+1h",
+    ];
     const interrupt = async () => {
       expect((await user.runIn({ interrupted: AbortSignal.abort() }, ...hold)).code).toBe(EXIT.pending);
-      return JSON.parse((await user.run("tx", "pending", "--json")).out).txid;
+      return JSON.parse((await user.run("chain", "tx", "pending", "--json")).out).txid;
     };
     const first = await interrupt();
     expect(JSON.parse((await user.run(...hold, "--json")).out)).toMatchObject({
@@ -265,7 +301,7 @@ describe("the journal", () => {
     });
     const second = await interrupt();
     expect(second).not.toBe(first);
-    expect((await user.run("tx", "forget", second)).code).toBe(EXIT.ok);
+    expect((await user.run("chain", "tx", "forget", second)).code).toBe(EXIT.ok);
     expect(JSON.parse((await user.run(...hold, "--json")).out).isResent).toBe(false);
   });
 });

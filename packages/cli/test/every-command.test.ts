@@ -1,8 +1,8 @@
 import { ENTITIES, type Id, idToText, isListed, operationTexts, toId } from "@touchmark/client";
 import type { Command } from "commander";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { commandPath } from "../src/common/flags.ts";
 import { EXIT } from "../src/index.ts";
+import { commandPath } from "../src/terminal/flags.ts";
 import { helpOf, parser } from "./support/parser.ts";
 import { TestUser } from "./support/test-io.ts";
 
@@ -11,7 +11,7 @@ const UNREACHABLE_URL = "http://127.0.0.1:1";
 
 beforeAll(async () => {
   await user.start();
-  await user.run("key", "new", "mine", "--insecure-plain-keys");
+  await user.run("key", "create", "mine", "--insecure-plain-keys");
 });
 
 afterAll(() => user.stop());
@@ -21,7 +21,7 @@ function terminalCommands(command: Command): readonly Command[] {
 }
 
 /** Building the command tree takes longer than parsing, so the tests of help and parsing share one. */
-const program = parser();
+const program = await parser();
 const ALL_COMMANDS = terminalCommands(program).filter((it) => it.name() !== "help");
 /** These commands get their help from the node binary. */
 const FORWARDED = [
@@ -36,7 +36,7 @@ const FORWARDED = [
   "restore",
   "snapshot",
   "debug",
-  "audit order",
+  "node audit order",
 ].map((it) => `touchmark ${it}`);
 const LOCAL_COMMANDS = ALL_COMMANDS.filter((it) => !FORWARDED.includes(commandPath(it)));
 
@@ -110,13 +110,13 @@ function expandSample(sample: string): string {
 
 /** The read-only commands that contact a node. */
 const QUERIES = [
-  ...["status", "block", "block 1", "validators", "peers", "clocks", "events", "proof get EUR"],
+  ...["status", "block", "block 1", "validators", "peers", "clocks", "events", "chain proof get EUR"],
   ...[
     "pay balance mine",
     "participant show mine",
     "participant reputation mine",
-    "currency show EUR",
-    `tx get ${"ab".repeat(32)}`,
+    "pay currency show EUR",
+    `chain tx get ${"ab".repeat(32)}`,
   ],
   ...ENTITIES.filter((it) => isListed(it) && program.commands.some((noun) => noun.name() === it.noun)).map(
     ({ noun }) => `${noun} list`,
@@ -127,7 +127,9 @@ test("every query exits with 4 and advice when no node responds", async () => {
   for (const command of QUERIES) {
     const { code, out, err } = await user.run("--node", UNREACHABLE_URL, ...command.split(" "));
     // A task command needs a genesis before it contacts a node.
-    const expected = ["proposal list", "channel list"].includes(command) ? EXIT.usage : EXIT.unreachable;
+    const expected = ["governance proposal list", "channel list"].includes(command)
+      ? EXIT.usage
+      : EXIT.unreachable;
     expect({ command, code, out }).toEqual({ command, code: expected, out: "" });
     expect(err).toContain("touchmark devnet");
   }

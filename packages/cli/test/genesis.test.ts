@@ -24,8 +24,9 @@ const ROLES = [
 /** Builds a genesis with four organisations, each with its own home directory. */
 async function ceremony(file: string): Promise<void> {
   await user.run(
+    "node",
     "genesis",
-    "new",
+    "create",
     file,
     "--name",
     "mint",
@@ -38,7 +39,7 @@ async function ceremony(file: string): Promise<void> {
     const home = ["--home", join(user.directory, `org-${i}`)];
     const legal = join(user.directory, `register-${i}.txt`);
     writeFileSync(legal, `Organisation ${i}`);
-    for (const key of ["org", "validator", "recovery"]) await user.run(...home, "key", "new", key, PLAIN);
+    for (const key of ["org", "validator", "recovery"]) await user.run(...home, "key", "create", key, PLAIN);
     const flags = [
       "--as",
       "org",
@@ -51,12 +52,15 @@ async function ceremony(file: string): Promise<void> {
       "--recovery-key",
       "recovery",
     ];
-    expect(await user.run(...home, "genesis", "add-participant", file, ...flags, ...roles)).toMatchObject({
+    expect(
+      await user.run(...home, "node", "genesis", "add-participant", file, ...flags, ...roles),
+    ).toMatchObject({
       code: EXIT.ok,
       err: "",
     });
     const added = await user.run(
       ...home,
+      "node",
       "genesis",
       "add-validator",
       file,
@@ -72,9 +76,9 @@ async function ceremony(file: string): Promise<void> {
 test("N-145 genesis new creates a private secret file unless the chain is public, and never overwrites one", async () => {
   const at = (name: string) => join(user.directory, name);
   const create = (name: string, ...flags: readonly string[]) =>
-    user.run("genesis", "new", at(name), "--name", "mint", ...flags);
+    user.run("node", "genesis", "create", at(name), "--name", "mint", ...flags);
   const isPublic = async (name: string) =>
-    JSON.parse((await user.run("genesis", "show", at(name), "--json")).out).public;
+    JSON.parse((await user.run("node", "genesis", "show", at(name), "--json")).out).public;
   const created = await create("one.json");
   const secret = readFileSync(at("one.secret"), "utf8");
   expect(secret).toMatch(/^[0-9a-f]{64}\n$/);
@@ -92,9 +96,9 @@ test("N-145 genesis new creates a private secret file unless the chain is public
 test("N-120 four organisations build a genesis that a client can trust", async () => {
   const file = join(user.directory, "genesis.json");
   await ceremony(file);
-  const shown = await user.run("genesis", "show", file);
+  const shown = await user.run("node", "genesis", "show", file);
   expect(shown.out).toMatch(/Complete\. Chain id: mint-[0-9a-f]{16}\./);
-  const json = JSON.parse((await user.run("genesis", "show", file, "--json")).out);
+  const json = JSON.parse((await user.run("node", "genesis", "show", file, "--json")).out);
   expect(json.signatures).toHaveLength(13);
   const added = await user.run(
     "network",
@@ -112,15 +116,17 @@ test("N-120 four organisations build a genesis that a client can trust", async (
 test("N-120 an entry added by another party can be signed only with its own key", async () => {
   const file = join(user.directory, "genesis.json");
   await ceremony(file);
-  for (const name of ["late", "other"]) await user.run("key", "new", name, PLAIN);
+  for (const name of ["late", "other"]) await user.run("key", "create", name, PLAIN);
   const { publicKey } = JSON.parse((await user.run("key", "show", "late", "--json")).out);
   const legal = ["--legal", "ab".repeat(32)];
   const flags = ["--as", publicKey, "--name", "Late", "--country", "FR", ...legal, "--json"];
-  const added = await user.run("genesis", "add-participant", file, ...flags);
+  const added = await user.run("node", "genesis", "add-participant", file, ...flags);
   expect(JSON.parse(added.out)).toMatchObject({ signed: 0, missing: 1 });
-  expect((await user.run("genesis", "show", file)).out).toContain("GENESIS_PROOF");
-  expect(await user.run("genesis", "sign", file, "--as", "other")).toMatchObject({ code: EXIT.notFound });
-  const signed = await user.run("genesis", "sign", file, "--as", "late", "--json");
+  expect((await user.run("node", "genesis", "show", file)).out).toContain("GENESIS_PROOF");
+  expect(await user.run("node", "genesis", "sign", file, "--as", "other")).toMatchObject({
+    code: EXIT.notFound,
+  });
+  const signed = await user.run("node", "genesis", "sign", file, "--as", "late", "--json");
   expect(JSON.parse(signed.out)).toMatchObject({
     signed: 1,
     missing: 0,
@@ -164,7 +170,9 @@ test("N-120 invalid input is rejected and leaves the genesis file unchanged", as
     "--role",
     "makr",
   ];
-  expect((await user.run("genesis", "add-participant", file, ...role)).err).toContain("did you mean maker?");
+  expect((await user.run("node", "genesis", "add-participant", file, ...role)).err).toContain(
+    "did you mean maker?",
+  );
   expect(readFileSync(file, "utf8")).toBe(before);
 });
 
@@ -201,8 +209,8 @@ test("the completion script completes nouns, verbs, flags and choices", async ()
   };
   expect(complete("gen")).toBe("genesis");
   expect(complete("pay", "tr")).toBe("transfer");
-  expect(complete("op", "pay", "transfer", "--am")).toBe("--amount");
-  expect(complete("--json", "op", "pay", "transfer", "--wait", "")).toBe("received final");
+  expect(complete("chain", "op", "pay", "transfer", "--am")).toBe("--amount");
+  expect(complete("--json", "chain", "op", "pay", "transfer", "--wait", "")).toBe("received final");
   expect(complete("completion", "")).toContain("bash zsh fish");
   for (const shell of ["zsh", "fish"]) {
     const { code, out } = await user.run("completion", shell);

@@ -1,9 +1,10 @@
-import { INBOX_ACTIONS, idToText, inboxCommands, toId } from "@touchmark/client";
+import { INBOX_ACTIONS, idToText, toId } from "@touchmark/client";
+import { inboxCommands } from "@touchmark/tasks/views";
 import { expect, test } from "vitest";
 import { parser } from "./support/parser.ts";
 
 test("every command that the inbox prints parses, and names the record by a short id", async () => {
-  const program = parser();
+  const program = await parser();
   const record = idToText("ordr", toId("ordr", new Uint8Array(20)));
   const parse = (line: string) =>
     program.parseAsync([...line.split(" "), "--as", "mia"], { from: "user" }).then(

@@ -20,7 +20,7 @@ function resolvesAfter(ms: number, result: string): () => Promise<string> {
 
 beforeAll(async () => {
   await user.start();
-  for (const name of ["alice", "bob"]) await user.run("key", "new", name, "--insecure-plain-keys");
+  for (const name of ["alice", "bob"]) await user.run("key", "create", name, "--insecure-plain-keys");
 });
 
 afterAll(() => user.stop());

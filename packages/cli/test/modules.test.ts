@@ -6,9 +6,9 @@ import { Command } from "commander";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { NOTES_MODULE, writeModulePackage } from "../../../test/support/custom-module.ts";
 import { genesisWith } from "../../../test/support/module-genesis.ts";
-import { Channels } from "../src/common/channels.ts";
-import { readNewModules } from "../src/common/new-modules.ts";
-import { objectOf } from "../src/common/output.ts";
+import { Channels } from "../src/session/channels.ts";
+import { readNewModules } from "../src/session/new-modules.ts";
+import { objectOf } from "../src/terminal/output.ts";
 import { EXIT, TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
@@ -20,22 +20,22 @@ const inChannel = (...words: readonly string[]) => user.run(...words, "--channel
 test("N-473 N-476 a channel's commands include its module, unless the module is missing or modified", async () => {
   const source = writeModulePackage();
   const entry = readModulePackage(source);
-  expect((await user.run("module", "digest", source)).out).toContain(bytesToHex(entry.digest));
+  expect((await user.run("channel", "module", "digest", source)).out).toContain(bytesToHex(entry.digest));
   const channel = join(user.directory, ".touchmark/channels/supply");
   new Channels(join(user.directory, ".touchmark")).put("supply", {
     nodes: [],
     genesis: objectOf(genesisWith(entry)),
   });
-  expect((await inChannel("op", "list")).err).toMatch(/^MODULE_MISSING/);
-  expect((await inChannel("module", "install", writeModulePackage(`${NOTES_MODULE} `))).err).toMatch(
-    /^MODULE_MISMATCH/,
-  );
-  expect(await inChannel("module", "install", source)).toMatchObject({ code: EXIT.ok });
+  expect((await inChannel("chain", "op", "list")).err).toMatch(/^MODULE_MISSING/);
+  expect(
+    (await inChannel("channel", "module", "install", writeModulePackage(`${NOTES_MODULE} `))).err,
+  ).toMatch(/^MODULE_MISMATCH/);
+  expect(await inChannel("channel", "module", "install", source)).toMatchObject({ code: EXIT.ok });
   expect((await inChannel("op", "note", "post", "--help")).out).toContain("--count <value>");
-  expect((await user.run("op", "list")).out).not.toContain("note.post");
+  expect((await user.run("chain", "op", "list")).out).not.toContain("note.post");
   const file = join(channel, "modules", readdirSync(join(channel, "modules"))[0] ?? "");
   writeFileSync(file, `${readFileSync(file, "utf8")} `);
-  expect((await inChannel("op", "list")).err).toMatch(/^MODULE_MISMATCH/);
+  expect((await inChannel("chain", "op", "list")).err).toMatch(/^MODULE_MISMATCH/);
 });
 
 test("N-476 a new channel's module cannot take a command or a flag of the CLI", async () => {

@@ -1,18 +1,18 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { saveOutput } from "../src/common/files.ts";
-import { isLoopbackUrl } from "../src/common/flags.ts";
+import { saveOutput } from "../src/terminal/files.ts";
+import { isLoopbackUrl } from "../src/terminal/flags.ts";
 import { TestUser } from "./support/test-io.ts";
 
 test("neither an export nor a new master key overwrites a master key", async () => {
   const user = await new TestUser().start();
   onTestFinished(() => user.stop());
   const file = join(user.directory, "master.key");
-  await user.run("ntag", "create-key", file);
+  await user.run("unit", "ntag", "create-key", file);
   const key = readFileSync(file, "utf8");
   expect(() => saveOutput(file, "an export")).toThrow("master.key already exists");
-  expect((await user.run("ntag", "create-key", file)).err).toContain("master.key already exists");
+  expect((await user.run("unit", "ntag", "create-key", file)).err).toContain("master.key already exists");
   expect(readFileSync(file, "utf8")).toBe(key);
 });
 

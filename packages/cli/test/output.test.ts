@@ -1,6 +1,6 @@
 import { Writable } from "node:stream";
 import { expect, test, vi } from "vitest";
-import { watchOutput } from "../src/common/io.ts";
+import { watchOutput } from "../src/terminal/io.ts";
 
 function failingStream(code: string): Writable {
   return new Writable({ write: (_chunk, _encoding, done) => done(Object.assign(new Error(code), { code })) });

@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
-import { promptHidden } from "../src/common/io.ts";
+import { promptHidden } from "../src/terminal/io.ts";
 
 function terminal(): { readonly input: PassThrough & { isTTY?: boolean }; readonly output: PassThrough } {
   return { input: Object.assign(new PassThrough(), { isTTY: true }), output: new PassThrough() };

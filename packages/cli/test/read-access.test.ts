@@ -1,8 +1,8 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Session } from "../src/common/session.ts";
 import type { Io } from "../src/index.ts";
+import { Session } from "../src/session/session.ts";
 
 test("only the first node receives the API key", async () => {
   const apiKey = `tmk_${"ab".repeat(32)}`;

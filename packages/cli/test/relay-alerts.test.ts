@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { RelayMetrics } from "../src/common/relay-metrics.ts";
+import { RelayMetrics } from "../src/channels/relay-metrics.ts";
 
 test("alerts refer only to metrics that the relayer exports", () => {
   const alerts = readFileSync(join(import.meta.dirname, "../../../deploy/alerts.yml"), "utf8");

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { fromJson, isRejection, trustPoint } from "@touchmark/client";
 import { expect, test } from "vitest";
-import { staticPassportHtml } from "../src/common/static-passport.ts";
+import { staticPassportHtml } from "../src/units/static-passport.ts";
 
 test("neither the script nor the configuration can end its element, and the policy has the script's hash", () => {
   const attack = "</script><!--";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ProgressLine, paint } from "../src/common/terminal.ts";
+import { ProgressLine, paint } from "../src/terminal/terminal.ts";
 
 function shown(isTerminal: boolean): string {
   const parts: string[] = [];

@@ -159,6 +159,18 @@ export function parseProblemDetails(json: unknown, status: number): ProblemDetai
   return { code, status, title, detail, mayExecute: !("mayExecute" in json && json.mayExecute === false) };
 }
 
+/** A task or a command that the user can run. The CLI prints it as a command, and the web app shows a button. */
+export interface Suggestion {
+  /** For example "finance.receivable.redeem" or "order.show". */
+  readonly task: string;
+  /** The id or the code of the record that it is about. */
+  readonly record?: string | undefined;
+  /** The texts of other fields, by field name. */
+  readonly values?: Readonly<Record<string, string>> | undefined;
+  /** The name of the participant that can run it, if that is not the user. */
+  readonly by?: string | undefined;
+}
+
 /**
  * The request cannot be carried out as given, and the caller can correct it. `code` is `USAGE` for malformed
  * input, `NOT_FOUND` or `AMBIGUOUS` for a name, or a code that names the unmet condition.
@@ -168,9 +180,12 @@ export class InputError extends Error {
   readonly code: string;
   /** What to do next. It may have several lines. */
   readonly advice: string;
+  /** The task that removes the cause, or the command that explains it. */
+  fix: Suggestion | undefined;
 
-  constructor(message: string, advice: string, code = "USAGE", options?: ErrorOptions) {
+  constructor(message: string, advice: string, code = "USAGE", options?: ErrorOptions & { readonly fix?: Suggestion | undefined }) {
     super(message, options);
+    this.fix = options?.fix;
     this.code = code;
     this.advice = advice;
   }

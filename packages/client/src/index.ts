@@ -260,12 +260,9 @@ export {
   type WarrantyClaim,
   warrantyClaims,
 } from "@touchmark/state";
-export { Agent, type AgentOptions } from "./agent/agent.ts";
-export type { AgentEvent } from "./agent/context.ts";
-export { type AgentPolicy, readPolicy } from "./agent/policy.ts";
 export * from "./api-schemas.ts";
 export type { TokenNeed, TokenSource } from "./authorizer.ts";
-export { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
+export { BusyRetries, backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
 export * from "./bill-schemas.ts";
 export * from "./block-proof-schemas.ts";
 export type { Point } from "./catalogue/geometry.ts";
@@ -275,38 +272,11 @@ export * from "./catalogue/metadata.ts";
 export * from "./catalogue/read-model.ts";
 export * from "./catalogue/specification.ts";
 export * from "./catalogue/thumbnail.ts";
-export { requestChannelClosure, voteToCloseChannel } from "./channels/closing.ts";
-export { confirmRecovery } from "./channels/confirm-recovery.ts";
-export * from "./channels/create.ts";
-export * from "./channels/disclose.ts";
-export * from "./channels/invitation.ts";
-export * from "./channels/join.ts";
-export * from "./channels/lookup.ts";
-export * from "./channels/members.ts";
-export { readPoolClaims } from "./channels/pool-claims.ts";
-export * from "./channels/relay-chain.ts";
-export {
-  anchorInterval,
-  planRelay,
-  type RelayPlan,
-  type RelayProblem,
-  type RelayStep,
-} from "./channels/relay-plan.ts";
-export * from "./channels/relayer.ts";
-export {
-  type ChannelRequest,
-  type ChannelRequestInput,
-  requestChannelMembership,
-  requireChannelName,
-  verifyChannelRequest,
-} from "./channels/request.ts";
-export * from "./channels/settlement.ts";
-export * from "./channels/summary.ts";
-export * from "./channels/transfers.ts";
 export { ConfigSection } from "./config-file.ts";
 export { type CsvColumn, csvColumns } from "./csv/columns.ts";
 export { csvLines } from "./csv/writer.ts";
 export * from "./custody/age.ts";
+export { type CustodianOutcome, collectShares } from "./custody/collect-shares.ts";
 export * from "./custody/encryption-keys.ts";
 export * from "./custody/shares.ts";
 export {
@@ -314,6 +284,7 @@ export {
   disclosureProofOf,
   type PreparedDisclosure,
   prepareDisclosure,
+  revealedRecalls,
 } from "./disclosure/evidence.ts";
 export type { ExcerptNode } from "./disclosure/excerpts.ts";
 export type { DisclosureResult } from "./disclosure/findings.ts";
@@ -321,6 +292,7 @@ export {
   DISCLOSURE_EXTRAS,
   type DisclosureExtra,
   disclosureProofToJson,
+  EVIDENCE_BYTES_MAX,
   type Evidence,
   evidenceToJson,
   parseDisclosureProof,
@@ -341,18 +313,21 @@ export {
   ignoreDenial,
   inputErrorFrom,
   isTrustError,
+  type Suggestion,
 } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
-export * from "./explorer/block-details.ts";
-export * from "./explorer/lookup.ts";
-export * from "./explorer/record-details.ts";
-export * from "./explorer/transaction-details.ts";
 export * from "./explorer-schemas.ts";
 export * from "./file-schemas.ts";
 export * from "./file-text.ts";
 export * from "./genesis-builder.ts";
 export * from "./genesis-draft.ts";
-export { parseGtin, serialAfter } from "./gtin-text.ts";
+export {
+  parseGtin,
+  parseGtinReference,
+  requireGs1Text,
+  requirePrefixFormat,
+  serialAfter,
+} from "./gtin-text.ts";
 export {
   Api,
   type ApiOptions,
@@ -377,22 +352,27 @@ export {
   lotGtin,
   unitGtin,
 } from "./light/gtins.ts";
+export { verifyHeaders } from "./light/headers.ts";
 export * from "./light/later-life.ts";
 export {
+  HEAD_KEY,
   LightClient,
   type LightOptions,
   type LightSource,
+  PORTABLE_CRYPTO,
   type Proven,
   type ReadOptions,
   refreshTrust,
   trustGenesis,
 } from "./light/light-client.ts";
 export * from "./light/outcomes.ts";
+export { provenName } from "./light/participant-names.ts";
 export * from "./light/passport.ts";
 export type * from "./light/passport-product.ts";
 export * from "./light/passport-proof.ts";
 export * from "./light/passport-source.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./light/proof-file.ts";
+export { digestOfEvent, valueOfEvent } from "./light/proven-event.ts";
 export { isUnrepaired, type UnitRecall } from "./light/recalls.ts";
 export * from "./light/right-of-use.ts";
 export {
@@ -407,19 +387,22 @@ export {
   trustState,
   WITNESSES_MAX,
   type Witnesses,
+  withSharedStore,
   witnesses,
 } from "./light/trust-point.ts";
 export * from "./light/trusted-set.ts";
 export * from "./light/unit-label.ts";
 export * from "./light/usage.ts";
 export * from "./light/verified-events.ts";
-export { LightApi } from "./light-api.ts";
+export { type CallOptions, LightApi } from "./light-api.ts";
 export * from "./light-schemas.ts";
 export * from "./maintenance.ts";
 export * from "./measurements.ts";
 export * from "./money.ts";
+export * from "./next-steps.ts";
 export * from "./operation-text.ts";
 export { eachPage, type PageReader } from "./pages.ts";
+export { formatParameter, parseParameter } from "./parameter-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
 export * from "./recall-reports.ts";
 export * from "./record-fields.ts";
@@ -427,6 +410,7 @@ export * from "./seals.ts";
 export * from "./search.ts";
 export * from "./search-schemas.ts";
 export * from "./share-schemas.ts";
+export { shortId, shortIdText } from "./short-id.ts";
 export * from "./sign-in.ts";
 export * from "./software-chip.ts";
 export { SseError, SseParser } from "./sse.ts";
@@ -442,150 +426,16 @@ export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
 export * from "./taps/protocol.ts";
-export * from "./taps/submit-tap.ts";
-export { findTappedSeal, requestPeerAttestation } from "./taps/verifier-api.ts";
+export { findTappedSeal, requestAttestation, requestPeerAttestation } from "./taps/verifier-api.ts";
 export { durationInWords, exactTimeText, TIME_FORMAT, timeFromText, timeToText } from "./time-text.ts";
-export * from "./trade/payouts.ts";
-export * from "./trade/terms-file.ts";
 export * from "./transaction.ts";
 export * from "./transfer/copies.ts";
 export * from "./transfer/download.ts";
 export * from "./transfer/file-source.ts";
+export type { Spool } from "./transfer/spool.ts";
+export { memorySpool } from "./transfer/spool.ts";
 export type { StoredFile, TransferOptions } from "./transfer/transfer.ts";
 export * from "./transfer/upload.ts";
-export * from "./web/channel-nodes.ts";
 export * from "./web/config.ts";
 export * from "./web/static-passport.ts";
 export * from "./web-crypto-signer.ts";
-export * from "./workflows/activation.ts";
-export * from "./workflows/advances.ts";
-export * from "./workflows/arbitration.ts";
-export * from "./workflows/balances.ts";
-export * from "./workflows/ballots.ts";
-export * from "./workflows/bids.ts";
-export * from "./workflows/bills.ts";
-export * from "./workflows/certificates.ts";
-export { requireOwnRole } from "./workflows/checks.ts";
-export * from "./workflows/client.ts";
-export * from "./workflows/contract-closing.ts";
-export * from "./workflows/contract-page.ts";
-export * from "./workflows/contracts.ts";
-export * from "./workflows/cores.ts";
-export * from "./workflows/credentials.ts";
-export * from "./workflows/currencies.ts";
-export { describeCustodyImpact } from "./workflows/custodians.ts";
-export * from "./workflows/daily-session.ts";
-export * from "./workflows/delegations.ts";
-export * from "./workflows/design-contests.ts";
-export { type DesignOptions, REMIX_BPS_DEFAULT } from "./workflows/design-draft.ts";
-export * from "./workflows/design-lookup.ts";
-export * from "./workflows/design-metadata.ts";
-export * from "./workflows/design-page.ts";
-export * from "./workflows/design-publish.ts";
-export { mayRemix, type RemixParent, type Royalty } from "./workflows/design-royalties.ts";
-export * from "./workflows/designs.ts";
-export * from "./workflows/documents.ts";
-export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflows/fetch-file.ts";
-export { type FileRef, fileOwnerOf, mayReadFile } from "./workflows/file-access.ts";
-export * from "./workflows/file-challenges.ts";
-export * from "./workflows/file-details.ts";
-export * from "./workflows/file-names.ts";
-export {
-  assignLotGtin,
-  assignUnitGtins,
-  authorizeGtin,
-  confirmCompanyPrefix,
-  deauthorizeGtin,
-  revokeCompanyPrefix,
-  unassignLotGtin,
-  unassignUnitGtin,
-} from "./workflows/gtins.ts";
-export * from "./workflows/ids.ts";
-export * from "./workflows/inbox-text.ts";
-export * from "./workflows/inspections.ts";
-export * from "./workflows/invoice-page.ts";
-export * from "./workflows/invoices.ts";
-export { materialKindsOf } from "./workflows/job-materials.ts";
-export * from "./workflows/job-plans.ts";
-export * from "./workflows/jobs.ts";
-export * from "./workflows/key-requests.ts";
-export * from "./workflows/kits.ts";
-export { getIfReadable } from "./workflows/ledger-reads.ts";
-export * from "./workflows/ledger-storage.ts";
-export * from "./workflows/licences.ts";
-export * from "./workflows/lots.ts";
-export * from "./workflows/machines.ts";
-export * from "./workflows/manage-file.ts";
-export * from "./workflows/meters.ts";
-export * from "./workflows/names.ts";
-export * from "./workflows/offers.ts";
-export * from "./workflows/order-checks.ts";
-export * from "./workflows/order-delivery.ts";
-export * from "./workflows/order-disputes.ts";
-export { type HashedFile, hashFile, messageOf } from "./workflows/order-documents.ts";
-export * from "./workflows/order-page.ts";
-export * from "./workflows/order-production.ts";
-export * from "./workflows/order-summary.ts";
-export {
-  type Charge,
-  DEFAULT_LATE_INTEREST,
-  formatPercent,
-  type OrderTerms,
-  parsePercent,
-  readTerms,
-} from "./workflows/order-terms.ts";
-export * from "./workflows/orders.ts";
-export * from "./workflows/parameters.ts";
-export * from "./workflows/parked-timers.ts";
-export * from "./workflows/participant-keys.ts";
-export * from "./workflows/participants.ts";
-export * from "./workflows/payments.ts";
-export * from "./workflows/production-names.ts";
-export * from "./workflows/profiles.ts";
-export * from "./workflows/programmes.ts";
-export * from "./workflows/proposal-text.ts";
-export * from "./workflows/proposal-text.ts";
-export * from "./workflows/proposals.ts";
-export * from "./workflows/recall-remedies.ts";
-export * from "./workflows/recalls.ts";
-export * from "./workflows/receipt.ts";
-export * from "./workflows/receipt.ts";
-export * from "./workflows/record-names.ts";
-export {
-  type RekeyAllResult,
-  type RekeyInput,
-  type RekeyResult,
-  reencryptAllFiles,
-  reencryptFile,
-  rekeyAllFiles,
-  rekeyFile,
-} from "./workflows/rekey.ts";
-export * from "./workflows/related.ts";
-export * from "./workflows/remanufacture.ts";
-export * from "./workflows/reward-page.ts";
-export * from "./workflows/rewards.ts";
-export * from "./workflows/rfq-page.ts";
-export * from "./workflows/rfqs.ts";
-export {
-  type BuildStep,
-  isStepKey,
-  RUN_REQUEST_KEY,
-  type Run,
-  type StepOptions,
-  storageName,
-} from "./workflows/run.ts";
-export * from "./workflows/sales.ts";
-export * from "./workflows/scopes.ts";
-export * from "./workflows/scratch-codes.ts";
-export * from "./workflows/seal-scans.ts";
-export * from "./workflows/seal-tags.ts";
-export * from "./workflows/seals.ts";
-export * from "./workflows/servicing.ts";
-export * from "./workflows/sessions.ts";
-export type { Spool } from "./workflows/spool.ts";
-export * from "./workflows/standards.ts";
-export { memoryStore, type WorkflowStore } from "./workflows/store.ts";
-export * from "./workflows/store-file.ts";
-export { caseDocument } from "./workflows/unit-cases.ts";
-export * from "./workflows/units.ts";
-export * from "./workflows/warranties.ts";

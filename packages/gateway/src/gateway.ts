@@ -1,17 +1,9 @@
 /** Runs the inputs and the recorder, which share nothing but the buffer. Neither waits for the other's connection. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import {
-  type AsyncSigner,
-  backoffMs,
-  formatSize,
-  InputError,
-  shortId,
-  systemTimer,
-  WorkflowClient,
-  type WorkflowOptions,
-} from "@touchmark/client";
+import { type AsyncSigner, backoffMs, formatSize, InputError, shortId, systemTimer } from "@touchmark/client";
 import { directorySpool } from "@touchmark/client/native";
+import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { Database, lockBuffer } from "./buffer/database.ts";
 import { openOutbox, removeOutbox } from "./buffer/outbox.ts";
 import { Problems } from "./buffer/problems.ts";

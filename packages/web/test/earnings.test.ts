@@ -6,7 +6,7 @@ import {
   monthsSince,
   sumsByDesign,
   totalsOverTime,
-} from "../src/finance/earnings-summary.ts";
+} from "../src/payments/earnings-summary.ts";
 
 const dayOf = (date: string) => Date.parse(date) / DAY_MS;
 

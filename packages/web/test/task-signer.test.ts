@@ -1,15 +1,5 @@
-import {
-  Amount,
-  type AsyncSigner,
-  keyFromSeed,
-  Nanos,
-  type Op,
-  op,
-  operationNamed,
-  type SessionState,
-  signerOf,
-  toId,
-} from "@touchmark/client";
+import { Amount, type AsyncSigner, keyFromSeed, Nanos, type Op, op, signerOf, toId } from "@touchmark/client";
+import { operationNamed, type SessionState } from "@touchmark/tasks/identity";
 import { expect, test } from "vitest";
 import { type Review, TaskSigner } from "../src/account/task-signer.ts";
 

@@ -1,13 +1,8 @@
 /** Tests of the recall routes and of the loop that extends a recall. They run on both databases. */
-import {
-  diversionReport,
-  followRecallSteps,
-  recalledUnits,
-  recallProgress,
-  recallSteps,
-} from "@touchmark/client";
+import { diversionReport, recalledUnits, recallProgress, recallSteps } from "@touchmark/client";
 import { bytesToHex, fromJson, type Id, idToText, isRejection, must, type Schema } from "@touchmark/core";
 import { lots, markCountOf, participants } from "@touchmark/state";
+import { followRecallSteps } from "@touchmark/tasks/recalls";
 import { expect, test } from "vitest";
 import type { IndexedNode, RouteCall } from "../../../packages/node/test/indexer/indexed-node.ts";
 import { MemoryChain } from "../../../packages/node/test/indexer/memory-chain.ts";

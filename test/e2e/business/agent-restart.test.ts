@@ -1,5 +1,6 @@
 import { publishProduct } from "@touchmark/cli";
-import { Amount, cancelRfq, idToText, placeOrder, receiveOrder, rfqs } from "@touchmark/client";
+import { Amount, idToText, rfqs } from "@touchmark/client";
+import { cancelRfq, placeOrder, receiveOrder } from "@touchmark/tasks/trade";
 import { expect, onTestFinished, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";

@@ -1,34 +1,33 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
 import { publishProduct } from "@touchmark/cli";
 import {
-  Agent,
-  type AgentEvent,
   Amount,
   Api,
   ApiError,
   assembliesResponse,
   billResponse,
-  cancelRfq,
   DAY,
   Duration,
-  finishJob,
   type Id,
   idToText,
-  memoryStore,
-  type OrderInput,
   orders,
-  placeOrder,
-  publishRfq,
-  readOrderParts,
-  readPolicy,
-  receiveOrder,
-  repriceDesign,
   SECOND,
-  startJob,
   subOrdersResponse,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { numberOfKey, rfqs } from "@touchmark/state";
+import { memoryStore } from "@touchmark/tasks";
+import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
+import { repriceDesign } from "@touchmark/tasks/designs";
+import { finishJob, startJob } from "@touchmark/tasks/production";
+import {
+  cancelRfq,
+  type OrderInput,
+  placeOrder,
+  publishRfq,
+  readOrderParts,
+  receiveOrder,
+} from "@touchmark/tasks/trade";
 import { afterAll, expect, test, vi } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { provenBalance, waitFor } from "./support/agent.ts";

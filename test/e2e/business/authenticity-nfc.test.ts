@@ -3,7 +3,6 @@ import { rmSync } from "node:fs";
 import { createServer } from "node:http";
 import {
   buildTransaction,
-  checkTap,
   findTappedSeal,
   type Id,
   newTapSalt,
@@ -13,7 +12,6 @@ import {
   requestPeerAttestation,
   Submitter,
   seals as sealRecords,
-  submitTap,
   systemTimer,
   type TapRequest,
   type TapResponse,
@@ -21,6 +19,7 @@ import {
   tapResponse,
   toJson,
 } from "@touchmark/client";
+import { checkTap, submitTap } from "@touchmark/tasks";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
@@ -37,9 +36,9 @@ let peer: Verifier;
 
 function tagCommands(file: string, uid: string, threshold: number): readonly string[] {
   return [
-    `ntag new ${file} --uid ${uid} --master-key master.key --url ${verifier.url}/ntag`,
-    `ntag register ${uid} --verifier auditor --verifier certifier --threshold ${threshold} --maker mia --as sealer`,
-    `ntag attach ${uid} KNOB-1 --slot slot${threshold} --as mia`,
+    `unit ntag create ${file} --uid ${uid} --master-key master.key --url ${verifier.url}/ntag`,
+    `unit ntag register ${uid} --verifier auditor --verifier certifier --threshold ${threshold} --maker mia --as sealer`,
+    `unit ntag attach ${uid} KNOB-1 --slot slot${threshold} --as mia`,
   ];
 }
 
@@ -48,13 +47,13 @@ beforeAll(async () => {
   peer = await workshop.startVerifier("certifier");
   verifier = await workshop.startVerifier("auditor", [peer.url]);
   await workshop.commands(
-    "design publish knob.stl --title Knob --price 1 --currency EUR --policy licensed --material PLA=5g..20g --as ada",
-    "job start Knob --stock --qty 1 --as mia",
-    "job finish Knob --as mia",
+    "design create knob.stl --title Knob --price 1 --currency EUR --policy licensed --material PLA=5g..20g --as ada",
+    "production job start Knob --stock --qty 1 --as mia",
+    "production job finish Knob --as mia",
     ...tagCommands(EITHER, "04000000000001", 1),
     ...tagCommands(BOTH, "04000000000002", 2),
-    `ntag tap ${EITHER} > tap.txt`,
-    "ntag activate tap.txt --as ivo",
+    `unit ntag tap ${EITHER} > tap.txt`,
+    "unit ntag activate tap.txt --as ivo",
   );
 });
 
@@ -153,7 +152,7 @@ test("old URLs are replayed and leave the seal active, also after the verifier l
   const [skipped, used] = [workshop.tap(EITHER), workshop.tap(EITHER)];
   expect(await check(used)).toBe("executed");
   // SE-4: from a later block on, the ledger would take the old counter for a clone's.
-  await workshop.commands("participant grant ivo carrier --as registrar");
+  await workshop.commands("participant grant-role ivo carrier --as registrar");
   await verifier.stop();
   rmSync(verifier.dataDirectory, { recursive: true });
   await verifier.start();

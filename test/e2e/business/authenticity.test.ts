@@ -12,15 +12,14 @@ import {
   proveSeal,
   readPassport,
   readThread,
-  resolveParticipant,
   toJson,
   verifyAuthenticity,
-  WorkflowClient,
 } from "@touchmark/client";
 import { ChipFile } from "@touchmark/client/native";
 import { type IdKind, idFromText, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { registry } from "@touchmark/state";
+import { resolveParticipant, WorkflowClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
@@ -63,7 +62,7 @@ function anonymously(node: string, ...argv: readonly string[]) {
 }
 
 function prove(node: string, { chip, seal }: Hinge, ...flags: readonly string[]) {
-  return asBuyer(node, "seal", "scan", seal, "--chip", chip, ...flags);
+  return asBuyer(node, "unit", "seal", "scan", seal, "--chip", chip, ...flags);
 }
 
 function rowsOf({ out }: { readonly out: string }) {
@@ -83,7 +82,7 @@ function connect(node: string, options: { readonly fetch?: Fetch; readonly now?:
 }
 
 beforeAll(async () => {
-  const seals = rowsOf(await asBuyer(url, "seal", "list", "--json"));
+  const seals = rowsOf(await asBuyer(url, "unit", "seal", "list", "--json"));
   hinges = readdirSync(join(home, "chips"))
     .filter((it) => it.startsWith("demo-"))
     .map((file) => {
@@ -109,7 +108,7 @@ test("anyone can verify a unit and its digital thread without a key, and sees no
     `unit verify ${seal}`,
     `unit show ${unit}`,
     `unit thread ${unit}`,
-    `seal show ${seal}`,
+    `unit seal show ${seal}`,
   ]) {
     const { code, out } = await anonymously(url, ...command.split(" "));
     expect({ command, code, out }).toEqual({
@@ -148,7 +147,7 @@ test("N-157 a retired key cannot make a unit genuine after a read, a checkpoint 
 
 test("N-157 after the trust period, nothing verifies until the user enters a fingerprint", async () => {
   const [run, file] = [newHome(), join(scratchDirectory(), "currency.proof")];
-  writeFileSync(file, (await run(url, "proof get EUR")).out);
+  writeFileSync(file, (await run(url, "chain proof get EUR")).out);
   const [{ fingerprint }] = rowsOf(await run(url, "network trust --json"));
   const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() + ELEVEN_YEARS_MS);
   onTestFinished(() => clock.mockRestore());
@@ -158,14 +157,16 @@ test("N-157 after the trust period, nothing verifies until the user enters a fin
       out: expect.stringMatching(/^UNVERIFIED.*has expired/s),
       err: expect.stringContaining("touchmark network trust"),
     });
-  for (const line of ["network trust", `proof verify ${file}`])
+  for (const line of ["network trust", `chain proof verify ${file}`])
     expect(await run(url, line)).toMatchObject({
       code: EXIT.unproven,
       out: expect.not.stringContaining(fingerprint),
       err: expect.stringContaining("TRUST_EXPIRED"),
     });
   expect((await run(url, `network trust ${fingerprint}`)).code).toBe(EXIT.ok);
-  expect(rowsOf(await run(url, `proof verify ${file} --json`))).toMatchObject([{ asOf: expect.any(String) }]);
+  expect(rowsOf(await run(url, `chain proof verify ${file} --json`))).toMatchObject([
+    { asOf: expect.any(String) },
+  ]);
 });
 
 test("another chip does not pass for a genuine seal, whatever the node says about the proof", async () => {
@@ -186,6 +187,7 @@ test("another chip does not pass for a genuine seal, whatever the node says abou
       home,
       "--node",
       proxy.url,
+      "unit",
       "seal",
       "scan",
       fake.seal,
@@ -216,7 +218,7 @@ test("repeating a proof with an idempotency key does not show that the chip is p
   const pairs = Object.entries(fields).map(
     ([name, it]) => `--${name}=${typeof it === "string" ? it : JSON.stringify(it)}`,
   );
-  const submit = () => asBuyer(url, "op", "seal", "prove", ...pairs, "--once", "scan");
+  const submit = () => asBuyer(url, "chain", "op", "seal", "prove", ...pairs, "--once", "scan");
   expect(await submit()).toMatchObject({ code: EXIT.ok, out: expect.stringMatching(/^GENUINE/) });
   expect(await submit()).toMatchObject({ code: EXIT.notGenuine, out: expect.stringMatching(/^UNVERIFIED/) });
 });
@@ -318,7 +320,7 @@ test("once a copied chip is proved, every command reports a suspected clone firs
     `unit verify ${seal}`,
     `unit show ${unit}`,
     `unit thread ${unit}`,
-    `seal show ${seal}`,
+    `unit seal show ${seal}`,
   ]) {
     expect((await asBuyer(url, ...command.split(" "))).out, command).toEqual(alarm);
     const { out } = await asBuyer(url, ...command.split(" "), "--json");
@@ -327,7 +329,7 @@ test("once a copied chip is proved, every command reports a suspected clone firs
   expect((await asBuyer(url, "unit", "list")).out).toMatch(
     new RegExp(`^suspected clone +${unit.slice(0, 13)}`, "m"),
   );
-  expect((await asBuyer(url, "seal", "list")).out).toMatch(
+  expect((await asBuyer(url, "unit", "seal", "list")).out).toMatch(
     new RegExp(`^suspected clone +${seal.slice(0, 13)}`, "m"),
   );
 });

@@ -168,7 +168,14 @@ async function startCli() {
     user.runIn({ env: { TOUCHMARK_NODE: proxy.url }, interrupted }, ...line.split(" "));
   const run = (line: string, interrupted = NEVER) => unverified(`${line} --trust ${genesis}`, interrupted);
   const ben = idToText("acct", node.node.loop.builder.idOf("Ben"));
-  return { node, proxy, run, unverified, ben, pay: `op pay transfer --to ${ben} --currency EUR --amount 1` };
+  return {
+    node,
+    proxy,
+    run,
+    unverified,
+    ben,
+    pay: `chain op pay transfer --to ${ben} --currency EUR --amount 1`,
+  };
 }
 
 /** The CLI checks proofs with the SDK, whose tests above attack every field of them. */
@@ -192,7 +199,7 @@ test("under every attack, repeating a CLI payment until it succeeds pays once", 
     }
     expect(node.balance, attack.name).toBe(before + 1);
   }
-  expect((await run("tx pending")).out).toContain("No transactions");
+  expect((await run("chain tx pending")).out).toContain("No transactions");
 });
 
 test("without a genesis, the CLI marks a claimed expiry as not verified and does not pay again", async () => {
@@ -210,9 +217,12 @@ test("without a genesis, the CLI marks a claimed expiry as not verified and does
     ]);
   }
   expect(node.balance).toBe(before + 2);
-  expect((await run("tx pending")).out).toContain("pay.transfer");
-  expect(JSON.parse((await run("tx resolve --json")).out)).toMatchObject({ status: "ok", isProven: true });
-  expect((await run("tx pending")).out).toContain("No transactions");
+  expect((await run("chain tx pending")).out).toContain("pay.transfer");
+  expect(JSON.parse((await run("chain tx resolve --json")).out)).toMatchObject({
+    status: "ok",
+    isProven: true,
+  });
+  expect((await run("chain tx pending")).out).toContain("No transactions");
 });
 
 test("concurrent commands with one key pay once, and the key fits no other request", async () => {
@@ -226,8 +236,13 @@ test("concurrent commands with one key pay once, and the key fits no other reque
 test("under every attack, a CLI read either prints the proven truth or fails", async () => {
   const { node, proxy, run, ben, pay } = await startCli();
   const { txid } = JSON.parse((await run(`${pay}0000000 --json`)).out);
-  expect((await run("currency show USD")).code).toBe(EXIT.notFound);
-  const lines = [`pay balance ${ben}`, "participant show ada", "currency show EUR", `tx get ${txid}`];
+  expect((await run("pay currency show USD")).code).toBe(EXIT.notFound);
+  const lines = [
+    `pay balance ${ben}`,
+    "participant show ada",
+    "pay currency show EUR",
+    `chain tx get ${txid}`,
+  ];
   // What follows "Verified" is marked as the node's own report.
   const verifiedPart = (out: string) => /^.*verified/is.exec(out)?.[0];
   for (const line of lines) {

@@ -2,20 +2,12 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  Api,
-  bytesSource,
-  type Fetch,
-  memoryStore,
-  type PublishDesignInput,
-  publishDesign,
-  readMetadata,
-  WorkflowClient,
-  type WorkflowOptions,
-} from "@touchmark/client";
+import { Api, bytesSource, type Fetch } from "@touchmark/client";
 import { directorySpool } from "@touchmark/client/native";
 import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
+import { memoryStore, readMetadata, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { type PublishDesignInput, publishDesign } from "@touchmark/tasks/designs";
 import { expect, test, vi } from "vitest";
 import {
   BOX_TRIANGLES,
@@ -154,15 +146,15 @@ test.concurrent("a remix pays every ancestor, and the lowest price in the error 
     "mia=20%",
   ];
   await as("ada", "design", "publish", save("Cog.stl"), "--price", "2", ...terms);
-  const fine = ["design", "publish", save("Fine cog.stl"), "--price", "4", "--remix-minimum", "1.50"];
+  const fine = ["design", "create", save("Fine cog.stl"), "--price", "4", "--remix-minimum", "1.50"];
   expect(await errorAs("ben", ...fine, "--remix-of", "Cog")).toContain("design approve-remix");
   await as("ada", "design", "approve-remix", "Cog", "--designer", "ben");
   expect(await errorAs("ben", ...fine, "--remix-of", "Cog=20%")).toContain("requires at least 25%");
   await as("ben", ...fine, "--remix-of", "Cog");
-  const pair = ["design", "publish", save("Cog pair.stl"), "--remix-of", "Cog", "--remix-of", "Fine cog"];
+  const pair = ["design", "create", save("Cog pair.stl"), "--remix-of", "Cog", "--remix-of", "Fine cog"];
   expect(await errorAs("ada", ...pair, "--price", "1")).toContain("at least 2.40 EUR");
   const { version } = await as("ada", ...pair, "--price", "2.40");
-  const reprice = ["op", "design", "reprice", "--version", version, "--price", "239"];
+  const reprice = ["chain", "op", "design", "reprice", "--version", version, "--price", "239"];
   expect(await errorAs("ada", ...reprice)).toContain("PARENT_TERMS_UNMET");
   const { out } = await tryAs("cy", "design", "show", "cog pair");
   expect(out).toMatch(/0\.60 EUR to ben for "Fine cog"/);
@@ -237,14 +229,22 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
   expect(await errorAs("cy", "file", "get", contest.evidence, "--out", copy)).toMatch(
     /may not|not allowed|FORBIDDEN/i,
   );
-  await as(arbiter, "file", "get", contest.evidence, "--out", copy);
+  await as(arbiter, "file", "download", contest.evidence, "--out", copy);
   expect(readFileSync(copy, "utf8")).toBe("My sketch");
-  const decision = ["design", "resolve", "Sheave", "--uphold", "--reasons", save("decision.txt", "Copied")];
+  const decision = [
+    "design",
+    "contest",
+    "rule",
+    "Sheave",
+    "--uphold",
+    "--reasons",
+    save("decision.txt", "Copied"),
+  ];
   expect(await errorAs("ben", ...decision)).toContain(`${arbiter} decides`);
   await as(arbiter, ...decision);
   await vi.waitUntil(async () => (await as("cy", "design", "show", "Sheave")).record.wrongful, draw);
   for (const name of ["ada", arbiter])
-    expect(await errorAs(name, "file", "get", "Sheave", "--out", copy)).toContain("may not read");
+    expect(await errorAs(name, "file", "download", "Sheave", "--out", copy)).toContain("may not read");
   await as("ada", "design", "publish", model, "--price", "1");
   const namesake = await tryAs("ben", "design", "publish", save("sheave.step", "ISO"), "--policy", "open");
   expect(namesake).toMatchObject({ code: 0, err: expect.stringContaining('already named "sheave"') });

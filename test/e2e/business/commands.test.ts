@@ -27,30 +27,30 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["peers", "No peers connected"],
   ["events --from 0.0 --limit 60", "currency.minted"],
   ["key list", "alice"],
-  ["tx sign - --as alice", "not valid JSON"],
+  ["chain tx sign - --as alice", "not valid JSON"],
   ["network list", "devnet-"],
-  [`genesis show ${genesis}`, "Complete. Chain id: devnet-"],
-  ["proof get EUR", '"chainId":"devnet-'],
+  [`node genesis show ${genesis}`, "Complete. Chain id: devnet-"],
+  ["chain proof get EUR", '"chainId":"devnet-'],
   ["participant show bob", "VERIFIED"],
-  ["machine list --status ACTIVE", "MK4"],
-  ["standard list", "CURRENT"],
-  ["accreditation list", "certifier"],
-  ["programme list", "PLA"],
-  ["certificate list", "PASS"],
-  ["lot list", "mg"],
+  ["production machine list --status ACTIVE", "MK4"],
+  ["certification standard list", "CURRENT"],
+  ["certification accreditation list", "certifier"],
+  ["certification programme list", "PLA"],
+  ["certification certificate list", "PASS"],
+  ["production lot list", "mg"],
   ["design list", "vers1"],
-  ["kit list", "LIVE"],
-  ["licence list", "ACTIVE"],
-  ["currency show EUR", "decimals"],
-  ["offer list", "OPEN"],
+  ["design kit list", "LIVE"],
+  ["design licence list", "ACTIVE"],
+  ["pay currency show EUR", "decimals"],
+  ["trade offer list", "OPEN"],
   ["order list --status SETTLED", "ordr1"],
-  ["rfq list", "AWARDED"],
-  ["bid list", "RETURNED"],
-  ["job list", "order"],
+  ["trade rfq list", "AWARDED"],
+  ["trade bid list", "RETURNED"],
+  ["production job list", "order"],
   ["unit list --status LIVE", "PASS"],
-  ["seal list", "ACTIVE"],
-  ["proposal list", "No proposals found"],
-  ["op list", "pay.transfer"],
+  ["unit seal list", "ACTIVE"],
+  ["governance proposal list", "No proposals found"],
+  ["chain op list", "pay.transfer"],
 ];
 
 test.each(SMOKE_COMMANDS)("%s prints %s", async (command, expected) => {
@@ -111,9 +111,9 @@ test("an installed part appears in the digital thread of its assembly, with its 
 test("a proof file verifies offline, and is rejected if it is altered or from another chain", async () => {
   const verify = (json: object) => {
     const file = scratchFile("eur.proof", JSON.stringify(json));
-    return devnet.attempt(`proof verify ${file} --trust ${genesis} --node http://127.0.0.1:1`);
+    return devnet.attempt(`chain proof verify ${file} --trust ${genesis} --node http://127.0.0.1:1`);
   };
-  const proof = JSON.parse((await devnet.attempt("proof get EUR")).out);
+  const proof = JSON.parse((await devnet.attempt("chain proof get EUR")).out);
   const { entry } = proof;
   expect(await verify(proof)).toMatchObject({ code: 0, err: "" });
   const altered = { ...entry, value: `${entry.value.slice(0, -2)}c3` };
@@ -122,7 +122,7 @@ test("a proof file verifies offline, and is rejected if it is altered or from an
 });
 
 test("a payment with an idempotency key is made once, however often the command runs", async () => {
-  const pay = "op pay transfer --as carol --currency EUR --amount 7 --once invoice-7 --to";
+  const pay = "chain op pay transfer --as carol --currency EUR --amount 7 --once invoice-7 --to";
   const first = await devnet.json(`${pay} ${accounts.dave}`);
   expect(await devnet.json(`${pay} ${accounts.dave}`)).toEqual({ ...first, isProven: true, isResent: true });
   expect(await devnet.failure(`${pay} ${accounts.alice}`)).toContain("a different request");

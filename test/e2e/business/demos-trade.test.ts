@@ -1,5 +1,5 @@
 import { EXIT } from "@touchmark/cli";
-import { WorkflowClient } from "@touchmark/client";
+import { WorkflowClient } from "@touchmark/tasks";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runDemos, TRADE_DEMOS } from "./support/demos.ts";
 

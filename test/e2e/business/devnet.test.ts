@@ -100,5 +100,5 @@ test("a devnet that was killed at the end of its setup repeats no step", async (
   await devnet.start();
   onTestFinished(() => devnet.stop());
   expect(await devnet.json("pay balance --as cy")).toMatchObject({ free: 1_000_000 });
-  expect((await devnet.run("machine list --json --as mia")).trimEnd().split("\n")).toHaveLength(3);
+  expect((await devnet.run("production machine list --json --as mia")).trimEnd().split("\n")).toHaveLength(3);
 });

@@ -55,7 +55,7 @@ test("a node that exits stops the devnet and its log tail is reported", async ()
 test("init and start forward arguments, output and exit codes to and from the node binary", async () => {
   const home = join(user.directory, "one");
   const [genesis, key] = ["genesis", "key"].map((name) => join(user.directory, name));
-  await user.run("--home", user.directory, "key", "new", "validator", "--insecure-plain-keys");
+  await user.run("--home", user.directory, "key", "create", "validator", "--insecure-plain-keys");
   const file = join(user.directory, "keys/validator.json");
   const missing = await user.run(
     "--home",
@@ -99,12 +99,12 @@ test("init and start forward arguments, output and exit codes to and from the no
   expect(failed).toMatchObject({ code: 4, err: "STORE_IO: the disk is full\n" });
 });
 
-test("audit order forwards its home and range to the node binary and returns its exit code", async () => {
+test("node audit order forwards its home and range to the node binary and returns its exit code", async () => {
   const home = join(user.directory, "one");
-  const good = await user.run("--home", home, "audit", "order");
+  const good = await user.run("--home", home, "node", "audit", "order");
   expect(good).toMatchObject({ code: EXIT.ok, err: "" });
   expect(JSON.parse(good.out)).toEqual({ home });
-  const bad = await user.run("audit", "order", "--home", home, "--from", "3", "--to", "8", "--json");
+  const bad = await user.run("node", "audit", "order", "--home", home, "--from", "3", "--to", "8", "--json");
   expect(bad).toMatchObject({ code: 1, err: "" });
   expect(JSON.parse(bad.out)).toEqual({ home, from: "3", to: "8", json: true });
   expect(await user.run("audit", "disorder")).toMatchObject({ code: EXIT.usage, out: "" });

@@ -88,37 +88,39 @@ test("a newcomer gets money, and keeps it after a cancelled and a completed key 
 });
 
 test("a session and a delegate act only within their scope, and not after it is revoked", async () => {
-  expect(await errorOf("session grant admin --allow participant.rotate --as cy")).toBe("NOT_PERMITTED");
-  await ok("session grant till --allow pay --limit 5EUR --read --as cy");
+  expect(await errorOf("participant session create admin --allow participant.rotate --as cy")).toBe(
+    "NOT_PERMITTED",
+  );
+  await ok("participant session create till --allow pay --limit 5EUR --read --as cy");
   await ok("pay transfer bob 5 EUR --as till");
   expect(await errorOf("pay transfer bob 1 EUR --as till")).toBe("SPENDING_LIMIT");
-  await ok("session revoke till --as cy");
+  await ok("participant session revoke till --as cy");
   expect((await run("pay transfer bob 1 EUR --as till")).code).not.toBe(EXIT.ok);
-  await ok("delegation offer carol --allow pay.transfer --limit 3EUR --as cy");
-  await ok("delegation accept cy --as carol");
+  await ok("participant delegation create carol --allow pay.transfer --limit 3EUR --as cy");
+  await ok("participant delegation accept cy --as carol");
   await ok("pay transfer bob 2 EUR --as carol --for cy");
-  expect(await ok("delegation show cy --as carol")).toMatchObject({
+  expect(await ok("participant delegation show cy --as carol")).toMatchObject({
     status: "ACCEPTED",
     spending: "1.00 EUR",
   });
-  await ok("delegation revoke cy --as carol");
+  await ok("participant delegation revoke cy --as carol");
   expect(await errorOf("pay transfer bob 1 EUR --as carol --for cy")).toBe("NOT_DELEGATED");
 });
 
 test("a credential's document is readable by its subject only, and the issuer can revoke it", async () => {
   const { credential, file } = await ok(
-    `credential issue mia ${save("vat.txt", "VAT 1")} --type VAT --as registrar`,
+    `participant credential create mia ${save("vat.txt", "VAT 1")} --type VAT --as registrar`,
   );
-  await ok(`file get ${file} --out @copy.txt --as mia`);
+  await ok(`file download ${file} --out @copy.txt --as mia`);
   expect(readFileSync(join(directory, "copy.txt"), "utf8")).toBe('"VAT 1"');
-  expect((await run(`file get ${file} --out @stolen.txt --as max`)).code).not.toBe(EXIT.ok);
-  await ok(`credential revoke ${credential} --as registrar`);
-  expect((await run(`credential show ${credential} --as mia`)).out).toContain("REVOKED");
+  expect((await run(`file download ${file} --out @stolen.txt --as max`)).code).not.toBe(EXIT.ok);
+  await ok(`participant credential revoke ${credential} --as registrar`);
+  expect((await run(`participant credential show ${credential} --as mia`)).out).toContain("REVOKED");
 });
 
 test("each form opens the proposal that it describes", async () => {
-  await ok("key new node --insecure-plain-keys");
-  const request = await ok(`validator request ${join(devnet.home, "keys/node.json")} --as certifier`);
+  await ok("key create node --insecure-plain-keys");
+  const request = await ok(`node validator request ${join(devnet.home, "keys/node.json")} --as certifier`);
   const forms = [
     ["set fundBps 200", "Set fundBps to 200"],
     [
@@ -143,17 +145,19 @@ test("each form opens the proposal that it describes", async () => {
     ],
   ];
   for (const [form, action] of forms)
-    expect(await ok(`proposal open ${form} --as operator-0`)).toMatchObject({ action });
+    expect(await ok(`governance proposal create ${form} --as operator-0`)).toMatchObject({ action });
   expect(await ok("participant storage --as dave")).toMatchObject({
     state: expect.stringMatching(/ of 2 GiB$/),
   });
-  expect(await errorOf("proposal open set holdMax 1s --as operator-0")).toBe("USAGE");
-  expect(await errorOf("proposal open set fastPeriods 0 --as operator-0")).toBe("PARAMETER_NOT_SETTABLE");
-  expect(await errorOf("proposal open set holdMax 9d --as ada")).toBe("NOT_A_VALIDATOR");
+  expect(await errorOf("governance proposal create set holdMax 1s --as operator-0")).toBe("USAGE");
+  expect(await errorOf("governance proposal create set fastPeriods 0 --as operator-0")).toBe(
+    "PARAMETER_NOT_SETTABLE",
+  );
+  expect(await errorOf("governance proposal create set holdMax 9d --as ada")).toBe("NOT_A_VALIDATOR");
   // L-52: no test on this chain has hit a bug in a timer.
-  expect(await devnet.run("timer list --as ada")).toContain("No timers are parked.");
+  expect(await devnet.run("governance timer list --as ada")).toContain("No timers are parked.");
   for (const form of ["retry-timers", "refund-timer 1"])
-    expect(await errorOf(`proposal open ${form} --as operator-0`)).toBe("NOT_FOUND");
+    expect(await errorOf(`governance proposal create ${form} --as operator-0`)).toBe("NOT_FOUND");
 });
 
 test("a misleading name is not registered, and a name in another alphabet is shown with its id", async () => {

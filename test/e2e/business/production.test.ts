@@ -30,7 +30,7 @@ async function errorOf(line: string, options?: RunOptions): Promise<string> {
 async function publish(title: string, flags: string): Promise<void> {
   writeFileSync(path(`${title}.step`), `the model of ${title}`);
   await run(
-    `design publish ${path(`${title}.step`)} --title ${title} --price 1 --currency EUR ${flags} --as ada`,
+    `design create ${path(`${title}.step`)} --title ${title} --price 1 --currency EUR ${flags} --as ada`,
   );
 }
 
@@ -44,19 +44,23 @@ beforeAll(async () => {
 afterAll(() => devnet.stop());
 
 test("an order is made by a machine with its own key, inspected, sealed and received", async () => {
-  await run("order place Hub --maker mia --qty 2 --price 10 --terms inspected --inspector ivo --as cy");
-  expect(await errorOf("job start Hub --as mia")).toContain("touchmark order accept");
+  await run("order create Hub --maker mia --qty 2 --price 10 --terms inspected --inspector ivo --as cy");
+  expect(await errorOf("production job start Hub --as mia")).toContain("touchmark order accept");
   await run("order accept Hub --as mia");
   renameSync(join(home, "keys/mia-printer.json"), path("printer.json"));
-  expect(await errorOf("job start Hub --as mia")).toContain("mia-printer is not in your key store");
+  expect(await errorOf("production job start Hub --as mia")).toContain(
+    "mia-printer is not in your key store",
+  );
   renameSync(path("printer.json"), join(home, "keys/mia-printer.json"));
-  expect(await errorOf(`job start Hub --file ${path("Pin.step")} --as mia`)).toContain("CONTENT_MISMATCH");
-  await run("job open Hub --as mia");
-  await run("job start Hub --as mia-printer --read-as mia");
-  expect(await run("job finish Hub --as mia-printer --read-as mia")).toContain(
+  expect(await errorOf(`production job start Hub --file ${path("Pin.step")} --as mia`)).toContain(
+    "CONTENT_MISMATCH",
+  );
+  await run("production job create Hub --as mia");
+  await run("production job start Hub --as mia-printer --read-as mia");
+  expect(await run("production job finish Hub --as mia-printer --read-as mia")).toContain(
     "2 units from 100g of PLA. The job is still open",
   );
-  await run("job close Hub --as mia");
+  await run("production job close Hub --as mia");
 
   expect(await errorOf("unit inspect HUB-1 --measure width=40mm --as mia")).toContain("only ivo can inspect");
   expect(await errorOf("unit inspect HUB-1 --measure width=400mm --as ivo", { typed: ["n"] })).toContain(
@@ -67,12 +71,12 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
     `unit inspect --order Hub --measure width=4cm --report ${path("report.txt")} --as ivo`,
   );
   // The buyer is a reader of the report.
-  await run(`file get ${file} --out ${path("copy.txt")} --as cy`);
-  expect(await errorOf(`file get ${file} --out ${path("stolen.txt")} --as max`)).not.toBe("");
+  await run(`file download ${file} --out ${path("copy.txt")} --as cy`);
+  expect(await errorOf(`file download ${file} --out ${path("stolen.txt")} --as max`)).not.toBe("");
 
-  expect(await run("seal attach --order Hub --as mia")).toContain("inspector must activate");
-  expect(await errorOf("seal activate HUB-1 --as mia")).toContain("you may not activate");
-  await run("seal activate --order Hub --as ivo");
+  expect(await run("unit seal attach --order Hub --as mia")).toContain("inspector must activate");
+  expect(await errorOf("unit seal activate HUB-1 --as mia")).toContain("you may not activate");
+  await run("unit seal activate --order Hub --as ivo");
   await run("order ship Hub --as mia");
   await run("order receive Hub --as cy");
   expect(await run("unit verify HUB-2")).toMatch(/^GENUINE.*design +Hub\nmaker +mia\n/s);
@@ -80,55 +84,57 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
 });
 
 test("a job whose result was never printed is not opened twice", async () => {
-  const line = "job start Pin --stock --qty 2 --as max";
+  const line = "production job start Pin --stock --qty 2 --as max";
   expect(await errorOf(line, { outputError: new Error("disk full") })).toContain("OUTPUT_FAILED");
   expect((await devnet.attempt(line)).err).toContain("started earlier");
   // With two running jobs, the title would be ambiguous.
-  expect(await run("job finish Pin --as max")).toMatch(/PIN-1 .*PIN-2 /s);
+  expect(await run("production job finish Pin --as max")).toMatch(/PIN-1 .*PIN-2 /s);
 });
 
 test("a serial number that two makers use needs --maker", async () => {
-  await run("job start Pin --stock --as mia");
-  await run("job finish Pin --as mia");
+  await run("production job start Pin --stock --as mia");
+  await run("production job finish Pin --as mia");
   expect(await errorOf("unit verify PIN-1")).toMatch(/AMBIGUOUS.*maker mia.*maker max/s);
   expect(await errorOf("unit verify PIN-1 --maker max")).toMatch(/^UNVERIFIED.*^maker +max$/ms);
 });
 
 test("a scan that the ledger refuses for the sender is not a result about the item", async () => {
-  await run("key new unregistered --insecure-plain-keys");
-  const output = await errorOf("seal scan HUB-1 --as unregistered");
+  await run("key create unregistered --insecure-plain-keys");
+  const output = await errorOf("unit seal scan HUB-1 --as unregistered");
   expect(output).toContain("UNKNOWN_SENDER");
   expect(output).not.toMatch(/UNVERIFIED|again|pay/i);
 });
 
 test("activating a cloned chip fails, although the ledger records its response", async () => {
-  await run(`seal issue --out ${path("blank")} --as sealer`);
+  await run(`unit seal create --out ${path("blank")} --as sealer`);
   const chip = join(path("blank"), readdirSync(path("blank"))[0] ?? "");
   mkdirSync(path("clone"));
   copyFileSync(chip, path("clone/chip.json"));
-  await run(`seal attach PIN-2 --chip ${chip} --as max`);
-  expect(await errorOf(`seal activate PIN-2 --chip ${path("clone/chip.json")} --as ivo`)).toContain(
+  await run(`unit seal attach PIN-2 --chip ${chip} --as max`);
+  expect(await errorOf(`unit seal activate PIN-2 --chip ${path("clone/chip.json")} --as ivo`)).toContain(
     "suspected clone",
   );
-  await run("seal rule PIN-2 --finding genuine --as arbiter");
-  expect(await run(`seal scan --chip ${chip} --as cy`)).toMatch(/^GENUINE/);
+  await run("unit seal rule PIN-2 --finding genuine --as arbiter");
+  expect(await run(`unit seal scan --chip ${chip} --as cy`)).toMatch(/^GENUINE/);
 });
 
 test("accepting a machine replaces the key that its previous owner knows", async () => {
-  expect(await devnet.json("machine register SLS-1 --model P4 --process sls --as max")).toMatchObject({
+  expect(
+    await devnet.json("production machine create SLS-1 --model P4 --process sls --as max"),
+  ).toMatchObject({
     key: "sls-1",
   });
-  await run("machine transfer SLS-1 --to mia --as max");
-  expect(await devnet.json("machine accept SLS-1 --as mia")).toMatchObject({ key: "sls-1-2" });
-  expect(await errorOf("job start Pin --stock --as mia")).toMatch(/2 machines fit.*SLS-1/s);
+  await run("production machine transfer SLS-1 --to mia --as max");
+  expect(await devnet.json("production machine accept SLS-1 --as mia")).toMatchObject({ key: "sls-1-2" });
+  expect(await errorOf("production job start Pin --stock --as mia")).toMatch(/2 machines fit.*SLS-1/s);
 });
 
 test("a request that fails its checks stores no document", async () => {
   writeFileSync(path("text.txt"), "a standard");
-  expect(await errorOf(`standard publish X-1 --document ${path("text.txt")} --as ben`)).toContain(
-    "ROLE_MISSING",
-  );
-  expect(await errorOf("standard publish X-1 --audit-max-age 0s --as bureau")).toContain(
+  expect(
+    await errorOf(`certification standard create X-1 --document ${path("text.txt")} --as ben`),
+  ).toContain("ROLE_MISSING");
+  expect(await errorOf("certification standard create X-1 --audit-max-age 0s --as bureau")).toContain(
     "invalid --audit-max-age",
   );
   expect(await run("file list --of ben --as ben")).not.toContain("text/plain");

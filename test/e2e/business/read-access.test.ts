@@ -207,11 +207,11 @@ test("L-32 guessing amounts against every digest from the crawl succeeds only wi
 
 test("the CLI shows a design's offer to its parties only, and explains why an RFQ has no best price", async () => {
   const [[design = ""], [rfq = ""]] = await Promise.all([world.list("designs", "ben"), world.list("rfqs")]);
-  const offer = (as: string) => devnet.attempt(`design show-offer ${design} --as ${as} --json`);
+  const offer = (as: string) => devnet.attempt(`design sale show ${design} --as ${as} --json`);
   expect(await offer("ben")).toMatchObject({ code: 0, out: expect.stringContaining(`${DESIGN_PRICE}`) });
   const denied = await offer(RIVAL);
   expect(denied.out + denied.err).toContain("ACCESS_DENIED");
-  expect(await devnet.attempt(`rfq best-price ${rfq} --as ${RIVAL}`)).toMatchObject({
+  expect(await devnet.attempt(`trade rfq best-price ${rfq} --as ${RIVAL}`)).toMatchObject({
     code: 0,
     out: expect.stringContaining("No price"),
   });
@@ -220,8 +220,8 @@ test("the CLI shows a design's offer to its parties only, and explains why an RF
 test("without signing in, only the unencrypted files of a published design can be downloaded", async () => {
   const path = scratchFile("flange.step", "ISO-10303-21; a flange");
   const before = await world.list("files");
-  await devnet.run(`design publish ${path} --title Flange --policy licensed --price 1 --as ben`);
-  await devnet.run(`file put ${devnet.home}/genesis.json --public --as ben`);
+  await devnet.run(`design create ${path} --title Flange --policy licensed --price 1 --as ben`);
+  await devnet.run(`file create ${devnet.home}/genesis.json --public --as ben`);
   const added = (await world.list("files")).filter((it) => !before.includes(it));
   const answers = await Promise.all(added.map((it) => world.get(ANONYMOUS, `/v1/files/${it}/content`)));
   expect(answers.map((it) => it.status).sort()).toEqual([200, 401, 401]);

@@ -7,32 +7,25 @@ import { join } from "node:path";
 import { type Actors, equipMaker, giveMoney } from "@touchmark/cli";
 import {
   Amount,
-  acceptLot,
-  awardedOrder,
   bytesSource,
   DAY,
   Duration,
   idToText,
   jobs,
   lots,
-  offerLot,
   orderOutcomes,
   orders,
   parseMaterial,
   parseMeasurement,
-  participantName,
-  publishDesign,
-  publishRfq,
-  readBids,
   readModel,
-  readOrderParts,
-  receiveOrder,
-  registerLot,
   rfqs,
   SECOND,
-  type WorkflowClient,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import { publishDesign } from "@touchmark/tasks/designs";
+import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
+import { awardedOrder, publishRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";

@@ -24,16 +24,16 @@ test("the CLI signs in for private reads, and explains a missing key and a denia
   expect(await devnet.attempt("order list --as alice")).toMatchObject({ code: 0, err: "" });
   expect(await devnet.attempt("order list")).toEqual(denied("--as NAME"));
   expect(await devnet.attempt("pay balance cy --as bob")).toEqual(denied("--api-key-file"));
-  await devnet.run("key new sign-in-outsider --insecure-plain-keys");
+  await devnet.run("key create sign-in-outsider --insecure-plain-keys");
   expect(await devnet.attempt("order list --as sign-in-outsider")).toEqual(denied("not registered"));
 });
 
 test("a filtered read signs in if it can, and otherwise warns that records are left out", async () => {
   const { id } = await devnet.json("participant show bob");
-  const { txid } = await devnet.json(`op pay transfer --to ${id} --currency EUR --amount 1 --as sue`);
-  const signedIn = await devnet.attempt(`tx get ${txid} --as sue --json`);
+  const { txid } = await devnet.json(`chain op pay transfer --to ${id} --currency EUR --amount 1 --as sue`);
+  const signedIn = await devnet.attempt(`chain tx get ${txid} --as sue --json`);
   expect(signedIn).toMatchObject({ code: 0, err: "", out: expect.stringContaining("pay.transfer") });
-  const anonymous = await devnet.attempt(`tx get ${txid} --json`);
+  const anonymous = await devnet.attempt(`chain tx get ${txid} --json`);
   expect(anonymous).toMatchObject({ code: 0, err: expect.stringContaining("NOT_SIGNED_IN") });
   expect(anonymous.out).not.toContain("pay.transfer");
 });
@@ -44,9 +44,9 @@ test("the passphrase is needed only for the first private read, and a rejected t
   await devnet.run("key import carol -", { env: { ...env, TOUCHMARK_PASSPHRASE: "secret" }, input });
   const withPassphrase = { env, typed: ["secret"] };
   const withoutPassphrase = { env, typed: [] };
-  await devnet.run("currency show EUR", withoutPassphrase);
+  await devnet.run("pay currency show EUR", withoutPassphrase);
   await devnet.run("order list", withPassphrase);
-  await devnet.run("job list", withoutPassphrase);
+  await devnet.run("production job list", withoutPassphrase);
 
   const tokens = join(env.TOUCHMARK_HOME, "tokens");
   const file = join(tokens, readdirSync(tokens).join());
@@ -57,23 +57,23 @@ test("the passphrase is needed only for the first private read, and a rejected t
 });
 
 test("a token from auth token works with any HTTP client", async () => {
-  const { out } = await devnet.attempt("auth token --as alice");
+  const { out } = await devnet.attempt("key token --as alice");
   const headers = { authorization: `Bearer ${out.trim()}` };
   expect((await fetch(`${url}/v1/orders`)).status).toBe(401);
   expect((await fetch(`${url}/v1/orders`, { headers })).status).toBe(200);
 });
 
 test("an API key reads as the operator until it is revoked", async () => {
-  const admin = (line: string) => devnet.attempt(`admin api-key ${line} --home ${home}/node-0`);
+  const admin = (line: string) => devnet.attempt(`node admin api-key ${line} --home ${home}/node-0`);
   const { out: apiKey } = await admin("issue sign-in-erp");
   const file = scratchFile("erp.key", apiKey);
   expect((await admin("list")).out).toContain("sign-in-erp");
-  expect((await devnet.attempt("peers --as alice")).code).toBe(EXIT_DENIED);
-  await devnet.run(`peers --api-key-file ${file}`);
+  expect((await devnet.attempt("chain peers --as alice")).code).toBe(EXIT_DENIED);
+  await devnet.run(`chain peers --api-key-file ${file}`);
   await devnet.run("peers", { env: { TOUCHMARK_API_KEY: apiKey } });
-  expect((await devnet.attempt(`peers --api-key-file ${home}/keys/alice.json`)).code).toBe(EXIT_USAGE);
+  expect((await devnet.attempt(`chain peers --api-key-file ${home}/keys/alice.json`)).code).toBe(EXIT_USAGE);
   expect((await admin("revoke sign-in-erp")).code).toBe(0);
-  expect(await devnet.attempt(`peers --api-key-file ${file}`)).toEqual(denied("API_KEY_INVALID"));
+  expect(await devnet.attempt(`chain peers --api-key-file ${file}`)).toEqual(denied("API_KEY_INVALID"));
   expect(readFileSync(join(home, "logs", "node-0.log"), "utf8")).not.toContain(apiKey.trim());
 });
 

@@ -15,18 +15,18 @@ async function free(name: string): Promise<number> {
 }
 
 async function make(order: string | undefined): Promise<void> {
-  await devnet.run(`job start ${order} --as mia`);
-  await devnet.run(`job finish ${order} --as mia`);
+  await devnet.run(`production job start ${order} --as mia`);
+  await devnet.run(`production job finish ${order} --as mia`);
 }
 
 beforeAll(async () => {
   const terms = "--title Gear --price 1 --currency EUR --policy licensed";
-  await devnet.run(`design publish ${scratchFile("gear.step", "gear")} ${terms} --as ada`);
+  await devnet.run(`design create ${scratchFile("gear.step", "gear")} ${terms} --as ada`);
 });
 
 test("a mistake or a declined summary moves no money, and the error names the fix", async () => {
   const before = await free("cy");
-  const place = "order place Gear --maker max --as cy";
+  const place = "order create Gear --maker max --as cy";
   const terms = scratchFile("terms.yaml", "bond: 5%\nreview-window: 400d\n");
   for (const [flags, expected] of [
     ["", /no open offer.*--price.*rfq publish/s],
@@ -44,26 +44,26 @@ test("a mistake or a declined summary moves no money, and the error names the fi
 
 test("an order whose output was lost is not placed again", async () => {
   const before = await free("cy");
-  const line = "order place Gear --maker max --price 20 --as cy";
+  const line = "order create Gear --maker max --price 20 --as cy";
   expect((await devnet.attempt(line, { outputError: new Error("broken pipe") })).code).not.toBe(0);
   await devnet.run(line);
   expect(await free("cy")).toBe(before - 2_100);
-  await devnet.run("order decline Gear --as max");
+  await devnet.run("order reject Gear --as max");
   expect(await free("cy")).toBe(before);
 });
 
 test("a firm offer with a carrier and seals pays each party what the summary showed", async () => {
   const terms = "--terms sealed --carrier carl --payments '3 to ben on delivery'";
-  await devnet.run(`offer publish Gear --price 10 --qty 2 --firm ${terms} --as mia`);
+  await devnet.run(`trade offer create Gear --price 10 --qty 2 --firm ${terms} --as mia`);
   const before = await Promise.all(["mia", "ada", "ben"].map(free));
-  const summary = await devnet.run("order place Gear --maker mia --qty 2 --as cy");
+  const summary = await devnet.run("order create Gear --maker mia --qty 2 --as cy");
   expect(summary).toMatch(
     /mia \(maker\) +17.70.*ada \(royalty\) +2.00.*ben \(on delivery\) +3.00.*ACCEPTED/s,
   );
-  // The order has no licence, so `job start` must take one.
+  // The order has no licence, so `production job start` must take one.
   await make("Gear");
   expect(await devnet.failure("order ship Gear --as mia")).toContain("touchmark seal attach --order");
-  await devnet.run("seal attach --order Gear --as mia");
+  await devnet.run("unit seal attach --order Gear --as mia");
   await devnet.run("order ship Gear --as mia");
   expect(await devnet.failure("order receive Gear --as cy")).toContain(
     "carl must run `touchmark order deliver",
@@ -75,22 +75,22 @@ test("a firm offer with a carrier and seals pays each party what the summary sho
 });
 
 test("a tampered seal stops the payment, and only the parties can read the evidence", async () => {
-  const order = await create("order", "order place Gear --maker mia --price 10 --terms sealed --as cy");
+  const order = await create("order", "order create Gear --maker mia --price 10 --terms sealed --as cy");
   await devnet.run(`order accept ${order} --as mia`);
   await make(order);
-  const seal = /seal1\w+/.exec(await devnet.run(`seal attach --order ${order} --json --as mia`))?.[0];
+  const seal = /seal1\w+/.exec(await devnet.run(`unit seal attach --order ${order} --json --as mia`))?.[0];
   await devnet.run(`order ship ${order} --as mia`);
-  const { uid } = JSON.parse(await devnet.run(`seal show ${seal} --json --as mia`)).record;
+  const { uid } = JSON.parse(await devnet.run(`unit seal show ${seal} --json --as mia`)).record;
   const chips = readdirSync(join(devnet.home, "chips")).map((it) => join(devnet.home, "chips", it));
-  await devnet.run(`chip tamper ${chips.find((it) => readFileSync(it, "utf8").includes(uid))}`);
+  await devnet.run(`unit chip tamper ${chips.find((it) => readFileSync(it, "utf8").includes(uid))}`);
   expect(await devnet.failure(`order receive ${order} --as cy`)).toContain("NOT_GENUINE");
   await devnet.run(`order note ${order} --message 'The loop was cut' --as cy`);
   const { record, documents } = JSON.parse(await devnet.run(`order show ${order} --json --as arbiter`));
   expect(record).toMatchObject({ status: "DISPUTED", received: [] });
   const out = join(scratchDirectory(), "note.txt");
-  await devnet.failure(`file get ${documents[0].file} --out ${out} --as max`);
+  await devnet.failure(`file download ${documents[0].file} --out ${out} --as max`);
   expect(existsSync(out)).toBe(false);
-  await devnet.run(`file get ${documents[0].file} --out ${out} --as arbiter`);
+  await devnet.run(`file download ${documents[0].file} --out ${out} --as arbiter`);
   expect(readFileSync(out, "utf8")).toMatch(/^The loop was cut\n\nReference: [0-9a-f]{32}\n$/);
   await devnet.run(`order rule ${order} --winner buyer --reason Tampered --as arbiter`);
   await devnet.run(`order propose ${order} --settle --as mia`);
@@ -101,7 +101,7 @@ test("a tampered seal stops the payment, and only the parties can read the evide
 });
 
 test("order show lists the amounts of a ruling, then those of the settlement that replaces it, and not the agreed split", async () => {
-  const order = await create("order", "order place Gear --maker mia --price 10 --as cy");
+  const order = await create("order", "order create Gear --maker mia --price 10 --as cy");
   await devnet.run(`order accept ${order} --as mia`);
   await make(order);
   await devnet.run(`order ship ${order} --as mia`);
@@ -125,7 +125,7 @@ test("order show lists the amounts of a ruling, then those of the settlement tha
 });
 
 test("custody alone is not accepted when it would release the payment", async () => {
-  const order = await create("order", "order place Gear --maker mia --price 10 --inspector ivo --as cy");
+  const order = await create("order", "order create Gear --maker mia --price 10 --inspector ivo --as cy");
   await devnet.run(`order accept ${order} --as mia`);
   await make(order);
   expect(await devnet.failure(`order ship ${order} --as mia`)).toContain(
@@ -140,47 +140,53 @@ test("custody alone is not accepted when it would release the payment", async ()
 test("a sealed bid is checked before it is committed, and is not revealed while bidding is open", async () => {
   const rfq = await create(
     "rfq",
-    "rfq publish Gear --max-price 10 --sealed --process fdm --certified DEV-1 --as cy",
+    "trade rfq create Gear --max-price 10 --sealed --process fdm --certified DEV-1 --as cy",
   );
-  expect(await devnet.failure(`rfq bid ${rfq} --price 9 --as mia`)).toContain("certification to DEV-1");
-  await devnet.run(`rfq cancel ${rfq} --as cy`);
-  await devnet.run("rfq publish Gear --max-price 10 --sealed --process fdm --as cy");
-  expect(await devnet.failure("rfq bid Gear --price 10.01 --as mia")).toContain("Bid at most 10.00 EUR");
-  expect(await devnet.failure("rfq bid Gear --price 0.50 --as mia")).toContain("PRICE_TOO_LOW");
-  expect(await devnet.failure("rfq bid Gear --price 9 --due 15d --as mia")).toContain("QUOTE_OUT_OF_BOUNDS");
-  await devnet.run("rfq bid Gear --price 9 --as mia");
-  expect(await devnet.failure("rfq bid Gear --price 8 --as mia")).toContain("cannot be changed");
-  expect(await devnet.failure("rfq reveal Gear --as mia")).toMatch(/^TOO_EARLY: bidding is open until/);
-  expect(await devnet.run("rfq show Gear --as cy")).toMatch(/mia +sealed/);
-  expect(await devnet.run("rfq show Gear --as max")).toContain("No bids to show.");
-  expect(await devnet.run("rfq cancel Gear --as cy")).toMatch(/bidders \(1 so far\) +1.00 EUR/);
+  expect(await devnet.failure(`trade bid create ${rfq} --price 9 --as mia`)).toContain(
+    "certification to DEV-1",
+  );
+  await devnet.run(`trade rfq cancel ${rfq} --as cy`);
+  await devnet.run("trade rfq create Gear --max-price 10 --sealed --process fdm --as cy");
+  expect(await devnet.failure("trade bid create Gear --price 10.01 --as mia")).toContain(
+    "Bid at most 10.00 EUR",
+  );
+  expect(await devnet.failure("trade bid create Gear --price 0.50 --as mia")).toContain("PRICE_TOO_LOW");
+  expect(await devnet.failure("trade bid create Gear --price 9 --due 15d --as mia")).toContain(
+    "QUOTE_OUT_OF_BOUNDS",
+  );
+  await devnet.run("trade bid create Gear --price 9 --as mia");
+  expect(await devnet.failure("trade bid create Gear --price 8 --as mia")).toContain("cannot be changed");
+  expect(await devnet.failure("trade bid reveal Gear --as mia")).toMatch(/^TOO_EARLY: bidding is open until/);
+  expect(await devnet.run("trade rfq show Gear --as cy")).toMatch(/mia +sealed/);
+  expect(await devnet.run("trade rfq show Gear --as max")).toContain("No bids to show.");
+  expect(await devnet.run("trade rfq cancel Gear --as cy")).toMatch(/bidders \(1 so far\) +1.00 EUR/);
 });
 
 test("holds, redemptions and minting move decimal amounts", async () => {
   const before = await free("ben");
-  const hold = await create("hold", "pay hold ben 5 --releaser ivo --as cy");
-  await devnet.run(`pay release ${hold} 1.25 --as ivo`);
-  expect(await devnet.run(`pay show ${hold} --as ben`)).toContain("3.75 EUR");
-  await devnet.run(`pay void ${hold} --as ben`);
+  const hold = await create("hold", "pay hold create ben 5 --releaser ivo --as cy");
+  await devnet.run(`pay hold release ${hold} 1.25 --as ivo`);
+  expect(await devnet.run(`pay hold show ${hold} --as ben`)).toContain("3.75 EUR");
+  await devnet.run(`pay hold cancel ${hold} --as ben`);
   const redemption = await create("hold", "pay redeem 2 EUR --to IBAN --as ben");
-  expect(await devnet.run(`pay show ${redemption} --as bank`)).toContain("file1");
-  await devnet.run(`currency honour ${redemption} --as bank`);
+  expect(await devnet.run(`pay hold show ${redemption} --as bank`)).toContain("file1");
+  await devnet.run(`pay currency honour ${redemption} --as bank`);
   await devnet.run(
-    `currency attest 90000000 --report ${scratchFile("reserves.txt", "audited")} --as attestor`,
+    `pay currency attest 90000000 --report ${scratchFile("reserves.txt", "audited")} --as attestor`,
   );
-  await devnet.run("currency mint ben 0.05 --as bank");
-  await devnet.run(`currency freeze ben --legal-order ${scratchFile("order.txt", "frozen")} --as bank`);
+  await devnet.run("pay currency mint ben 0.05 --as bank");
+  await devnet.run(`pay currency freeze ben --legal-order ${scratchFile("order.txt", "frozen")} --as bank`);
   expect(await devnet.failure("pay transfer cy 1 --as ben")).toContain("FROZEN");
-  await devnet.run("currency unfreeze ben --as bank");
+  await devnet.run("pay currency unfreeze ben --as bank");
   expect(await free("ben")).toBe(before + 125 - 200 + 5);
 });
 
 test("a price that rises while the user reads the summary is not paid", async () => {
-  await devnet.run(`design publish ${scratchFile("cam.step", "cam")} --title Cam --price 1 --as ben`);
+  await devnet.run(`design create ${scratchFile("cam.step", "cam")} --title Cam --price 1 --as ben`);
   const before = [await free("max"), await free("cy")];
   const commands = [
-    "job start Cam --stock --qty 2 --as max",
-    "order place Cam --maker mia --price 12 --as cy",
+    "production job start Cam --stock --qty 2 --as max",
+    "order create Cam --maker mia --price 12 --as cy",
   ];
   for (const [at, line] of commands.entries()) {
     const whileAsked = () => devnet.run(`design reprice Cam --price ${at + 5} --as ben`);
@@ -190,8 +196,8 @@ test("a price that rises while the user reads the summary is not paid", async ()
 });
 
 test("an ambiguous title lists the designer and the royalty of each design", async () => {
-  await devnet.run(`design publish ${scratchFile("copy.step", "copy")} --title Cam --price 9 --as ada`);
-  const error = await devnet.failure("order place Cam --maker mia --price 12 --as cy");
+  await devnet.run(`design create ${scratchFile("copy.step", "copy")} --title Cam --price 9 --as ada`);
+  const error = await devnet.failure("order create Cam --maker mia --price 12 --as cy");
   expect(error).toMatch(/by ada +royalty 9.00 EUR/);
   expect(error).toMatch(/by ben +royalty 6.00 EUR/);
 });

@@ -2,10 +2,11 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { giveMoney } from "@touchmark/cli";
-import { Api, op, resolveParticipant, trustGenesis, WorkflowClient } from "@touchmark/client";
+import { Api, op, trustGenesis } from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { balances, channels } from "@touchmark/state";
+import { resolveParticipant, WorkflowClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
 import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";

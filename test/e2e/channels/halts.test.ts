@@ -1,15 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Actors, nodeHome } from "@touchmark/cli";
-import {
-  type ChannelClients,
-  depositToChannel,
-  openProposal,
-  Relayer,
-  transferMoney,
-  voteOnProposal,
-  withdrawFromChannel,
-} from "@touchmark/client";
 import { Amount, bytesToHex } from "@touchmark/core";
 import { runNode } from "@touchmark/node";
 import {
@@ -23,6 +14,14 @@ import {
   SINGLETON_KEY,
   validatorSet,
 } from "@touchmark/state";
+import {
+  type ChannelClients,
+  depositToChannel,
+  Relayer,
+  withdrawFromChannel,
+} from "@touchmark/tasks/channels";
+import { openProposal, voteOnProposal } from "@touchmark/tasks/governance";
+import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ChannelNetwork } from "./support/channel-network.ts";
 

@@ -134,7 +134,7 @@ test("a deposit that is repeated after kill -9 is sent once", async () => {
 test("a relayer with a session key continues after kill -9, and serves metrics", async () => {
   for (const where of ["", " --channel supply"])
     await succeeds(
-      `session grant relayer --allow ${RELAY_OPERATIONS} --read --expires 30d --as mia -y${where}`,
+      `participant session create relayer --allow ${RELAY_OPERATIONS} --read --expires 30d --as mia -y${where}`,
     );
   // The first port of a range holds the claim.
   const port = (await claimPorts()) + 1;
@@ -172,7 +172,7 @@ test("members close the channel and divide its pool, also without its nodes", as
   expect(await succeeds("channel relay supply --as max")).toContain("the channel is closed");
 
   await fails("channel settle supply --by-balances --as max -y", "--channel-api-key-file");
-  const issued = await succeeds("admin api-key issue settlement --channel supply");
+  const issued = await succeeds("node admin api-key issue settlement --channel supply");
   const keyFile = join(network.home, "settlement.key");
   writeFileSync(keyFile, /tmk_[0-9a-f]+/.exec(issued)?.[0] ?? "");
   await succeeds(`channel settle supply --by-balances --channel-api-key-file ${keyFile} --as max -y`);
@@ -214,7 +214,7 @@ async function openSilentChannel(anchorTimeout: Duration): Promise<string> {
 
 test("one member closes a channel that never anchors, and the arbiter divides its pool", async () => {
   for (const name of ["channelGrace", "payoutAgreementTerm"])
-    await succeeds(`proposal open set ${name} 1s --as operator-0 -y`);
+    await succeeds(`governance proposal create set ${name} 1s --as operator-0 -y`);
   const show = () => succeeds("channel show silent --as arbiter");
   await expect.poll(show, PATIENT).toContain("The anchor timeout has passed");
   await fails("channel close silent --request --as mia -y", "only sue can");

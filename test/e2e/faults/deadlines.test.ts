@@ -27,21 +27,23 @@ afterAll(() => devnet.stop());
 
 test("L-52 L-53 an operator lists a timer that hit a bug, retries it and refunds its money", async () => {
   const free = async () => (await devnet.json<{ free: number }>("pay balance --as cy")).free;
-  const parked = () => devnet.run("timer list --as operator-0");
+  const parked = () => devnet.run("governance timer list --as operator-0");
   const before = await free();
   // On a slow host, the hold can expire before it is placed.
-  await vi.waitFor(() => devnet.run("pay hold ben 5 --expires 2s --as cy"), POLLING);
+  await vi.waitFor(() => devnet.run("pay hold create ben 5 --expires 2s --as cy"), POLLING);
   await expect.poll(parked, POLLING).toMatch(/^ *1 .*pay.holdExpires/m);
-  await devnet.run("proposal open retry-timers --wait --as operator-0");
+  await devnet.run("governance proposal create retry-timers --wait --as operator-0");
   await expect.poll(parked, POLLING).toMatch(/^ *2 .*pay.holdExpires/m);
   expect(await free()).toBe(before - 500);
-  await devnet.run("proposal open refund-timer 2 --wait --as operator-0");
+  await devnet.run("governance proposal create refund-timer 2 --wait --as operator-0");
   expect(await parked()).toContain("No timers are parked.");
   expect(await free()).toBe(before);
 });
 
 test("L-58 a vote pauses the deadlines", async () => {
-  expect(await devnet.json("proposal open pause-deadlines 1h --wait --as operator-0")).toMatchObject({
+  expect(
+    await devnet.json("governance proposal create pause-deadlines 1h --wait --as operator-0"),
+  ).toMatchObject({
     action: "Pause every period for a response for 1h",
     status: "EXECUTED",
   });
@@ -49,11 +51,11 @@ test("L-58 a vote pauses the deadlines", async () => {
 
 test("L-54 after four days down, the buyer can dispute an order with a three-day review window", async () => {
   const design = `${scratchFile("cam.step", "cam")} --title Cam --price 1 --currency EUR --policy licensed`;
-  await devnet.run(`design publish ${design} --as ada`);
+  await devnet.run(`design create ${design} --as ada`);
   const { order } = await devnet.json(
-    "order place Cam --maker mia --price 20 --review-window 3d --carrier carl --as cy",
+    "order create Cam --maker mia --price 20 --review-window 3d --carrier carl --as cy",
   );
-  for (const step of ["order accept", "job start", "job finish", "order ship"])
+  for (const step of ["order accept", "production job start", "production job finish", "order ship"])
     await devnet.run(`${step} ${order} --as mia`);
   expect(await devnet.run(`order deliver ${order} --as carl`)).toContain("DELIVERED");
   await devnet.stop();

@@ -10,23 +10,16 @@ import {
   decryptBytes,
   decryptShare,
   type Fetch,
-  fetchFile,
-  memoryStore,
   newEncryptionKeyPair,
   type Op,
   op,
   readAllBytes,
   receiveShare,
-  resolve,
-  resolveFile,
   respondWith,
   sharesResponse,
   signerOf,
   splitKey,
-  storeFile,
   trustGenesis,
-  WorkflowClient,
-  type WorkflowOptions,
 } from "@touchmark/client";
 import {
   currentEncryptionKey,
@@ -36,6 +29,8 @@ import {
 } from "@touchmark/client/native";
 import { equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
 import { balances, fileCustody, fileRequests, files, keys, licences, standards } from "@touchmark/state";
+import { memoryStore, resolve, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { pidOfNode } from "../../support/node-pid.ts";
@@ -77,7 +72,7 @@ async function cli(name: string, ...words: readonly string[]) {
 
 async function expectToRead(name: string, ...flags: readonly string[]) {
   const out = pathOf(`${randomBytes(4).toString("hex")}.stl`);
-  const result = await cli(name, "file", "get", TITLE, "--out", out, ...flags);
+  const result = await cli(name, "file", "download", TITLE, "--out", out, ...flags);
   expect(readFileSync(out, "utf8")).toBe(DESIGN);
   return result;
 }
@@ -131,7 +126,7 @@ afterAll(async () => {
 
 test("F-7 a maker who declines the fee signs nothing and gets no file", async () => {
   const env = { TOUCHMARK_HOME: home, TOUCHMARK_NODE: devnet.url };
-  const words = ["file", "get", TITLE, "--out", pathOf("declined.stl"), "--as", "mia"];
+  const words = ["file", "download", TITLE, "--out", pathOf("declined.stl"), "--as", "mia"];
   const { code, err } = await user.runIn({ env, typed: ["n"] }, ...words);
   expect(err).toMatch(/You pay ada \(access fee\) +5\.00 EUR/);
   expect([code === 0, existsSync(pathOf("declined.stl"))]).toEqual([false, false]);
@@ -265,7 +260,7 @@ test("F-6 a file that is restricted to machines opens only with the key in the m
 
 test("F-8 F-10 the buyer of a design checks its key, rekeys its file, and a licence holder still reads it", async () => {
   const before = await custodyOfDesign();
-  const offer = ["design", "offer", TITLE, "--to", "ben", "--price", "0"];
+  const offer = ["design", "sale", "create", TITLE, "--to", "ben", "--price", "0"];
   await cli("ada", ...offer);
   expect((await custodyOfDesign()).custody.ownerCopies).toEqual(before.custody.ownerCopies);
   expect((await tryCli("ben", "design", "accept", TITLE)).err).toContain("gives you no key that decrypts");

@@ -3,7 +3,8 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, Api, bytesToHex, files, op, resolveFile } from "@touchmark/client";
+import { Amount, Api, bytesToHex, files, op } from "@touchmark/client";
+import { resolveFile } from "@touchmark/tasks/files";
 import { afterAll, expect, test, vi } from "vitest";
 import { privateDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
@@ -26,13 +27,13 @@ afterAll(async () => {
 
 async function readAs(name: string, file: string): Promise<string> {
   const out = join(scratchDirectory(), "copy");
-  await devnet.run(`file get ${file} --out ${out} --as ${name}`, successor);
+  await devnet.run(`file download ${file} --out ${out} --as ${name}`, successor);
   return readFileSync(out, "utf8");
 }
 
 /** The status command first compares the node's files with the ledger. */
 function sweepSuccessor() {
-  return devnet.json(`admin file status --home ${successorHome}`);
+  return devnet.json(`node admin file status --home ${successorHome}`);
 }
 
 /** The validator set changes only after further blocks, so this makes payments while it waits. */
@@ -56,26 +57,26 @@ async function replaceValidator(): Promise<void> {
   await vi.waitUntil(() => existsSync(key), PATIENTLY);
   const request = scratchFile(
     "request.json",
-    (await devnet.attempt(`validator request ${key} --as certifier`)).out,
+    (await devnet.attempt(`node validator request ${key} --as certifier`)).out,
   );
-  await devnet.run(`proposal open add-validator ${request} --wait --as operator-0`);
+  await devnet.run(`governance proposal create add-validator ${request} --wait --as operator-0`);
   await untilValidators(2);
   // The old validator must not leave with the only copy of a file.
   await vi.waitFor(async () => expect(await sweepSuccessor()).toMatchObject({ missing: 0 }), PATIENTLY);
-  const opened = await devnet.run("proposal open remove-validator operator-0 --as operator-0");
+  const opened = await devnet.run("governance proposal create remove-validator operator-0 --as operator-0");
   expect(opened).toMatch(
     /Of (\d+) encrypted files, \1 would have fewer than k \+ f .* and \1 fewer than the k/,
   );
-  await devnet.run("proposal vote operator-0 yes --wait --as certifier");
+  await devnet.run("governance proposal vote operator-0 yes --wait --as certifier");
   await untilValidators(1);
 }
 
 test("F-10 N-199 after every custodian and the owner's key have been replaced, one command restores the licensees' access", async () => {
-  await devnet.run(`design publish ${scratchFile("vane.step", DESIGN)} --title Vane --price 1 --as ben`);
-  await devnet.run("design offer Vane --to ada --price 0 --as ben");
-  await devnet.run("design accept Vane --unchecked --as ada");
-  await devnet.run(`file put ${scratchFile("notes.txt", "notes")} --as ada`);
-  await devnet.run(`file put ${scratchFile("log.txt", "log")} --as mia`);
+  await devnet.run(`design create ${scratchFile("vane.step", DESIGN)} --title Vane --price 1 --as ben`);
+  await devnet.run("design sale create Vane --to ada --price 0 --as ben");
+  await devnet.run("design sale accept Vane --unchecked --as ada");
+  await devnet.run(`file create ${scratchFile("notes.txt", "notes")} --as ada`);
+  await devnet.run(`file create ${scratchFile("log.txt", "log")} --as mia`);
   const rotated = await devnet.attempt("participant rotate --yes --as ada");
   expect(rotated).toMatchObject({ code: 0, err: expect.stringContaining("The old key still decrypts") });
   await replaceValidator();
@@ -119,7 +120,7 @@ test("F-11 a file that is encrypted again keeps its readers, and the node delete
 });
 
 test("F-11 a file that must keep its bytes is reported, and does not stop the others", async () => {
-  await devnet.run("design offer Vane --to ben --price 1 --as ada", successor);
+  await devnet.run("design sale create Vane --to ben --price 1 --as ada", successor);
   const { err } = await devnet.attempt("file reencrypt --all --as ada", successor);
   expect(err).toMatch(/1 of 2 files could not be changed.*its design is on offer/s);
 });

@@ -90,15 +90,21 @@ test("F-2 F-3 500 MB go up and down in under 200 MB of extra memory, resume afte
     return Number(new RegExp(`transferred_bytes_total{kind="${kind}"} (\\d+)`).exec(metrics)?.[1] ?? 0) / MB;
   }
 
-  const smallPut = await runCli(cluster, ["file", "put", pathOf("small")]);
-  const smallGet = await runCli(cluster, ["file", "get", fileOf(smallPut), "--out", pathOf("small.copy")]);
+  const smallPut = await runCli(cluster, ["file", "create", pathOf("small")]);
+  const smallGet = await runCli(cluster, [
+    "file",
+    "download",
+    fileOf(smallPut),
+    "--out",
+    pathOf("small.copy"),
+  ]);
   const idle = await payUntil(cluster, (count) => count === 30);
   const baseMb = NODE_INDEXES.map((it) => memoryMb(network.pidOf(it), "VmRSS"));
   const extraMbOf = (node: number) => memoryMb(network.pidOf(node), "VmHWM") - must(baseMb[node], "a base");
   let isTransferred = false;
   const payments = payUntil(cluster, () => isTransferred);
 
-  const put = ["file", "put", pathOf("large")];
+  const put = ["file", "create", pathOf("large")];
   const killedPut = await runCli(cluster, put, async () => (await transferredMb("upload")) > 0.3 * SIZE_MB);
   const killedNodeMb = extraMbOf(0);
   await network.kill(0);
@@ -109,7 +115,7 @@ test("F-2 F-3 500 MB go up and down in under 200 MB of extra memory, resume afte
   const id = idFromText("file", fileOf(resumedPut));
   if (isRejection(id)) throw new Error(`${id}`);
 
-  const get = ["file", "get", fileOf(resumedPut), "--out", pathOf("large.copy")];
+  const get = ["file", "download", fileOf(resumedPut), "--out", pathOf("large.copy")];
   const killedGet = await runCli(cluster, get, async () => (await transferredMb("download")) > 0.5 * SIZE_MB);
   const resumedGet = await runCli(cluster, get);
   await cluster.until("four copies", async () => (await cluster.apis[0]?.fileCopies(id))?.copies === NODES);

@@ -83,7 +83,15 @@ function pathOn(node: number, file: StoredFile): string {
 }
 
 async function admin(node: number, ...words: readonly string[]): Promise<string> {
-  const result = await user.runIn({}, "admin", "file", ...words, "--home", cluster.network.homeOf(node));
+  const result = await user.runIn(
+    {},
+    "node",
+    "admin",
+    "file",
+    ...words,
+    "--home",
+    cluster.network.homeOf(node),
+  );
   expect(result.code, result.err).toBe(0);
   return result.out;
 }

@@ -16,7 +16,7 @@ function reportTooFewCopies(): void {
 
 test("F-3 an under-replicated upload reports that its transaction took effect, and a repeat keeps the record", async () => {
   const devnet = await sharedDevnet();
-  const command = `file put ${scratchFile("report.pdf", "An under-replicated report")} --as sue`;
+  const command = `file create ${scratchFile("report.pdf", "An under-replicated report")} --as sue`;
   reportTooFewCopies();
   expect(await devnet.failure(command)).toMatch(/the transaction took effect.*\n +Repeat this exact command/);
   const lines = (await devnet.failure(`${command} --json`)).trim().split("\n");

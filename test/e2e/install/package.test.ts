@@ -31,9 +31,9 @@ test("the installed CLI loads the gateway, its inputs and the integration server
     return stdout + stderr;
   };
   await touchmark(
-    "design publish housing.stl --title Housing --price 0 --currency EUR --policy open --yes --as ben",
+    "design create housing.stl --title Housing --price 0 --currency EUR --policy open --yes --as ben",
   );
-  await touchmark("job open Housing --stock --yes --as mia");
+  await touchmark("production job create Housing --stock --yes --as mia");
   expect(await touchmark("gateway --config gateway.yaml --as mia-printer --until-done")).toContain(
     "completed step",
   );
@@ -190,7 +190,7 @@ runStoryFile(process.argv[2], lending);`;
     for (const it of readdirSync(modules)) cpSync(join(source, "dist/index.js"), join(modules, it));
     const refusal = { code: 3, stdout: "", stderr: expect.stringMatching(/^MODULE_MISMATCH/) };
     await expect(max.inChannel("start")).rejects.toMatchObject(refusal);
-    await max.inChannel(`module install ${TARBALL}`);
+    await max.inChannel(`channel module install ${TARBALL}`);
     await max.inChannel("verify");
   });
 });

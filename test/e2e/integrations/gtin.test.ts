@@ -13,16 +13,16 @@ test("the commands in gtin.md succeed and print the output shown", async () => {
 });
 
 test("a maker with a devnet prefix labels a job with its own serial numbers, and can repeat that", async () => {
-  const assign = 'gtin assign 9521234000020 --job "Pen cup" --as mia';
+  const assign = 'unit gtin assign 9521234000020 --job "Pen cup" --as mia';
   await expectOutput(
     [
-      'design publish cup.stl --title "Pen cup" --price 0 --currency EUR --policy open --as ada',
-      'job start "Pen cup" --stock --qty 2 --as mia',
-      'job finish "Pen cup" --as mia',
-      "gtin assign 9521234000020 PEN-CUP-1 --as mia",
+      'design create cup.stl --title "Pen cup" --price 0 --currency EUR --policy open --as ada',
+      'production job start "Pen cup" --stock --qty 2 --as mia',
+      'production job finish "Pen cup" --as mia',
+      "unit gtin assign 9521234000020 PEN-CUP-1 --as mia",
       assign,
       assign,
-      "gtin assign 9521234000037 PEN-CUP-1 --as mia  # fails",
+      "unit gtin assign 9521234000037 PEN-CUP-1 --as mia  # fails",
     ],
     ["2 units have the GTIN.", "serials  PEN-CUP-1"],
   );
@@ -31,8 +31,8 @@ test("a maker with a devnet prefix labels a job with its own serial numbers, and
 test("a maker's serial number that looks like a GTIN does not resolve as one", async () => {
   await expectOutput(
     [
-      'job start "Desk tray" --stock --qty 1 --as max',
-      'job finish "Desk tray" --serial 9521234000020/FAKE --as max',
+      'production job start "Desk tray" --stock --qty 1 --as max',
+      'production job finish "Desk tray" --serial 9521234000020/FAKE --as max',
       "unit show 9521234000020/FAKE  # fails",
       "unit show 9521234000020/FAKE --maker max",
     ],

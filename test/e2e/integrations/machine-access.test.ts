@@ -25,13 +25,13 @@ beforeAll(async () => {
   factory = await Factory.start();
   await factory.publish("Hub", "--policy licensed --material PLA=40g..60g");
   await factory.publish("Pin");
-  await factory.run("machine register second --model P1 --process fdm --material PLA --as mia");
+  await factory.run("production machine create second --model P1 --process fdm --material PLA --as mia");
   ids = {
     own: await factory.openJob("Hub"),
     sibling: await factory.openJob("Pin", "--machine second --as mia"),
     rival: await factory.openJob("Pin", "--as max"),
-    order: (await factory.json("order place Pin --maker mia --qty 1 --price 10 --as cy --yes")).order,
-    file: (await factory.json(`file put ${factory.write("secret.txt", "prices")} --as mia`)).file,
+    order: (await factory.json("order create Pin --maker mia --qty 1 --price 10 --as cy --yes")).order,
+    file: (await factory.json(`file create ${factory.write("secret.txt", "prices")} --as mia`)).file,
   };
 });
 
@@ -70,22 +70,24 @@ test("a machine cannot list the designs that its owner is privately linked to", 
 
 test("a machine fetches its licensed file, and starts and finishes its job, with its own key only", async () => {
   const version = (await factory.events("job.opened"))[0]?.version;
-  await factory.run(`file get ${version} --out ${join(factory.directory, "hub.step")} --as mia-printer`);
-  await factory.run(`job start ${ids.own} --as mia-printer`);
-  expect(await factory.run(`job finish ${ids.own} --as mia-printer`)).toContain("HUB-1");
+  await factory.run(`file download ${version} --out ${join(factory.directory, "hub.step")} --as mia-printer`);
+  await factory.run(`production job start ${ids.own} --as mia-printer`);
+  expect(await factory.run(`production job finish ${ids.own} --as mia-printer`)).toContain("HUB-1");
 });
 
 test("a machine's token ends when its key is replaced", async () => {
   const api = await factory.apiOf("second");
   expect((await api.list(jobs)).items).toHaveLength(1);
-  await factory.run(`job abort ${ids.sibling} --as mia`);
-  await factory.run("machine rotate second --as mia");
+  await factory.run(`production job cancel ${ids.sibling} --as mia`);
+  await factory.run("production machine rotate second --as mia");
   await expect(api.list(jobs)).rejects.toMatchObject({ code: "SIGN_IN_DENIED" });
 });
 
 test("the owner sees the fault that its machine reported", async () => {
   await factory.run(
-    'op machine reportCondition --level fault --code E7 --text "Nozzle clogged" --observed-at +1s --as mia-printer',
+    'chain op machine reportCondition --level fault --code E7 --text "Nozzle clogged" --observed-at +1s --as mia-printer',
   );
-  expect(await factory.run("machine conditions mia-printer --as mia")).toMatch(/fault +E7 .*Nozzle clogged/);
+  expect(await factory.run("production machine conditions mia-printer --as mia")).toMatch(
+    /fault +E7 .*Nozzle clogged/,
+  );
 });

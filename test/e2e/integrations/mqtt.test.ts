@@ -80,7 +80,7 @@ test("the example records a step with its telemetry and a warning", async () => 
   expect(await second.exited).toBe(EXIT.usage);
   expect(second.output).toContain("another gateway is using the buffer");
   expect(await gateway.stop()).toBe(EXIT.ok);
-  await factory.run(`job finish ${job} --as mia`);
+  await factory.run(`production job finish ${job} --as mia`);
 });
 
 test("kill -9, restarts and outages leave no gap and no duplicate", () => plant.expectNoLoss(4, "interrupt"));
@@ -98,19 +98,19 @@ test("work without a certain job and malformed input are set aside, and block no
   await publishStep("aside", Date.now());
   await publishStep("aside", Date.now() + 3_600_000);
   await factory.waitForStatus(config, { refused: [{}, {}, {}] });
-  expect(await factory.run(`gateway status --config ${config}`)).toMatch(
+  expect(await factory.run(`production gateway status --config ${config}`)).toMatch(
     /recorded +1.*event 2.*no open job.*event 4.*opened after.*event 8.*DEADLINE_OUT_OF_BOUNDS.*aside\/json: the payload is not valid JSON.*"runn/s,
   );
   expect(await factory.stepsOf(job)).toHaveLength(1);
 
   const other = await factory.openJob("Bracket");
-  await factory.run(`gateway discard 8 --config ${config}`);
-  await factory.run(`gateway retry 2 --job ${other} --config ${config} --as mia-printer`);
+  await factory.run(`production gateway discard 8 --config ${config}`);
+  await factory.run(`production gateway retry 2 --job ${other} --config ${config} --as mia-printer`);
   await factory.waitForStatus(config, { recorded: 2 });
-  await factory.run(`gateway retry --config ${config}`);
+  await factory.run(`production gateway retry --config ${config}`);
   await gateway.logged("several jobs");
-  await factory.run(`job abort ${other} --as mia`);
-  await factory.run(`gateway retry --config ${config}`);
+  await factory.run(`production job cancel ${other} --as mia`);
+  await factory.run(`production gateway retry --config ${config}`);
   await factory.waitForStatus(config, { recorded: 3, refused: [] });
   expect((await factory.stepsOf(other)).map((it) => it.from)).toEqual([`${BigInt(earlier) * MILLISECOND}`]);
   expect(await factory.stepsOf(job)).toHaveLength(2);
@@ -124,19 +124,19 @@ test("work without a certain job and malformed input are set aside, and block no
   await publishStep("fresh", earlier + 10);
   await again.logged("the same telemetry is already stored");
   await again.stop();
-  await factory.run(`job abort ${job} --as mia`);
+  await factory.run(`production job cancel ${job} --as mia`);
 });
 
 test("a reader records meter readings and a unit's temperature, over TLS with credentials", async () => {
   await factory.publish("Pump");
   for (const line of [
     "service plan Pump --max-rate hours=100000/1s --as ada",
-    "job start Pump --stock --machine mia-printer --as mia",
-    "job finish Pump --as mia",
-    "key new counter --insecure-plain-keys",
+    "production job start Pump --stock --machine mia-printer --as mia",
+    "production job finish Pump --as mia",
+    "key create counter --insecure-plain-keys",
     "service authorise PUMP-1 --to certifier --as mia",
-    "meter bind PUMP-1 --device counter --as certifier",
-    "machine register logger --type reader --model T1 --as mia",
+    "service meter bind PUMP-1 --device counter --as certifier",
+    "production machine create logger --type reader --model T1 --as mia",
   ])
     await factory.run(line);
   const unit = (await factory.events("meter.bound")).at(-1)?.unit;

@@ -5,14 +5,13 @@ import {
   bytesToHex,
   idToText,
   NodePassportSource,
-  readInspections,
   readPassport,
   readVerifiedEvents,
   registry,
-  resolveUnit,
   toJson,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { resolveUnit, type WorkflowClient } from "@touchmark/tasks";
+import { readInspections } from "@touchmark/tasks/production";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { runGuide, runMarkdown } from "../../support/guides/run-page.ts";
 import { COVER_RESULTS, hasMachineData, machineData } from "../../support/machine-data.ts";
@@ -45,8 +44,8 @@ function touchmark(...commands: readonly string[]): Promise<string> {
 /** Publishes a design, and starts a job for it. Returns the job's id. */
 async function startJob(title: string, qty: number, flags = ""): Promise<string> {
   const output = await touchmark(
-    `design publish ${title}.stl --title ${title} --price 0 --currency EUR --policy open ${flags} --as ben`,
-    `job start ${title} --stock --qty ${qty} --as mia`,
+    `design create ${title}.stl --title ${title} --price 0 --currency EUR --policy open ${flags} --as ben`,
+    `production job start ${title} --stock --qty ${qty} --as mia`,
   );
   return /job1\w+/.exec(output)?.[0] ?? "";
 }
@@ -68,7 +67,7 @@ function sha256(path: string): string {
 }
 
 async function download(file: unknown): Promise<string> {
-  await touchmark(`file get ${file} --out ${file} --as mia`);
+  await touchmark(`file download ${file} --out ${file} --as mia`);
   return join(directory, `${file}`);
 }
 
@@ -102,11 +101,11 @@ if (hasData)
       steps: { name: "milling" },
     }));
     const replay = `gateway ${writeConfig("covers", logs)} --until-done`;
-    const inspect = `job inspect ${job} --qif "${COVER_RESULTS}" --as ivo`;
+    const inspect = `production job inspect ${job} --qif "${COVER_RESULTS}" --as ivo`;
     const output = await touchmark(
       replay,
       replay,
-      "job finish Cover --as mia",
+      "production job finish Cover --as mia",
       inspect,
       inspect,
       "unit show COVER-20",
@@ -146,14 +145,14 @@ async function expectFailureInPassport(serial: string): Promise<void> {
 
 test("a mismatch records nothing, and a partial import is completed later without a duplicate", async () => {
   const job = await startJob("Ring", 2, "--tolerance Bore=12.7mm+-0.1mm");
-  const inspect = `job inspect ${job} --qif flange.qif --as ivo`;
+  const inspect = `production job inspect ${job} --qif flange.qif --as ivo`;
   const refused = await touchmark(
-    "job finish Ring --qty 1 --as mia",
-    "job inspect Ring --qif flange.qif --as mia # fails",
+    "production job finish Ring --qty 1 --as mia",
+    "production job inspect Ring --qif flange.qif --as mia # fails",
   );
   expect(refused).toContain("Serial number 2: the job made no such unit with the prefix RING.");
   expect(await inspectionsOf("RING-1")).toEqual([]);
-  const output = await touchmark(`${inspect} --partial`, "job finish Ring --as mia", inspect);
+  const output = await touchmark(`${inspect} --partial`, "production job finish Ring --as mia", inspect);
   expect(output).toContain("RING-2 is a FAIL in the file, but a PASS by the design's tolerances.");
   expect(output).toMatch(/RING-2 +PASS, but the report says FAIL/);
   expect(await inspectionsOf("RING-1")).toMatchObject([{ values: [12_710] }]);
@@ -164,10 +163,10 @@ test("the units of another job do not match, and a failed unit is not inspected 
   const job = await startJob("Disc", 2, "--qif flange.qif");
   writeFileSync(join(directory, "again.qif"), `${readFileSync(join(directory, "flange.qif"))}\n`);
   const output = await touchmark(
-    "job finish Disc --as mia",
-    `job inspect ${job} --qif flange.qif --prefix RING --as ivo # fails`,
-    `job inspect ${job} --qif flange.qif --as ivo`,
-    `job inspect ${job} --qif again.qif --as ivo # fails`,
+    "production job finish Disc --as mia",
+    `production job inspect ${job} --qif flange.qif --prefix RING --as ivo # fails`,
+    `production job inspect ${job} --qif flange.qif --as ivo`,
+    `production job inspect ${job} --qif again.qif --as ivo # fails`,
   );
   expect(output).toMatch(/2 of 2 results.*Serial number 2: the unit has failed another inspection/s);
   expect(await inspectionsOf("DISC-1")).toHaveLength(1);
@@ -176,11 +175,11 @@ test("the units of another job do not match, and a failed unit is not inspected 
 test("a data item feeds a meter, and a malformed line is kept without losing the others", async () => {
   await startJob("Spindle", 1);
   await touchmark(
-    "job finish Spindle --as mia",
+    "production job finish Spindle --as mia",
     "service plan Spindle --max-rate hours=100000/1s --as ben",
-    "key new spindle-meter --insecure-plain-keys",
+    "key create spindle-meter --insecure-plain-keys",
     "service authorise SPINDLE-1 --to certifier --as mia",
-    "meter bind SPINDLE-1 --device spindle-meter --as certifier",
+    "service meter bind SPINDLE-1 --device spindle-meter --as certifier",
   );
   const unit = idToText("unit", (await resolveUnit(mia, "SPINDLE-1")).id);
   const time = new Date().toISOString();
@@ -190,8 +189,8 @@ test("a data item feeds a meter, and a malformed line is kept without losing the
     { file: "hours.txt", meters: [{ unit, key: "spindle-meter", values }] },
   ]);
   await touchmark(`gateway ${flags} --until-done`);
-  expect(await touchmark("meter show SPINDLE-1")).toMatch(/hours.*\b7\b/);
-  expect(await touchmark("gateway status --config hours.yaml")).toMatch(
+  expect(await touchmark("service meter show SPINDLE-1")).toMatch(/hours.*\b7\b/);
+  expect(await touchmark("production gateway status --config hours.yaml")).toMatch(
     /hours.txt:1: expected a timestamp.*\n +yesterday\|Spindle_Time\|1/,
   );
 });
@@ -235,7 +234,7 @@ test("an agent's data survives restarts and outages of the agent and the ledger,
     await gateway.logged("(condition DATA_GAP");
   });
 
-  await touchmark("job finish Shaft --as mia");
+  await touchmark("production job finish Shaft --as mia");
   const events = await eventsDuring(job);
   const steps = events("job.stepRecorded");
   expect(steps.map((it) => it["step"])).toEqual(["turning", "turning:interrupted"]);

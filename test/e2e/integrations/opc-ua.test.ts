@@ -25,7 +25,7 @@ beforeAll(async () => {
   mill = await startMill({ port, directory: join(factory.directory, "mill") });
   factory.write("mill/password.txt", MILL_USER.password);
   const program = factory.write("bracket.nc", "G0 X0 Y0\n");
-  await factory.run(guideCommand("opc-ua.md", "design publish").replace("bracket.nc", program));
+  await factory.run(guideCommand("opc-ua.md", "design create").replace("bracket.nc", program));
 });
 
 afterAll(async () => {
@@ -34,8 +34,8 @@ afterAll(async () => {
 });
 
 async function openJob(): Promise<string> {
-  const { job } = await factory.json(guideCommand("opc-ua.md", "job open"));
-  onTestFinished(async () => void (await factory.run(`job abort ${job} --as mia`)));
+  const { job } = await factory.json(guideCommand("opc-ua.md", "production job create"));
+  onTestFinished(async () => void (await factory.run(`production job cancel ${job} --as mia`)));
   return job;
 }
 
@@ -116,7 +116,9 @@ test("the guide's example records steps and a warning", async () => {
   mill.set("State", "Executing");
   mill.set("SpindleTemperature", 85);
   // The server reports no change if the state has its earlier value again at the next sample.
-  await eventually(async () => expect(await factory.run(`job show ${job} --as mia`)).toContain("RUNNING"));
+  await eventually(async () =>
+    expect(await factory.run(`production job show ${job} --as mia`)).toContain("RUNNING"),
+  );
   mill.set("State", "NotExecuting");
   await gateway.logged("(completed step milling");
   await gateway.logged("(condition SPINDLE_HOT");

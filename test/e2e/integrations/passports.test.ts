@@ -3,8 +3,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Actors } from "@touchmark/cli";
-import { idToText, openRecall, resolveUnit, units } from "@touchmark/client";
+import { idToText, units } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { resolveUnit } from "@touchmark/tasks";
+import { openRecall } from "@touchmark/tasks/recalls";
 import { decodeJwt, jwtVerify } from "jose";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { privateDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";

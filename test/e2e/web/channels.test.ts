@@ -1,21 +1,11 @@
 /** The web app in a channel with one member, whose main chain is in members mode. */
 import { join } from "node:path";
 import { DevnetChannel } from "@touchmark/cli";
-import {
-  Amount,
-  activateSeals,
-  attachSeals,
-  bytesSource,
-  bytesToHex,
-  finishJob,
-  idToText,
-  issueSeals,
-  openAndStartJob,
-  publishDesign,
-  registerMachine,
-  toId,
-} from "@touchmark/client";
+import { Amount, bytesSource, bytesToHex, idToText, toId } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { publishDesign } from "@touchmark/tasks/designs";
+import { finishJob, openAndStartJob, registerMachine } from "@touchmark/tasks/production";
+import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
-import { fetchFile, idFromText, idToText } from "@touchmark/client";
+import { idFromText, idToText } from "@touchmark/client";
 import { isRejection } from "@touchmark/core";
+import { fetchFile } from "@touchmark/tasks/files";
 import { expect, test } from "vitest";
 import { actAs, alterResponses, settled, visit } from "./support/browser.ts";
 import { button, card, downloaded, press, submitForm, upload } from "./support/controls.ts";

@@ -1,14 +1,5 @@
-import {
-  Amount,
-  balances,
-  bytesToHex,
-  Duration,
-  HOUR,
-  holdMoney,
-  idToText,
-  storeKey,
-  voidHold,
-} from "@touchmark/client";
+import { Amount, balances, bytesToHex, Duration, HOUR, idToText, storeKey } from "@touchmark/client";
+import { holdMoney, voidHold } from "@touchmark/tasks/payments";
 import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";
 import { alterResponses, goTo, settled, visit } from "./support/browser.ts";

@@ -1,15 +1,7 @@
 import { randomUUID } from "node:crypto";
-import {
-  Amount,
-  bytesSource,
-  idToText,
-  keyRequestToJson,
-  newKey,
-  proposeSpending,
-  requestValidator,
-  signerOf,
-  voteOnProposal,
-} from "@touchmark/client";
+import { Amount, bytesSource, idToText, newKey, signerOf } from "@touchmark/client";
+import { proposeSpending, requestValidator, voteOnProposal } from "@touchmark/tasks/governance";
+import { keyRequestToJson } from "@touchmark/tasks/identity";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";

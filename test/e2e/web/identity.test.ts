@@ -1,17 +1,14 @@
 import { chmodSync } from "node:fs";
+import { bytesToHex, newKey, parseKeyFile, signerOf } from "@touchmark/client";
+import { readKeyFile } from "@touchmark/client/native";
+import { must } from "@touchmark/core";
+import { WorkflowClient } from "@touchmark/tasks";
 import {
   activeSessions,
   approveRegistration,
-  bytesToHex,
   keyRequestToJson,
-  newKey,
-  parseKeyFile,
   requestRegistration,
-  signerOf,
-  WorkflowClient,
-} from "@touchmark/client";
-import { readKeyFile } from "@touchmark/client/native";
-import { must } from "@touchmark/core";
+} from "@touchmark/tasks/identity";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";

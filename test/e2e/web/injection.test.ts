@@ -1,20 +1,11 @@
 /** Every page in these tests also fails on an alert, a blocked script or a request to another host (see `watchForProblems`). */
 import { randomUUID } from "node:crypto";
-import {
-  Amount,
-  approveRegistration,
-  bytesSource,
-  type FileSource,
-  idToText,
-  newKey,
-  publishDesign,
-  requestRegistration,
-  signerOf,
-  storeFile,
-  versionFiles,
-  WorkflowClient,
-} from "@touchmark/client";
+import { Amount, bytesSource, type FileSource, idToText, newKey, signerOf } from "@touchmark/client";
 import { portableHasher } from "@touchmark/core";
+import { versionFiles, WorkflowClient } from "@touchmark/tasks";
+import { publishDesign } from "@touchmark/tasks/designs";
+import { storeFile } from "@touchmark/tasks/files";
+import { approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
 import { expect, test } from "vitest";
 import { goTo, openTab, overflowOf, PHONE, settled, visit } from "./support/browser.ts";
 import { button, downloaded } from "./support/controls.ts";

@@ -1,6 +1,7 @@
 import { makeStock, publishProduct } from "@touchmark/cli";
-import { acceptUnit, DAY, Duration, idToText, offerUnit } from "@touchmark/client";
+import { DAY, Duration, idToText } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { expect, test } from "vitest";
 import { goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";

@@ -1,14 +1,7 @@
 import { makeStock, publishProduct } from "@touchmark/cli";
-import {
-  bytesToHex,
-  idToText,
-  newKey,
-  signedReadingSchema,
-  signerOf,
-  signReading,
-  toJson,
-} from "@touchmark/client";
+import { bytesToHex, idToText, newKey, signerOf, toJson } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { signedReadingSchema, signReading } from "@touchmark/tasks/service";
 import { expect, test } from "vitest";
 import { actAs, goTo, openTab, visit } from "./support/browser.ts";
 import { card, submitForm } from "./support/controls.ts";

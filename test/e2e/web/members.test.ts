@@ -1,6 +1,6 @@
 /** The pages on a node in members mode that has no devnet service, as on a real network. */
 import { join } from "node:path";
-import { activeSessions, revokeSession } from "@touchmark/client";
+import { activeSessions, revokeSession } from "@touchmark/tasks/identity";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";

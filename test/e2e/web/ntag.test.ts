@@ -35,12 +35,14 @@ async function attachTag(unit: string): Promise<() => Promise<string>> {
   );
   const [key, tag] = [join(dirname(config), "master.key"), join(dirname(config), "tag.json")];
   const uid = `04${randomBytes(6).toString("hex").toUpperCase()}`;
-  await devnet.run(`ntag create-key ${key}`);
-  await devnet.run(`ntag new ${tag} --uid ${uid} --master-key ${key} --url http://127.0.0.1:${port}/ntag`);
-  await devnet.run(`ntag register ${uid} --verifier auditor --maker max --as sealer`);
-  await devnet.run(`ntag attach ${uid} ${unit} --as max`);
+  await devnet.run(`unit ntag create-key ${key}`);
+  await devnet.run(
+    `unit ntag create ${tag} --uid ${uid} --master-key ${key} --url http://127.0.0.1:${port}/ntag`,
+  );
+  await devnet.run(`unit ntag register ${uid} --verifier auditor --maker max --as sealer`);
+  await devnet.run(`unit ntag attach ${uid} ${unit} --as max`);
   await startVerifier(config);
-  return async () => (await devnet.attempt(`ntag tap ${tag}`)).out.trim();
+  return async () => (await devnet.attempt(`unit ntag tap ${tag}`)).out.trim();
 }
 
 function resultOf(page: Page): Promise<string> {

@@ -4,19 +4,17 @@ import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { makeStock, publishProduct } from "@touchmark/cli";
 import {
-  activateSeals,
-  attachSeals,
   bytesToHex,
-  checkSeal,
   exportPassport,
   gtinUnits,
   idToText,
-  issueSeals,
   newChipRecord,
   publicSeals,
   storeKey,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { checkSeal } from "@touchmark/tasks";
+import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { scratchDirectory } from "../../support/devnet.ts";

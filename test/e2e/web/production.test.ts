@@ -1,25 +1,20 @@
 /** The maker's workshop, and an order from its first job to the buyer's chip check. */
 import { join } from "node:path";
 import {
-  activateSeals,
-  attachSeals,
   bytesToHex,
-  changeMachine,
-  checkSeal,
-  chipOf,
   encryptKeyFile,
   idToText,
-  issueSeals,
   newKey,
   parseMaterial,
   parseTolerances,
-  readOrderProduction,
-  registerMachine,
-  shipOrder,
   signerOf,
 } from "@touchmark/client";
 import { openChips } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
+import { checkSeal, chipOf } from "@touchmark/tasks";
+import { changeMachine, readOrderProduction, registerMachine } from "@touchmark/tasks/production";
+import { shipOrder } from "@touchmark/tasks/trade";
+import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { actAs, goTo, openBrowser, openTab, visit } from "./support/browser.ts";

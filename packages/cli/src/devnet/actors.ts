@@ -5,19 +5,17 @@ import {
   bytesSource,
   type FileInput,
   type Id,
-  memoryStore,
   newKey,
   type SecretKey,
   type Signer,
   signerOf,
   type TrustPoint,
   trustGenesis,
-  WorkflowClient,
-  type WorkflowOptions,
 } from "@touchmark/client";
 import { NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
-import { parseId } from "../common/flags.ts";
-import { Journal } from "../common/journal.ts";
+import { memoryStore, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { Journal } from "../session/journal.ts";
+import { parseId } from "../terminal/flags.ts";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
 
 /** Runs public workflows as a devnet's participants, with verified submissions and without confirmation. */

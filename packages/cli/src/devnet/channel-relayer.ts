@@ -1,4 +1,5 @@
-import { type Id, Relayer, systemTimer } from "@touchmark/client";
+import { type Id, systemTimer } from "@touchmark/client";
+import { Relayer } from "@touchmark/tasks/channels";
 import type { Actors } from "./actors.ts";
 
 const ROUND_INTERVAL_MS = 1_000;

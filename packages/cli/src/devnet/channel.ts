@@ -2,9 +2,7 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
-  type ChannelGenesis,
   chainSpace,
-  channelGenesisOf,
   channelJoinDigest,
   channels,
   DAY,
@@ -17,11 +15,12 @@ import {
   signerOf,
 } from "@touchmark/client";
 import { readKeyFile } from "@touchmark/client/native";
-import { Channels } from "../common/channels.ts";
-import { usageError } from "../common/errors.ts";
-import type { Io } from "../common/io.ts";
-import { DEVNET_FILE } from "../common/key-store.ts";
-import { objectOf } from "../common/output.ts";
+import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
+import { Channels } from "../session/channels.ts";
+import { DEVNET_FILE } from "../session/key-store.ts";
+import { usageError } from "../terminal/errors.ts";
+import type { Io } from "../terminal/io.ts";
+import { objectOf } from "../terminal/output.ts";
 import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";
 import {

@@ -22,10 +22,10 @@ import {
   encryptionKeyPathOf,
   writeKeyFile,
 } from "@touchmark/client/native";
-import { CliError, EXIT, usageError } from "../common/errors.ts";
-import { type Io, nodeEnv } from "../common/io.ts";
-import { DEVNET_FILE } from "../common/key-store.ts";
-import { runNodeCommand } from "../common/node-command.ts";
+import { DEVNET_FILE } from "../session/key-store.ts";
+import { runNodeCommand } from "../session/node-command.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { type Io, nodeEnv } from "../terminal/io.ts";
 import { PARTICIPANTS } from "./participants.ts";
 
 /** The values of a node's `api.access` setting. */

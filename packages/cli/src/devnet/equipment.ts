@@ -2,24 +2,28 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
-  acceptLot,
-  applyForProgramme,
-  calibrateMachine,
-  certifyProgramme,
   DAY,
   DEFAULT_CHIP_TYPE,
   Duration,
-  grantAccreditation,
   type Id,
-  offerLot,
   parseMeasurement,
-  publishStandard,
-  recordAudit,
-  registerLot,
-  registerMachine,
   type SealChip,
 } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
+import {
+  applyForProgramme,
+  certifyProgramme,
+  grantAccreditation,
+  publishStandard,
+  recordAudit,
+} from "@touchmark/tasks/certification";
+import {
+  acceptLot,
+  calibrateMachine,
+  offerLot,
+  registerLot,
+  registerMachine,
+} from "@touchmark/tasks/production";
 import type { Actors } from "./actors.ts";
 
 export const MATERIAL = "PLA";

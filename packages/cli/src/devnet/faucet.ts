@@ -1,12 +1,7 @@
-import {
-  Amount,
-  attestReserves,
-  currencies,
-  hashFile,
-  type Id,
-  mintMoney,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { Amount, currencies, type Id } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { hashFile } from "@touchmark/tasks/files";
+import { attestReserves, mintMoney } from "@touchmark/tasks/payments";
 import { type Actors, sampleFile } from "./actors.ts";
 import { CURRENCY } from "./devnet-home.ts";
 

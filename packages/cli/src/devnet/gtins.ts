@@ -1,12 +1,7 @@
 /** The devnet's GS1 identifiers. GS1 reserves the prefixes that start with 952 for examples. */
-import {
-  assignLotGtin,
-  assignUnitGtins,
-  confirmCompanyPrefix,
-  GS1_TEXT_LENGTH_MAX,
-  type Id,
-  publicUnits,
-} from "@touchmark/client";
+
+import { GS1_TEXT_LENGTH_MAX, type Id, publicUnits } from "@touchmark/client";
+import { assignLotGtin, assignUnitGtins, confirmCompanyPrefix } from "@touchmark/tasks/units";
 import type { Actors } from "./actors.ts";
 
 const PREFIXES = { mia: "9521234", sue: "9525678" } as const;

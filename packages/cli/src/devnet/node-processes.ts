@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Api, type Credentials, MILLISECOND, type StatusResponse } from "@touchmark/client";
-import { CliError, EXIT } from "../common/errors.ts";
-import { type Io, stopSignal } from "../common/io.ts";
+import { CliError, EXIT } from "../terminal/errors.ts";
+import { type Io, stopSignal } from "../terminal/io.ts";
 import { apiUrl, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
 
 /** Long, because startup is slow on a busy host. A crash is reported without waiting for this timeout. */

@@ -2,8 +2,8 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Api } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
-import { CliError, EXIT } from "../common/errors.ts";
-import { objectOf } from "../common/output.ts";
+import { CliError, EXIT } from "../terminal/errors.ts";
+import { objectOf } from "../terminal/output.ts";
 import { apiUrl, type Devnet, nodeHome } from "./devnet-home.ts";
 
 const SOCKET_RETRY_MS = 100;

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Amount, bytesToHex, idToText } from "@touchmark/client";
-import { CliError, EXIT } from "../common/errors.ts";
-import { parseId } from "../common/flags.ts";
+import { CliError, EXIT } from "../terminal/errors.ts";
+import { parseId } from "../terminal/flags.ts";
 import type { Actors } from "./actors.ts";
 import type { DevnetChannel } from "./channel.ts";
 import { apiUrl, serviceUrl } from "./devnet-home.ts";

@@ -1,8 +1,9 @@
 /** Gives a new devnet's participants their money, machines, material and seals. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, issueSeals } from "@touchmark/client";
-import { writeDurably } from "../common/files.ts";
+import { Amount } from "@touchmark/client";
+import { issueSeals } from "@touchmark/tasks/units";
+import { writeDurably } from "../terminal/files.ts";
 import type { Actors } from "./actors.ts";
 import {
   addGauge,

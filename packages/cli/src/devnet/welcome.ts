@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Id, passportUrl } from "@touchmark/client";
-import { Networks } from "../common/networks.ts";
-import { objectOf } from "../common/output.ts";
-import type { Session } from "../common/session.ts";
+import { Networks } from "../session/networks.ts";
+import type { Session } from "../session/session.ts";
+import { objectOf } from "../terminal/output.ts";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
 import { listedParticipants } from "./participants.ts";
 

@@ -14,7 +14,7 @@ import {
   TransactionBuilder,
 } from "@touchmark/client";
 import { nativeSigner } from "@touchmark/client/native";
-import { CliError, EXIT, usageError } from "../common/errors.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { RequestResult } from "./load-run.ts";
 
 const ACTIONS = ["pay", "hold", "read"] as const;

@@ -5,13 +5,12 @@ const ignore = () => undefined;
 const noInput = () => Promise.reject(new Error("unexpected prompt"));
 
 /** The real command tree, with actions that do nothing. */
-export function parser(): Command {
+export async function parser(): Promise<Command> {
   const host = { env: {}, homeDirectory: "", isTerminal: false, nodeBinary: "" };
   const streams = { out: ignore, err: ignore, flush: () => Promise.resolve(undefined) };
   const input = { readInput: noInput, promptHidden: noInput, confirm: noInput };
   const io = { ...host, ...streams, ...input, interrupted: new AbortController().signal };
-  // Naming a subcommand leaves out the global --version flag, as it does in a real call.
-  const program = createProgram(["op"], io, { err: ignore, setExit: ignore });
+  const program = await createProgram(["completion"], io, { err: ignore, setExit: ignore });
   const commands = [program];
   for (const command of commands) {
     commands.push(...command.commands);

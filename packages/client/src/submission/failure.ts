@@ -1,7 +1,8 @@
 /** Explains why a transaction did not succeed. */
+
 import { bytesToHex } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
-import { ApiError, ClientError } from "../errors.ts";
+import { ApiError, ClientError, type Suggestion } from "../errors.ts";
 import type { Api } from "../http.ts";
 import type { Outcome } from "./submit.ts";
 
@@ -20,6 +21,8 @@ export class TransactionError extends Error {
   readonly details: FailureDetails["details"];
   /** What to do next. */
   readonly advice: string;
+  /** The task that removes the cause. */
+  fix: Suggestion | undefined;
 
   constructor(outcome: Outcome, { operation, details }: FailureDetails) {
     super(outcome.title ?? `transaction ${bytesToHex(outcome.txid)} failed`);

@@ -28,3 +28,12 @@ export async function readAllBytes(stream: AsyncIterable<Uint8Array>): Promise<U
   for await (const chunk of stream) chunks.push(chunk);
   return concatBytes(...chunks);
 }
+
+export interface FileInput {
+  readonly source: FileSource;
+  /** Used in messages and to infer the media type. It is not stored. */
+  readonly name: string;
+  readonly mediaType?: string | undefined;
+  /** The SHA-256 of `source`, if the caller has already computed it. */
+  readonly digest?: Digest | undefined;
+}

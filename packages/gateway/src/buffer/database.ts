@@ -7,7 +7,7 @@ import { type InputError, inputErrorFrom } from "@touchmark/client";
 export const DATABASE_FILE = "buffer.db";
 const LOCK_FILE = "lock.db";
 const FORMAT_VERSION = 1;
-/** `gateway retry` and `gateway discard` write while the gateway runs. */
+/** `production gateway retry` and `production gateway discard` write while the gateway runs. */
 const BUSY_TIMEOUT_MS = 10_000;
 const SQLITE_BUSY = 5;
 

@@ -1,4 +1,4 @@
-/** The current error of each input and of the recorder, for `gateway status`. */
+/** The current error of each input and of the recorder, for `production gateway status`. */
 import type { Database } from "./database.ts";
 
 export class Problems {

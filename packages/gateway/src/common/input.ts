@@ -1,5 +1,6 @@
 /** The interface between the gateway and a source of machine data. Each directory in `inputs` implements it. */
-import type { ConfigSection, Digest, Id, Job, Nanos, WorkflowClient } from "@touchmark/client";
+import type { ConfigSection, Digest, Id, Job, Nanos } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 
 export type Value = string | number | boolean;
 

@@ -1,8 +1,6 @@
 /** Chooses the job to which a machine's activity belongs. */
 import {
   equalBytes,
-  findRelated,
-  getIfReadable,
   type Id,
   InputError,
   idFromText,
@@ -11,8 +9,8 @@ import {
   jobs,
   SECOND,
   shortId,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { findRelated, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import type { MachineJob } from "../common/input.ts";

@@ -5,19 +5,16 @@ import {
   type Digest,
   designVersions,
   fileDigests,
-  getIfReadable,
   type Id,
   InputError,
   idToText,
   type Op,
   op,
-  parseMeter,
-  type Run,
   shortId,
-  signReading,
-  storeFile,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { getIfReadable, type Run, type WorkflowClient } from "@touchmark/tasks";
+import { storeFile } from "@touchmark/tasks/files";
+import { parseMeter, signReading } from "@touchmark/tasks/service";
 import { type BodyOf, STEP_NAME_BYTES_MAX, truncate } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import { TELEMETRY_MEDIA_TYPE } from "../buffer/telemetry.ts";

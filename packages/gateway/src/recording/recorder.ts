@@ -1,15 +1,14 @@
 /** Takes events from the buffer, one at a time and in order, and records them on the ledger. */
 import {
   type AsyncSigner,
-  actingMachine,
   ClientError,
   type Id,
   InputError,
   idToText,
   TransactionError,
-  WorkflowClient,
-  type WorkflowOptions,
 } from "@touchmark/client";
+import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { actingMachine } from "@touchmark/tasks/production";
 import type { Database } from "../buffer/database.ts";
 import { describeEvent } from "../buffer/event.ts";
 import { openOutbox } from "../buffer/outbox.ts";

@@ -7,15 +7,14 @@ import {
   bytesToHex,
   contentDigestOf,
   type FileRecord,
-  fetchFile,
   files,
   InputError,
   idToText,
   MILLISECOND,
-  storeFile,
   systemTimer,
   TransactionError,
 } from "@touchmark/client";
+import { fetchFile, storeFile } from "@touchmark/tasks/files";
 import { reasonOf } from "../server/background.ts";
 import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";

@@ -6,7 +6,6 @@ import {
   idToText,
   isRejection,
   peerTapRequest,
-  requireOwnRole,
   type Schema,
   type TapResponse,
   tappedSealResponse,
@@ -15,6 +14,7 @@ import {
   toJson,
 } from "@touchmark/client";
 import { parseMasterKey, sunKeysOf } from "@touchmark/standards";
+import { requireOwnRole } from "@touchmark/tasks";
 import { HttpError, toHttpError } from "../server/http-error.ts";
 import type { Call, Integration, ServerContext } from "../server/integration.ts";
 import { errorPage } from "./error-page.ts";

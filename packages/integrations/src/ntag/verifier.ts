@@ -16,9 +16,9 @@ import {
   sealUids,
   type TapRequest,
   type TapResponse,
-  type WorkflowClient,
 } from "@touchmark/client";
 import { type SunKeys, type TagReading, verifyTapUrl } from "@touchmark/standards";
+import { type WorkflowClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";
 

@@ -9,7 +9,6 @@ import {
   isRejection,
   NodePassportSource,
   publicUnits,
-  type WorkflowClient,
 } from "@touchmark/client";
 import {
   CREDENTIAL_MEDIA_TYPE,
@@ -20,6 +19,7 @@ import {
   nameplateEnvironment,
   readProvenPassport,
 } from "@touchmark/standards";
+import { type WorkflowClient } from "@touchmark/tasks";
 import pLimit from "p-limit";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";

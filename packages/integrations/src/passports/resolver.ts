@@ -6,7 +6,6 @@ import {
   parseDisclosureId,
   parseSubject,
   passportUrl,
-  type WorkflowClient,
 } from "@touchmark/client";
 import {
   chooseLink,
@@ -19,6 +18,7 @@ import {
   parseDigitalLinkPath,
   wantsLinkset,
 } from "@touchmark/standards";
+import { type WorkflowClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";
 import type { PassportsConfig } from "./config.ts";

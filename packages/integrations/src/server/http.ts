@@ -1,7 +1,8 @@
 /** The HTTP listener. It checks a route's access before it reads the body. */
 import { readFileSync } from "node:fs";
 import { STATUS_CODES } from "node:http";
-import { inputErrorFrom, type WorkflowClient } from "@touchmark/client";
+import { inputErrorFrom } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import { HttpError, toHttpError } from "./http-error.ts";

@@ -1,13 +1,6 @@
 /** Starts the integration server for one organisation. */
-import {
-  Api,
-  type ConfigSection,
-  type Id,
-  InputError,
-  idToText,
-  WorkflowClient,
-  type WorkflowOptions,
-} from "@touchmark/client";
+import { Api, type ConfigSection, type Id, InputError, idToText } from "@touchmark/client";
+import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { ApiKeys } from "./api-keys.ts";
 import { Background } from "./background.ts";
 import { Database, lockDirectory } from "./database.ts";

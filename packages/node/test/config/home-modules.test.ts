@@ -41,7 +41,7 @@ test("N-473 a node's commands refuse a missing or modified module, and run none 
         err: expect.stringMatching(err),
       });
   };
-  await expectRefusals(/^MODULE_MISSING: .*notes@1\.0\.0.*touchmark module install/);
+  await expectRefusals(/^MODULE_MISSING: .*notes@1\.0\.0.*touchmark channel module install/);
   await saveModule(paths.modules, module);
   const [file, marker] = [join(paths.modules, readdirSync(paths.modules)[0] ?? ""), join(paths.home, "ran")];
   writeFileSync(

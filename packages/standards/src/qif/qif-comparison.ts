@@ -1,5 +1,6 @@
 /** Compares one serial number's results in a QIF file with a design's characteristics. */
-import type { Characteristic, MeasuredCharacteristic } from "@touchmark/client";
+import type { Characteristic } from "@touchmark/client";
+import type { MeasuredCharacteristic } from "@touchmark/tasks/production";
 import { ceil, floor, multiply } from "./fraction.ts";
 import { codeOf, factorTo, listNames, worstValue } from "./qif-characteristics.ts";
 import type { QifDocument, QifResult } from "./qif-document.ts";

@@ -1,4 +1,5 @@
 /** Reads the characteristics of a QIF 2 or QIF 3 file, and its results per serial number. */
+
 import { type FileInput, InputError, readAllBytes } from "@touchmark/client";
 import { childAt, descendants, malformedInput, parseXml, type XmlElement } from "../xml/xml-document.ts";
 import { add, type Fraction, fraction, multiply, negate } from "./fraction.ts";

@@ -2,28 +2,27 @@
 import {
   type Characteristic,
   type Digest,
-  type DocumentResult,
   designVersions,
-  documentDigest,
   equalBytes,
   type FileInput,
   type Id,
   InputError,
   idToText,
   type PublicUnit,
-  participantName,
   publicJobs,
   publicUnits,
+  unitSerials,
+  utf8Length,
+} from "@touchmark/client";
+import { participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { type DocumentResult, documentDigest } from "@touchmark/tasks/files";
+import {
   readInspections,
   recordInspectionReport,
   serialPrefixOf,
   type UnitInspection,
-  unitSerials,
-  utf8Length,
   verdictOf,
-  versionTitle,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/production";
 import { listNames } from "./qif-characteristics.ts";
 import { compareWithDesign } from "./qif-comparison.ts";
 import { type QifDocument, type QifResult, readQif } from "./qif-document.ts";

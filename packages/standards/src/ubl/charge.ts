@@ -3,7 +3,6 @@ import {
   type CurrencyFormat,
   equalBytes,
   formatDecimal,
-  getIfReadable,
   type Id,
   InputError,
   type Invoice,
@@ -14,15 +13,12 @@ import {
   type OrderOutcome,
   orderOutcomes,
   orders,
-  paidFees,
-  participantName,
-  payoutTotal,
   type Receivable,
   receivables,
   shortId,
-  versionTitle,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { getIfReadable, participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { paidFees, payoutTotal } from "@touchmark/tasks/trade";
 
 export interface LedgerParty {
   readonly id: string;

@@ -1,6 +1,7 @@
 /** The participant that this tab acts as. */
 import { computed, signal } from "@preact/signals";
-import { type Id, idToText, participants, type Role, type WorkflowClient } from "@touchmark/client";
+import { type Id, idToText, participants, type Role } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
 import { chainText, currentChain, isInChannel } from "../network/chains.ts";
 import { ledgerRevision } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";

@@ -3,7 +3,7 @@ import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { Button, type ButtonStyle } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
-import { Form } from "../ui/fields.tsx";
+import { Form } from "../ui/forms/fields.tsx";
 import { type Action, useAction } from "./action.tsx";
 
 export function ActionButton<T>(props: Action<T> & ButtonStyle & { readonly disabled?: boolean }) {

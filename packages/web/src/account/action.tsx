@@ -7,11 +7,10 @@ import {
   idToText,
   ignoreDenial,
   type Op,
-  type Progress,
-  sessionOfKey,
   signerOf,
-  WorkflowClient,
 } from "@touchmark/client";
+import { type Progress, WorkflowClient } from "@touchmark/tasks";
+import { sessionOfKey } from "@touchmark/tasks/identity";
 import type { Chain } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
@@ -29,7 +28,7 @@ export interface Action<T> {
   /** For example "Accept the order". */
   readonly title: string;
   /** For example "You accepted the order." */
-  readonly success: string;
+  readonly success: string | ((result: T) => string);
   /** Parse the form here too, so that an `InputError` appears in the dialog. */
   readonly run: (client: WorkflowClient, clientOn: ClientOn) => Promise<T>;
   readonly onDone?: ((result: T) => void) | undefined;
@@ -212,7 +211,7 @@ export async function runAction<T>(
     // A user who meant to pay a second time must learn that this did not happen.
     if (task.hasOnlyResumed) task.show({ kind: "resumed" });
     else closeAction();
-    showToast(success);
+    showToast(typeof success === "string" ? success : success(result));
     onDone?.(result);
   } catch (error) {
     if (error instanceof InputError && error.code === "CANCELLED") closeAction();

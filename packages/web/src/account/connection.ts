@@ -13,12 +13,12 @@ import {
   type Participant,
   participants,
   publicKeyOfFile,
-  requireChannelId,
   type Signer,
   shortId,
   type TokenSource,
-  WorkflowClient,
 } from "@touchmark/client";
+import { WorkflowClient } from "@touchmark/tasks";
+import { requireChannelId } from "@touchmark/tasks/channels";
 import { type Chain, currentChain } from "../network/chains.ts";
 import { ownerOn } from "./database.ts";
 import { sessionSigner } from "./stored-keys.ts";

@@ -2,19 +2,21 @@
 import {
   type AsyncSigner,
   buildTransaction,
-  DAILY_OPERATION_NAMES,
-  grantSession,
   InputError,
   idToText,
   ignoreDenial,
   newWebCryptoKey,
   op,
+  webCryptoSigner,
+} from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import {
+  DAILY_OPERATION_NAMES,
+  grantSession,
   revokeSession,
   type ScopeInput,
   sessionOfKey,
-  type WorkflowClient,
-  webCryptoSigner,
-} from "@touchmark/client";
+} from "@touchmark/tasks/identity";
 import { currentChain, isInChannel } from "../network/chains.ts";
 import { switchTo } from "./account.ts";
 import { runAction } from "./action.tsx";

@@ -1,13 +1,7 @@
 /** Decides which key signs each step of one task, and when the user must agree first. */
-import {
-  type AsyncSigner,
-  InputError,
-  type Op,
-  type SessionState,
-  type StepToSign,
-  type Summary,
-  sessionCovers,
-} from "@touchmark/client";
+import { type AsyncSigner, InputError, type Op } from "@touchmark/client";
+import { type StepToSign, type Summary } from "@touchmark/tasks";
+import { type SessionState, sessionCovers } from "@touchmark/tasks/identity";
 
 /** Why a step needs the passphrase. */
 export type PassphraseReason = "noSession" | "outOfScope" | "overLimit";

@@ -1,5 +1,6 @@
 /** Keeps signed steps and secrets, such as a sealed bid's salt, across reloads. */
-import { equalBytes, type WorkflowStore } from "@touchmark/client";
+import { equalBytes } from "@touchmark/client";
+import { type WorkflowStore } from "@touchmark/tasks";
 import { DURABLE, database, startingWith } from "./database.ts";
 
 export function workflowStore(owner: string): WorkflowStore {

@@ -1,13 +1,12 @@
 import {
-  type ChannelAccount,
   type ChannelAnchor,
-  type ChannelPoolSummary,
   durationInWords,
   equalBytes,
   type Id,
   idToText,
   shortId,
 } from "@touchmark/client";
+import { type ChannelAccount, type ChannelPoolSummary } from "@touchmark/tasks/channels";
 import { useRoute } from "preact-iso";
 import { useConnection } from "../account/account.ts";
 import { addressOn } from "../network/address.ts";
@@ -19,7 +18,7 @@ import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { usePolling } from "../ui/use-polling.ts";

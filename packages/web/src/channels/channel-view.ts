@@ -1,14 +1,13 @@
 import {
-  type ChannelSummary,
   type Disclosure,
   disclosures,
   equalBytes,
   formatMoney,
   type Id,
   idToText,
-  readChannelSummary,
   shortId,
 } from "@touchmark/client";
+import { type ChannelSummary, readChannelSummary } from "@touchmark/tasks/channels";
 import type { Connection } from "../account/connection.ts";
 import { type Chain, savedChannel } from "../network/chains.ts";
 import { parseId } from "../records/ids.ts";

@@ -18,7 +18,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { connectionOn, readerOn } from "./connections.ts";
 import { ChannelBadge, WithMainChain } from "./parts.tsx";
 

@@ -1,5 +1,5 @@
 /** The pages about channels read both chains, whichever one the tab shows. */
-import type { WorkflowClient } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { anonymousClient, type Connection, connect } from "../account/connection.ts";
 import { type Chain, isSameChain } from "../network/chains.ts";
 import { cached } from "../records/cache.ts";

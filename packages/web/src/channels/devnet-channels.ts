@@ -1,4 +1,5 @@
-import { LightApi, trustChannelNode } from "@touchmark/client";
+import { LightApi } from "@touchmark/client";
+import { trustChannelNode } from "@touchmark/tasks/channels";
 import { anonymousClient } from "../account/connection.ts";
 import { mainChain, saveChannel, savedChannel } from "../network/chains.ts";
 import { callDevnet, isDevnet } from "../network/devnet.ts";

@@ -2,13 +2,13 @@ import {
   DISCLOSURE_EXTRAS,
   type DisclosureExtra,
   type DisclosureSubject,
-  disclose,
   entityOfId,
   InputError,
   idToText,
   toId,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { disclose } from "@touchmark/tasks/channels";
 import { Megaphone } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useConnection } from "../account/account.ts";
@@ -16,7 +16,7 @@ import type { ClientOn } from "../account/action.tsx";
 import { ActionPrompt } from "../account/action-controls.tsx";
 import { addressOn } from "../network/address.ts";
 import { isInChannel, mainChain } from "../network/chains.ts";
-import { Checkbox, TextField } from "../ui/fields.tsx";
+import { Checkbox, TextField } from "../ui/forms/fields.tsx";
 import { connectionOn } from "./connections.ts";
 
 const EXTRA_LABELS: Readonly<Record<DisclosureExtra, string>> = {

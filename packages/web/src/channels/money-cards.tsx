@@ -1,21 +1,20 @@
 /** The user's balances on both chains, the forms that move money between them, and the pending transfers. */
+
+import { type CurrencyFormat, InputError, parseMoney } from "@touchmark/client";
 import {
   type ChainSummary,
-  type CurrencyFormat,
   depositToChannel,
-  InputError,
   type PendingTransfer,
-  parseMoney,
   withdrawFromChannel,
-} from "@touchmark/client";
+} from "@touchmark/tasks/channels";
 import { ArrowDownToLine, ArrowUpFromLine } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { ClientOn } from "../account/action.tsx";
 import { ActionPrompt } from "../account/action-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { TextField } from "../ui/fields.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { accountName, type ChannelView, moneyText } from "./channel-view.ts";
 

@@ -1,15 +1,16 @@
-import { ClientError, InputError, idToText, LightApi, trustChannelNode } from "@touchmark/client";
+import { ClientError, InputError, idToText, LightApi } from "@touchmark/client";
+import { trustChannelNode } from "@touchmark/tasks/channels";
 import { useState } from "preact/hooks";
 import { anonymousClient } from "../account/connection.ts";
 import { addressOn } from "../network/address.ts";
 import { type Chain, currentChain, forgetChannel, isSameChain, saveChannel } from "../network/chains.ts";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, TextField } from "../ui/fields.tsx";
+import { Form, TextField } from "../ui/forms/fields.tsx";
+import { useSubmit } from "../ui/forms/use-submit.ts";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
-import { useSubmit } from "../ui/use-submit.ts";
 import type { ChannelView } from "./channel-view.ts";
 
 /** The Content Security Policy allows no other address. */

@@ -1,4 +1,5 @@
-import type { Channel, ChannelSummary } from "@touchmark/client";
+import type { Channel } from "@touchmark/client";
+import type { ChannelSummary } from "@touchmark/tasks/channels";
 import { useClient } from "../account/account.ts";
 import { Notice } from "../ui/notice.tsx";
 import { countOf } from "../ui/text.ts";

@@ -1,4 +1,5 @@
-import { type Amount, parseMoney, type WorkflowClient } from "@touchmark/client";
+import { type Amount, parseMoney } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
 
 /** Undefined for an empty field, so that the workflow applies its default. */
 export async function optionalAmount(

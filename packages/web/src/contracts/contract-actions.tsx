@@ -1,4 +1,7 @@
 /** The steps that each party of a contract can take in its current status. */
+
+import { equalBytes } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
 import {
   acceptContract,
   acceptContractReturn,
@@ -8,22 +11,20 @@ import {
   defaultFunds,
   disputeContract,
   endOutage,
-  equalBytes,
   exportRightOfUse,
   fundContract,
   reportOutage,
   returnContractUnit,
   ruleOnContract,
   terminateContract,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/contracts";
 import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { Money } from "../records/money.tsx";
 import { download } from "../ui/download.ts";
-import { Checkbox, RadioGroup, TextArea, TextField } from "../ui/fields.tsx";
-import { useForm } from "../ui/use-form.ts";
+import { Checkbox, RadioGroup, TextArea, TextField } from "../ui/forms/fields.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
 import { optionalAmount } from "./amounts.ts";
 
 interface PageProps {

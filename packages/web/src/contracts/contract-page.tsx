@@ -1,20 +1,19 @@
+import { idToText, shortId } from "@touchmark/client";
 import {
   CLOSING_TEXTS,
   type ContractParty,
   type ContractPage as ContractView,
-  idToText,
   readContractPage,
-  shortId,
-} from "@touchmark/client";
+} from "@touchmark/tasks/contracts";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
-import { isMe } from "../production/own-records.tsx";
+import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { DocumentList } from "../trade/document-list.tsx";
-import { AmountRow, Notes } from "../trade/payouts.tsx";
+import { isMe } from "../records/own-records.tsx";
+import { AmountRow, Notes } from "../records/payouts.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";

@@ -1,26 +1,20 @@
-import {
-  type Contract,
-  contracts,
-  type Found,
-  type Id,
-  idToText,
-  serialOf,
-  shortId,
-} from "@touchmark/client";
+import { type Contract, contracts, type Id, idToText, shortId } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
+import { serialOf } from "@touchmark/tasks/contracts";
 import { KeyRound, Plus } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
-import { useLinked } from "../production/own-records.tsx";
 import { useCached } from "../records/cache.ts";
 import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { useLinked } from "../records/own-records.tsx";
 import { RecordList } from "../trade/record-list.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { ContractBadge } from "./contract-badge.tsx";
 
 type Row = Found<"ctrt", Contract>;

@@ -4,29 +4,28 @@ import {
   idToText,
   METERS,
   type Meter,
-  offerContract,
-  resolveParticipant,
   type Unit,
   units,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
+import { offerContract } from "@touchmark/tasks/contracts";
 import { Package } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import type { Me } from "../account/account.ts";
 import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
-import { isMe, useProven } from "../production/own-records.tsx";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { parseId } from "../records/ids.ts";
+import { isMe, useProven } from "../records/own-records.tsx";
 import { ParticipantField } from "../records/participant-field.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, type DurationText, inDays, parseDuration } from "../ui/duration-field.tsx";
-import { Select, TextField } from "../ui/fields.tsx";
-import { parseCount } from "../ui/form-input.ts";
+import { DurationField, type DurationText, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
+import { parseCount } from "../ui/forms/form-input.ts";
+import { type Bind, useForm } from "../ui/forms/use-form.ts";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { type Bind, useForm } from "../ui/use-form.ts";
 import { optionalAmount } from "./amounts.ts";
 
 const NO_AMOUNTS = {

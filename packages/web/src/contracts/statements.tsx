@@ -1,14 +1,13 @@
 /** A contract's statements and its usage chart. */
+
+import { DAY, MILLISECOND, MINUTE } from "@touchmark/client";
 import {
   type ContractPage,
-  DAY,
-  MILLISECOND,
-  MINUTE,
   type NumberedStatement,
   readContractStatements,
   STATEMENTS_PAGE,
   usageByPeriod,
-} from "@touchmark/client";
+} from "@touchmark/tasks/contracts";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
@@ -17,7 +16,7 @@ import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 

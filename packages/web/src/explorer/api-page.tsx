@@ -9,7 +9,7 @@ import { CodeText } from "../ui/code-text.tsx";
 import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { download } from "../ui/download.ts";
-import { TextField } from "../ui/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { RequestForm } from "./api-request-form.tsx";
 import { SchemaTree } from "./api-schema.tsx";

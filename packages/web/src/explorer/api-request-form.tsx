@@ -10,7 +10,7 @@ import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { CodeText } from "../ui/code-text.tsx";
 import { Copyable } from "../ui/copyable.tsx";
-import { Form, TextField } from "../ui/fields.tsx";
+import { Form, TextField } from "../ui/forms/fields.tsx";
 import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { typeText } from "./api-schema.tsx";
 import { type ApiRoute, requestPath, textOf } from "./openapi.ts";

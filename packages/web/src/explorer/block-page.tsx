@@ -1,13 +1,6 @@
-import {
-  type BlockDetails,
-  type BlockResponse,
-  bytesToHex,
-  equalBytes,
-  Height,
-  listTransactions,
-  readBlockDetails,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type BlockResponse, bytesToHex, equalBytes, Height, listTransactions } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/views";
 import { ChevronLeft, ChevronRight } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";

@@ -14,7 +14,7 @@ import { type Load, useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card, Stat } from "../ui/card.tsx";
-import { Select } from "../ui/fields.tsx";
+import { Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";

@@ -1,11 +1,5 @@
-import {
-  entityOfId,
-  fetchProof,
-  isCurrencyCode,
-  type RecordDetails,
-  readRecordDetails,
-  verifyProofFile,
-} from "@touchmark/client";
+import { entityOfId, fetchProof, isCurrencyCode, verifyProofFile } from "@touchmark/client";
+import { type RecordDetails, readRecordDetails } from "@touchmark/tasks/views";
 import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
@@ -60,7 +54,7 @@ function ProofCard({ id, record }: { readonly id: string; readonly record: Recor
     <Card title="Proof and raw data" actions={button}>
       <p class="muted small">
         The proof file has this record and the validators' signatures. Anyone can check it offline with{" "}
-        <code>touchmark proof verify</code>.
+        <code>touchmark chain proof verify</code>.
       </p>
       {error !== undefined && <ErrorNotice error={error} />}
       <details class="small">

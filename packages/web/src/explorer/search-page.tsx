@@ -1,13 +1,7 @@
-import {
-  bytesToHex,
-  entityOfId,
-  findUnitByGtin,
-  idToText,
-  type LookupResult,
-  lookUp,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { bytesToHex, entityOfId, findUnitByGtin, idToText } from "@touchmark/client";
 import { serialisedGtinIn } from "@touchmark/standards";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
 import { useEffect } from "preact/hooks";
 import { useLocation } from "preact-iso";
@@ -17,7 +11,7 @@ import { RecordLink, recordPath } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";
 import { shortHex } from "../ui/hex.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { blockPath, transactionPath } from "./chain-links.tsx";
 import { ExplorerPage } from "./explorer-page.tsx";

@@ -16,7 +16,7 @@ import { kindTitle } from "../records/operation-view.tsx";
 import { RecordLink } from "../records/record-link.tsx";
 import { shortHex } from "../ui/hex.tsx";
 import { Empty } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { BlockLink, transactionPath } from "./chain-links.tsx";
 import { formatCount } from "./format.ts";

@@ -1,13 +1,6 @@
-import {
-  bytesToHex,
-  hexToBytes,
-  idToText,
-  type ProvenReceipt,
-  readTransactionDetails,
-  type TransactionDetails,
-  toTxid,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { bytesToHex, hexToBytes, idToText, toTxid } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { type ProvenReceipt, readTransactionDetails, type TransactionDetails } from "@touchmark/tasks/views";
 import { Lock } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
@@ -21,8 +14,8 @@ import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { ShowMore } from "../ui/show-more.tsx";
 import { Empty, Loading } from "../ui/states.tsx";
+import { ShowMore } from "../ui/tables/show-more.tsx";
 import { countOf, humanize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { usePolling } from "../ui/use-polling.ts";

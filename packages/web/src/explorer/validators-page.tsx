@@ -17,7 +17,7 @@ import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { countOf, humanize } from "../ui/text.ts";
 import { usePolling } from "../ui/use-polling.ts";
 import { ExplorerPage } from "./explorer-page.tsx";
@@ -149,7 +149,7 @@ function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeo
       </Card>
       {clocks === undefined ? (
         <Notice title="Clock offsets and lag are private on this node">
-          A members-only node shows them to its operator, with <code>touchmark clocks</code>. Each
+          A members-only node shows them to its operator, with <code>touchmark chain clocks</code>. Each
           transaction's page still shows when every validator received it.
         </Notice>
       ) : (

@@ -1,14 +1,13 @@
 import {
   type AccessReason,
   type FileRequest,
-  fileAccessLog,
   fileRequests,
   type Id,
   idToText,
-  type LoggedRequest,
   PAGE_MAX,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { fileAccessLog, type LoggedRequest } from "@touchmark/tasks/files";
 import { ScrollText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
@@ -19,9 +18,9 @@ import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { PagedRows } from "../ui/paged-rows.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { PagedRows } from "../ui/tables/paged-rows.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 
 const REASONS: Readonly<Record<AccessReason["kind"], string>> = {

@@ -1,20 +1,15 @@
+import { bytesToHex, contentDigestOf, equalBytes, formatSize, idToText, shortId } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
 import {
-  bytesToHex,
-  contentDigestOf,
   defaultFileName,
-  equalBytes,
   type FileDetails,
   type FileUse,
   fileUseOf,
-  formatSize,
-  idToText,
   mayReadFile,
   readFileDetails,
   reencryptFile,
   removeFile,
-  shortId,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/files";
 import { Download, Trash2 } from "lucide-preact";
 import { useLocation, useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";

@@ -1,14 +1,5 @@
-import {
-  equalBytes,
-  type FileRef,
-  formatSize,
-  idToText,
-  listFilesOf,
-  reencryptAllFiles,
-  rekeyAllFiles,
-  shortId,
-  storageUsage,
-} from "@touchmark/client";
+import { equalBytes, formatSize, idToText, shortId, storageUsage } from "@touchmark/client";
+import { type FileRef, listFilesOf, reencryptAllFiles, rekeyAllFiles } from "@touchmark/tasks/files";
 import { Files } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
@@ -19,9 +10,9 @@ import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { PagedRows } from "../ui/paged-rows.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { PagedRows } from "../ui/tables/paged-rows.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 import { StorePrompt } from "./store-prompt.tsx";

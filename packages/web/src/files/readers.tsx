@@ -1,13 +1,6 @@
-import {
-  type FileDetails,
-  grantFile,
-  type Id,
-  idToText,
-  participantName,
-  resolveParticipant,
-  revokeFileGrant,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/client";
+import { participantName, resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
+import { type FileDetails, grantFile, revokeFileGrant } from "@touchmark/tasks/files";
 import { Globe, UserPlus } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
@@ -17,7 +10,7 @@ import { Money } from "../records/money.tsx";
 import { ParticipantField } from "../records/participant-field.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 
 interface Reader {
   readonly key: string;

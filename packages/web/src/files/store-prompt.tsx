@@ -1,9 +1,11 @@
-import { blobSource, InputError, idToText, storeFile, type WorkflowClient } from "@touchmark/client";
+import { blobSource, InputError, idToText } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { storeFile } from "@touchmark/tasks/files";
 import { Upload } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { ActionPrompt } from "../account/action-controls.tsx";
-import { FileField } from "../ui/fields.tsx";
+import { FileField } from "../ui/forms/fields.tsx";
 
 export function StorePrompt() {
   const { route } = useLocation();

@@ -1,6 +1,6 @@
 import type { PageRoute } from "../ui/route.ts";
 
-export const FINANCE_ROUTES: readonly PageRoute[] = [
-  { path: "/balances", load: async () => (await import("./balances-page.tsx")).BalancesPage },
-  { path: "/earnings", load: async () => (await import("./earnings-page.tsx")).EarningsPage },
+export const INVOICE_ROUTES: readonly PageRoute[] = [
+  { path: "/invoices", load: async () => (await import("./invoices-page.tsx")).InvoicesPage },
+  { path: "/invoices/:invoice", load: async () => (await import("./invoice-page.tsx")).InvoicePage },
 ];

@@ -1,4 +1,4 @@
-import { isVoter } from "@touchmark/client";
+import { isVoter } from "@touchmark/tasks/governance";
 import { useLocation } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

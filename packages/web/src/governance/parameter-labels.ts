@@ -1,5 +1,7 @@
 /** The governance parameters in plain words. */
-import { formatPercent, formatSize, type ParameterName } from "@touchmark/client";
+
+import { formatSize, type ParameterName } from "@touchmark/client";
+import { formatPercent } from "@touchmark/tasks/trade";
 import { countOf } from "../ui/text.ts";
 
 export const PARAMETER_GROUPS = {

@@ -1,9 +1,9 @@
-import { listParameters, type ParameterRow } from "@touchmark/client";
+import { listParameters, type ParameterRow } from "@touchmark/tasks/governance";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { PARAMETER_GROUPS, PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 import "./governance.css";
 

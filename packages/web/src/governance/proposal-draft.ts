@@ -1,27 +1,33 @@
 /** The kinds of proposal (G-5), the fields that each one needs, and how a filled-in form becomes a proposal. */
 import {
   type Action,
-  activationHeight,
   blobSource,
   Height,
   type Id,
   InputError,
-  openProposal,
-  operationNamed,
   type ParameterName,
-  type ProposalInput,
-  parameterAction,
   parseMoney,
-  proposeSpending,
   type Role,
-  resolveParticipant,
-  resolveRecall,
   STORAGE_LIMIT_MIB_MAX,
   VERSION_MAX,
-  validatorAction,
-  type WorkflowClient,
 } from "@touchmark/client";
-import { type DurationText, inDays, parseDuration, parseOptionalDuration } from "../ui/duration-field.tsx";
+import { resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
+import {
+  activationHeight,
+  openProposal,
+  type ProposalInput,
+  parameterAction,
+  proposeSpending,
+  validatorAction,
+} from "@touchmark/tasks/governance";
+import { operationNamed } from "@touchmark/tasks/identity";
+import { resolveRecall } from "@touchmark/tasks/recalls";
+import {
+  type DurationText,
+  inDays,
+  parseDuration,
+  parseOptionalDuration,
+} from "../ui/forms/duration-field.tsx";
 
 /**
  * The form sets `fundBps` like any other parameter. A channel's members change with `touchmark channel add` and

@@ -1,21 +1,15 @@
 /** The fields that each kind of proposal needs. */
-import {
-  disableableOperations,
-  listParkedTimers,
-  PARAMETER_NAMES,
-  parameterOf,
-  parkedSubjects,
-  ROLES,
-  readParameter,
-  TRADING_ROLES,
-} from "@touchmark/client";
+
+import { PARAMETER_NAMES, parameterOf, ROLES, TRADING_ROLES } from "@touchmark/client";
+import { listParkedTimers, parkedSubjects, readParameter } from "@touchmark/tasks/governance";
+import { disableableOperations } from "@touchmark/tasks/identity";
 import type { ComponentType } from "preact";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { ParticipantField } from "../records/participant-field.tsx";
-import { DurationField } from "../ui/duration-field.tsx";
-import { FileField, Select, TextField } from "../ui/fields.tsx";
+import { DurationField } from "../ui/forms/duration-field.tsx";
+import { FileField, Select, TextField } from "../ui/forms/fields.tsx";
 import { humanize } from "../ui/text.ts";
 import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 import type { Draft, ProposalKind } from "./proposal-draft.ts";
@@ -188,7 +182,7 @@ function NewCurrencyFields({ draft, change }: FieldsProps) {
 function ValidatorRequest({ change }: FieldsProps) {
   const hint = (
     <>
-      The new operator creates this file on its node, with <code>touchmark validator request</code>.
+      The new operator creates this file on its node, with <code>touchmark node validator request</code>.
     </>
   );
   return (

@@ -1,11 +1,6 @@
-import {
-  type Action,
-  describeAction,
-  type Proposal,
-  parameterChangeOf,
-  subjectOf,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type Action, type Proposal } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 

@@ -1,21 +1,15 @@
-import {
-  type Found,
-  idToText,
-  isPendingProposal,
-  listProposals,
-  type Proposal,
-  proposals,
-  shortId,
-} from "@touchmark/client";
+import { idToText, type Proposal, proposals, shortId } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
+import { isPendingProposal, listProposals } from "@touchmark/tasks/governance";
 import { Landmark } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
-import { PagedRows } from "../ui/paged-rows.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { PagedRows } from "../ui/tables/paged-rows.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
 

@@ -1,20 +1,14 @@
+import { bytesToHex, fileDigests, idToText, type Proposal, proposals, shortId } from "@touchmark/client";
+import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { describeCustodyImpact } from "@touchmark/tasks/files";
 import {
   ballotsOf,
-  bytesToHex,
   describeAction,
-  describeCustodyImpact,
-  fileDigests,
-  getIfReadable,
-  idToText,
   isPendingProposal,
-  type Proposal,
   parameterChangeOf,
-  proposals,
   readParameter,
-  shortId,
   tallyProposal,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/governance";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";

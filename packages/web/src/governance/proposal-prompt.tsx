@@ -3,8 +3,8 @@ import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { ActionPrompt } from "../account/action-controls.tsx";
-import { DurationField } from "../ui/duration-field.tsx";
-import { Select } from "../ui/fields.tsx";
+import { DurationField } from "../ui/forms/duration-field.tsx";
+import { Select } from "../ui/forms/fields.tsx";
 import { type Draft, emptyDraft, KIND_LABELS, type ProposalKind, proposeDraft } from "./proposal-draft.ts";
 import { PROPOSAL_FIELDS } from "./proposal-fields.tsx";
 

@@ -1,10 +1,11 @@
-import { type Id, idToText, isPendingProposal, type Proposal, type Tally } from "@touchmark/client";
+import { type Id, idToText, type Proposal } from "@touchmark/client";
+import { isPendingProposal, type Tally } from "@touchmark/tasks/governance";
 import { ParticipantLink } from "../records/links.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
 import "./governance.css";
 

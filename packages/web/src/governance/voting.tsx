@@ -1,4 +1,5 @@
-import { type Ballots, type Id, type MemberBallot, voteOnProposal } from "@touchmark/client";
+import { type Id } from "@touchmark/client";
+import { type Ballots, type MemberBallot, voteOnProposal } from "@touchmark/tasks/governance";
 import { ThumbsDown, ThumbsUp } from "lucide-preact";
 import { ActionButton } from "../account/action-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";

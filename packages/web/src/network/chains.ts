@@ -1,8 +1,6 @@
 /** The chains that the app can show: the chain of the node that served it, and the user's channels. */
 import { signal } from "@preact/signals";
 import {
-  type ChannelNode,
-  channelNodes,
   equalBytes,
   fromJson,
   type Id,
@@ -14,6 +12,7 @@ import {
   toJson,
   type WebConfig,
 } from "@touchmark/client";
+import { type ChannelNode, channelNodes } from "@touchmark/tasks/channels";
 import { network } from "./network.ts";
 import { withTrustStore } from "./trust-store.ts";
 

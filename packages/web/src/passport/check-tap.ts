@@ -3,13 +3,13 @@ import {
   ApiError,
   type ChipChallenge,
   ClientError,
-  checkTap,
   type Id,
   InputError,
   LightApi,
   LightClient,
   type TrustPoint,
 } from "@touchmark/client";
+import { checkTap } from "@touchmark/tasks";
 
 export async function challengeOfTap(
   trusted: TrustPoint,

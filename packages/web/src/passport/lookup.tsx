@@ -3,7 +3,7 @@ import { digitalLinkPath, serialisedGtinIn } from "@touchmark/standards";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, TextField } from "../ui/fields.tsx";
+import { Form, TextField } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 
 /** Shown when the address has no valid id. `given` is what the address had instead. */

@@ -2,7 +2,7 @@ import { LightApi } from "@touchmark/client";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { FileField, Form, TextField } from "../ui/fields.tsx";
+import { FileField, Form, TextField } from "../ui/forms/fields.tsx";
 
 interface SourcePickerProps {
   readonly node: string;

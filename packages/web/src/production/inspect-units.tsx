@@ -1,28 +1,29 @@
 /** Records measurements, and compares each with its tolerance while it is typed. */
+
 import {
-  compareWithTolerances,
   equalBytes,
-  type Found,
-  findMine,
   idToText,
-  inspectUnits,
-  isCalibrated,
   type Machine,
   machines,
   type NamedMeasurement,
   parseMeasurement,
-  type SealedUnit,
   type Version,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { type Found, findMine, type WorkflowClient } from "@touchmark/tasks";
+import {
+  compareWithTolerances,
+  inspectUnits,
+  isCalibrated,
+  type SealedUnit,
+} from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
 import type { ButtonStyle } from "../ui/button.tsx";
-import { Select, TextField } from "../ui/fields.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
-import { familiarUnit, machineOption, quantityText } from "./labels.tsx";
+import { familiarUnit, machineOption, quantityText } from "../units/labels.tsx";
 
 type Characteristic = Version["characteristics"][number];
 

@@ -1,31 +1,25 @@
 /** Starts, finishes or ends a job that is open. */
 import {
   designVersions,
-  endJob,
-  type Found,
-  finishJob,
   idToText,
   JOB_UNITS_MAX,
   type Job,
   lots,
   machines,
-  materialKindsOf,
   parseMeasurement,
-  serialPrefixOf,
-  startJob,
   type Version,
-  versionTitle,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { type Found, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { endJob, finishJob, materialKindsOf, serialPrefixOf, startJob } from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
 import type { ButtonStyle } from "../ui/button.tsx";
-import { TextArea, TextField } from "../ui/fields.tsx";
-import { parseCount, parseList } from "../ui/form-input.ts";
+import { TextArea, TextField } from "../ui/forms/fields.tsx";
+import { parseCount, parseList } from "../ui/forms/form-input.ts";
 import { Loaded, LoadingText } from "../ui/states.tsx";
-import { familiarUnit, quantityText } from "./labels.tsx";
+import { familiarUnit, quantityText } from "../units/labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { hasMachineKey, machineKeys } from "./machine-keys.ts";
 

@@ -1,15 +1,16 @@
-import { type Found, idToText, type Job, jobs, shortId } from "@touchmark/client";
+import { idToText, type Job, jobs, shortId } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
 import { Hammer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { DesignLink } from "../records/links.tsx";
+import { isMe, ListingNote, useLinked } from "../records/own-records.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { PagedTable } from "../ui/paged.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { JobBadge, MachineName, TwoLines } from "../units/labels.tsx";
 import { JobActions } from "./job-actions.tsx";
-import { JobBadge, MachineName, TwoLines } from "./labels.tsx";
-import { isMe, ListingNote, useLinked } from "./own-records.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"job", Job>;

@@ -1,6 +1,6 @@
 import type { Machine } from "@touchmark/client";
 import { useState } from "preact/hooks";
-import { FileField, TextField } from "../ui/fields.tsx";
+import { FileField, TextField } from "../ui/forms/fields.tsx";
 import { LocalPrompt } from "./local-prompt.tsx";
 import { loadMachineKey } from "./machine-keys.ts";
 

@@ -3,10 +3,10 @@ import { useState } from "preact/hooks";
 import { refreshPages } from "../network/updates.ts";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
-import { Form } from "../ui/fields.tsx";
+import { Form } from "../ui/forms/fields.tsx";
+import { useSubmit } from "../ui/forms/use-submit.ts";
 import { ErrorNotice } from "../ui/states.tsx";
 import { showToast } from "../ui/toasts.tsx";
-import { useSubmit } from "../ui/use-submit.ts";
 
 interface LocalPromptProps {
   readonly buttonLabel: string;

@@ -1,18 +1,12 @@
-import {
-  calibrateMachine,
-  type Machine,
-  machines,
-  registerMachine,
-  resolve,
-  resolveStandard,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type Machine, machines } from "@touchmark/client";
+import { resolve, resolveStandard, type WorkflowClient } from "@touchmark/tasks";
+import { calibrateMachine, registerMachine } from "@touchmark/tasks/production";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { ActionPrompt } from "../account/action-controls.tsx";
-import { DurationField, inDays, parseDuration } from "../ui/duration-field.tsx";
-import { Select, TextField } from "../ui/fields.tsx";
-import { parseList } from "../ui/form-input.ts";
+import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
+import { parseList } from "../ui/forms/form-input.ts";
 import { newMachineKey } from "./machine-keys.ts";
 
 const MACHINE_TYPES = [

@@ -1,29 +1,23 @@
-import {
-  acceptMachine,
-  changeMachine,
-  type Found,
-  idToText,
-  type Machine,
-  machines,
-  rotateMachineKey,
-} from "@touchmark/client";
+import { idToText, type Machine, machines } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
+import { acceptMachine, changeMachine, rotateMachineKey } from "@touchmark/tasks/production";
 import { Printer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
+import { isMe, useProven } from "../records/own-records.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { PagedTable } from "../ui/paged.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { countOf, humanize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
-import { TwoLines } from "./labels.tsx";
+import { TwoLines } from "../units/labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { Calibrate, RegisterMachine } from "./machine-forms.tsx";
 import { hasMachineKey, newMachineKey } from "./machine-keys.ts";
-import { isMe, useProven } from "./own-records.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"mach", Machine>;

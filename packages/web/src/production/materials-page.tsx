@@ -1,30 +1,20 @@
-import {
-  acceptLot,
-  changeLot,
-  type Found,
-  idToText,
-  type Lot,
-  lots,
-  offerLot,
-  parseMeasurement,
-  registerLot,
-  shortId,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { idToText, type Lot, lots, parseMeasurement, shortId } from "@touchmark/client";
+import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { acceptLot, changeLot, offerLot, registerLot } from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { ParticipantLink } from "../records/links.tsx";
+import { isMe, useProven } from "../records/own-records.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { TextField } from "../ui/fields.tsx";
-import { PagedTable } from "../ui/paged.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { dateOf } from "../ui/time.tsx";
-import { familiarUnit, OfferPrice, quantityText, TwoLines } from "./labels.tsx";
-import { isMe, useProven } from "./own-records.tsx";
+import { familiarUnit, OfferPrice, quantityText, TwoLines } from "../units/labels.tsx";
 import { useTransferFields } from "./transfer-fields.tsx";
 import { Workshop } from "./workshop.tsx";
 

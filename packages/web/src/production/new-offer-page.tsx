@@ -1,13 +1,7 @@
 /** A maker's standing price for one design. */
-import {
-  designVersions,
-  type Id,
-  idToText,
-  ownFabricators,
-  parseMoney,
-  publishOffer,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { designVersions, type Id, idToText, parseMoney } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { ownFabricators, publishOffer } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { ActionForm } from "../account/action-controls.tsx";
@@ -20,14 +14,14 @@ import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { DEFAULT_TERMS, readTermsForm, TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseDuration } from "../ui/duration-field.tsx";
-import { Checkbox, Select, TextField } from "../ui/fields.tsx";
-import { parseCount } from "../ui/form-input.ts";
+import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
+import { Checkbox, Select, TextField } from "../ui/forms/fields.tsx";
+import { parseCount } from "../ui/forms/form-input.ts";
+import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { useForm } from "../ui/use-form.ts";
-import { machineOption } from "./labels.tsx";
+import { machineOption } from "../units/labels.tsx";
 import "./production.css";
 
 const OFFERS_PATH = "/workshop/offers";

@@ -1,27 +1,21 @@
-import {
-  designVersions,
-  durationInWords,
-  type Found,
-  idToText,
-  type Offer,
-  offers,
-  withdrawOffer,
-} from "@touchmark/client";
+import { designVersions, durationInWords, idToText, type Offer, offers } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
+import { withdrawOffer } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { isMe, ListingNote, useLinked } from "../records/own-records.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { PagedTable } from "../ui/paged.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { TwoLines } from "./labels.tsx";
-import { isMe, ListingNote, useLinked } from "./own-records.tsx";
+import { TwoLines } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"offr", Offer>;

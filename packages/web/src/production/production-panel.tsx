@@ -1,19 +1,15 @@
 /** An order's jobs, units, inspections and seals, with the next actions from making to receiving. */
+
+import { equalBytes, type Id, idToText, type Job } from "@touchmark/client";
+import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { defaultFileName, resolveFile } from "@touchmark/tasks/files";
 import {
-  defaultFileName,
-  equalBytes,
-  type Found,
-  type Id,
-  idToText,
-  type Job,
   type OrderProduction,
   type ProductionStep,
   productionSteps,
   readOrderProduction,
-  resolveFile,
   type SealedUnit,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/production";
 import { Clock, Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
@@ -22,12 +18,12 @@ import { ParticipantName } from "../records/links.tsx";
 import { saveFile } from "../records/save-file.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { PagedTable } from "../ui/paged.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
-import { HandOverChip } from "./chip-controls.tsx";
-import { JobBadge, MachineName, PassportLink, QualityBadge, SealBadge } from "./labels.tsx";
+import { HandOverChip } from "../units/chip-controls.tsx";
+import { JobBadge, MachineName, PassportLink, QualityBadge, SealBadge } from "../units/labels.tsx";
 import { StepActions } from "./step-actions.tsx";
 import { stepText } from "./step-text.ts";
 import "./production.css";

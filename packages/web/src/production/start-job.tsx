@@ -1,30 +1,24 @@
 /** Opens a job for an order, with a choice of machine and material. */
+
+import { type Id, InputError, idToText, JOB_UNITS_MAX, kits, type Lot, shortId } from "@touchmark/client";
+import { type Found, type WorkflowClient } from "@touchmark/tasks";
 import {
-  type Found,
-  type Id,
-  InputError,
-  idToText,
-  JOB_UNITS_MAX,
-  kits,
-  type Lot,
   materialKindsOf,
   type OrderProduction,
   openAndStartJob,
   openJob,
-  ownFabricators,
-  shortId,
   usableLots,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/production";
+import { ownFabricators } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
-import { Checkbox, Select, TextField } from "../ui/fields.tsx";
-import { parseCount } from "../ui/form-input.ts";
+import { Checkbox, Select, TextField } from "../ui/forms/fields.tsx";
+import { parseCount } from "../ui/forms/form-input.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
-import { machineOption, quantityText } from "./labels.tsx";
+import { machineOption, quantityText } from "../units/labels.tsx";
 import { hasMachineKey, machineKeys } from "./machine-keys.ts";
 
 interface StartJobProps {

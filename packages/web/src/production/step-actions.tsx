@@ -1,29 +1,24 @@
 /** The controls for one production step of the viewer. */
+
+import { type Id, InputError, idToText } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { textDocument } from "@touchmark/tasks/files";
+import { type OrderProduction, type ProductionStep, type SealedUnit } from "@touchmark/tasks/production";
 import {
-  activateSeals,
   assembleOrder,
   deliverOrder,
-  disposeOfUnit,
-  type Id,
-  InputError,
-  idToText,
-  type OrderProduction,
-  type ProductionStep,
   receiveOrder,
-  reworkUnit,
-  type SealedUnit,
   settlesOnCustody,
   shipOrder,
-  textDocument,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/trade";
+import { activateSeals, disposeOfUnit, reworkUnit } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
-import { TextArea } from "../ui/fields.tsx";
-import { chipsInReach } from "./chips.ts";
+import { TextArea } from "../ui/forms/fields.tsx";
+import { chipsInReach } from "../units/chips.ts";
+import { AttachSeals, WithChips } from "../units/seal-actions.tsx";
 import { InspectUnits } from "./inspect-units.tsx";
 import { JobActions } from "./job-actions.tsx";
-import { AttachSeals, WithChips } from "./seal-actions.tsx";
 import { StartJob } from "./start-job.tsx";
 
 interface OrderProps {

@@ -1,4 +1,5 @@
-import { type OrderProduction, type ProductionStep, settlesOnCustody } from "@touchmark/client";
+import { type OrderProduction, type ProductionStep } from "@touchmark/tasks/production";
+import { settlesOnCustody } from "@touchmark/tasks/trade";
 import { countOf } from "../ui/text.ts";
 
 interface StepText {

@@ -1,25 +1,14 @@
-import {
-  blobSource,
-  DAY,
-  Duration,
-  fundRecall,
-  hashFile,
-  type Id,
-  InputError,
-  offerRemedy,
-  parseMoney,
-  type RemedyOffer,
-  resolveUnit,
-  type WorkflowClient,
-  withdrawRecall,
-} from "@touchmark/client";
+import { blobSource, DAY, Duration, type Id, InputError, parseMoney } from "@touchmark/client";
+import { resolveUnit, type WorkflowClient } from "@touchmark/tasks";
+import { hashFile } from "@touchmark/tasks/files";
+import { fundRecall, offerRemedy, type RemedyOffer, withdrawRecall } from "@touchmark/tasks/recalls";
 import { useState } from "preact/hooks";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
-import { DurationField, inDays, parseDuration } from "../ui/duration-field.tsx";
-import { FileField, RadioGroup, Select, TextField } from "../ui/fields.tsx";
-import { useForm } from "../ui/use-form.ts";
+import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
+import { FileField, RadioGroup, Select, TextField } from "../ui/forms/fields.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
 
 interface RecallProps {
   readonly recall: Id<"rcll">;

@@ -1,16 +1,8 @@
 /** Scratch-off codes, intended markets and the diversion report. */
-import {
-  assignMarket,
-  type CodeCheck,
-  checkCode,
-  type Diversion,
-  type IssuedCode,
-  idToText,
-  issueCodes,
-  listDiversions,
-  resolveUnit,
-  SEARCH_PAGE_MAX,
-} from "@touchmark/client";
+
+import { type Diversion, idToText, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/client";
+import { resolveUnit } from "@touchmark/tasks";
+import { assignMarket, type CodeCheck, checkCode, type IssuedCode, issueCodes } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
 import { ActionForm, ActionPrompt } from "../account/action-controls.tsx";
@@ -18,13 +10,13 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { RecordLink } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";
-import { TextField } from "../ui/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { useForm } from "../ui/use-form.ts";
 import { resolveUnitList, UNITS_HINT } from "./unit-names.ts";
 
 export function LabelsPage() {

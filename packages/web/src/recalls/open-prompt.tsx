@@ -5,20 +5,17 @@ import {
   jobs,
   machines,
   type Nanos,
-  openRecall,
   type RecallSource,
-  resolve,
-  resolveAnyLot,
-  resolveVersion,
   timeFromText,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { resolve, resolveAnyLot, resolveVersion, type WorkflowClient } from "@touchmark/tasks";
+import { openRecall } from "@touchmark/tasks/recalls";
 import { TriangleAlert } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { ActionPrompt } from "../account/action-controls.tsx";
-import { Select, TextArea, TextField } from "../ui/fields.tsx";
-import { useForm } from "../ui/use-form.ts";
+import { Select, TextArea, TextField } from "../ui/forms/fields.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
 import { resolveUnitList, UNITS_HINT } from "./unit-names.ts";
 
 const SOURCES = [

@@ -1,8 +1,6 @@
 import {
   completionOf,
-  describeRecallSource,
   equalBytes,
-  extendRecall,
   type Id,
   idToText,
   listRecalledUnits,
@@ -11,8 +9,9 @@ import {
   recallFunds,
   recalls,
   SEARCH_PAGE_MAX,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
@@ -25,9 +24,9 @@ import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { PagedRows } from "../ui/paged-rows.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { PagedRows } from "../ui/tables/paged-rows.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { IssuerActions } from "./issuer-actions.tsx";
@@ -165,7 +164,7 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
             </PagedRows>
             {next !== undefined && (
               <p class="muted small">
-                Run <code>touchmark recall units</code> for the full list.
+                Run <code>touchmark service recall units</code> for the full list.
               </p>
             )}
           </>

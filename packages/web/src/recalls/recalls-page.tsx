@@ -1,4 +1,5 @@
-import { type Found, idToText, type Recall, recalls } from "@touchmark/client";
+import { idToText, type Recall, recalls } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
 import { ShieldCheck } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
@@ -6,9 +7,9 @@ import { ParticipantLink } from "../records/links.tsx";
 import { readListing } from "../records/listing.ts";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { PagedRows } from "../ui/paged-rows.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { PagedRows } from "../ui/tables/paged-rows.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { OpenRecallPrompt } from "./open-prompt.tsx";
 import { RecallStatus } from "./recall-status.tsx";

@@ -1,19 +1,18 @@
 /** The recalls and blocked material of a unit in the workspace, and the remedies that its owner can accept. */
 import {
   type Authenticity,
-  acceptRemedy,
-  availableRemedies,
   type Id,
   idToText,
   isUnrepaired,
   type UnitRecall,
   verifyAuthenticity,
 } from "@touchmark/client";
+import { acceptRemedy, availableRemedies } from "@touchmark/tasks/recalls";
 import { useClient } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Notice } from "../ui/notice.tsx";
-import { ShowMore } from "../ui/show-more.tsx";
+import { ShowMore } from "../ui/tables/show-more.tsx";
 
 const RECALLS_SHOWN = 3;
 

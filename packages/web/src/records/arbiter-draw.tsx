@@ -1,4 +1,5 @@
-import { type ArbitrationCase, describeDraw, equalBytes, readDraw, rejectArbiter } from "@touchmark/client";
+import { type ArbitrationCase, equalBytes } from "@touchmark/client";
+import { describeDraw, readDraw, rejectArbiter } from "@touchmark/tasks/governance";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

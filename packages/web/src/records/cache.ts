@@ -1,4 +1,4 @@
-import type { WorkflowClient } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { useClient } from "../account/account.ts";
 import { type Load, useLoad } from "../network/use-load.ts";
 

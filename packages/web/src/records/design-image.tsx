@@ -1,14 +1,6 @@
 /** A design's images, shown only if they match the digests on the ledger. */
-import {
-  type Attachment,
-  type Id,
-  idToText,
-  imagesAmong,
-  metadataAmong,
-  readImage,
-  versionFiles,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type Attachment, type Id, idToText } from "@touchmark/client";
+import { imagesAmong, metadataAmong, readImage, versionFiles, type WorkflowClient } from "@touchmark/tasks";
 import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
-import { TextField } from "../ui/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DesignImage } from "./design-image.tsx";
 import { DesignTitle } from "./links.tsx";

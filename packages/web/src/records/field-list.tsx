@@ -2,21 +2,21 @@
 import {
   Amount,
   formatMeasurement,
-  formatPercent,
   type Json,
   Nanos,
-  operationName,
   Quantity,
-  readRecordDetails,
   type Shape,
   type Units,
   unitsOf,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { operationName } from "@touchmark/tasks/identity";
+import { formatPercent } from "@touchmark/tasks/trade";
+import { readRecordDetails } from "@touchmark/tasks/views";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
-import { ShowMore } from "../ui/show-more.tsx";
+import { ShowMore } from "../ui/tables/show-more.tsx";
 import { capitalize, humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { useCached } from "./cache.ts";

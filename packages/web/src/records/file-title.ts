@@ -1,13 +1,6 @@
-import {
-  type Attachment,
-  extensionOf,
-  type FileRef,
-  fileUseOf,
-  idToText,
-  shortId,
-  versionTitle,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type Attachment, extensionOf, idToText, shortId } from "@touchmark/client";
+import { versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { type FileRef, fileUseOf } from "@touchmark/tasks/files";
 import { cached } from "./cache.ts";
 
 const ROLE_NAMES: Readonly<Record<Attachment["role"], string>> = {

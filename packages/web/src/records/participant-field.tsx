@@ -2,7 +2,7 @@ import { PAGE_MAX, type Role } from "@touchmark/client";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";
-import { Field } from "../ui/fields.tsx";
+import { Field } from "../ui/forms/fields.tsx";
 import { useCached } from "./cache.ts";
 
 interface ParticipantFieldProps {

@@ -1,7 +1,9 @@
-import { parseMoney, type TransferOffer, type WorkflowClient } from "@touchmark/client";
+import { parseMoney } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { type TransferOffer } from "@touchmark/tasks/payments";
 import { useState } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";
-import { Select, TextField } from "../ui/fields.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
 import { useCurrencyCodes } from "./currencies.ts";
 
 /** An amount in any currency. An empty field or zero parses as undefined. */

@@ -4,13 +4,11 @@ import {
   equalBytes,
   type Id,
   idToText,
-  isNamedKind,
-  recordName,
   SINGLETON_KEY,
   shortIdText,
   toId,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { isNamedKind, recordName, type WorkflowClient } from "@touchmark/tasks";
 import { currentChain, isInChannel } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "./cache.ts";

@@ -1,4 +1,6 @@
-import { fetchFile, type Id, type WorkflowClient } from "@touchmark/client";
+import { type Id } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { fetchFile } from "@touchmark/tasks/files";
 import { download } from "../ui/download.ts";
 
 /** Downloads a file and decrypts it if necessary. Nothing is saved until all of it has been verified. */

@@ -1,19 +1,23 @@
 /** The form fields for the terms of an order, an offer or an RFQ. */
+import { type CurrencyFormat, durationToText } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
 import {
-  type CurrencyFormat,
-  durationToText,
   type OrderTerms,
   type PresetName,
   presetTerms,
   readTerms,
-  type WorkflowClient,
   writtenTerms,
-} from "@touchmark/client";
+} from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
-import { DurationField, type DurationText, inDays, parseOptionalDuration } from "../ui/duration-field.tsx";
-import { RadioGroup, TextField } from "../ui/fields.tsx";
+import {
+  DurationField,
+  type DurationText,
+  inDays,
+  parseOptionalDuration,
+} from "../ui/forms/duration-field.tsx";
+import { RadioGroup, TextField } from "../ui/forms/fields.tsx";
+import type { Bind } from "../ui/forms/use-form.ts";
 import { humanize } from "../ui/text.ts";
-import type { Bind } from "../ui/use-form.ts";
 import { ParticipantField } from "./participant-field.tsx";
 
 /** An empty field keeps the term of the offer, or the default. */

@@ -1,25 +1,17 @@
-import {
-  idToText,
-  openReward,
-  parseMoney,
-  REWARD_ACTIVITIES,
-  REWARD_ACTIVITY_NAMES,
-  type RewardInput,
-  resolveParticipant,
-  resolveVersion,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { idToText, parseMoney, REWARD_ACTIVITIES } from "@touchmark/client";
+import { resolveParticipant, resolveVersion, type WorkflowClient } from "@touchmark/tasks";
+import { openReward, REWARD_ACTIVITY_NAMES, type RewardInput } from "@touchmark/tasks/rewards";
 import { useLocation } from "preact-iso";
 import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseDuration } from "../ui/duration-field.tsx";
-import { Select, TextField } from "../ui/fields.tsx";
-import { parseList } from "../ui/form-input.ts";
+import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
+import { parseList } from "../ui/forms/form-input.ts";
+import { type Bind, useForm } from "../ui/forms/use-form.ts";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Bind, useForm } from "../ui/use-form.ts";
 
 const ENDS_LABEL = "Open for";
 const REVIEW_LABEL = "Time to decide a claim";

@@ -1,17 +1,15 @@
 /** A programme's claims, and the forms that make and decide them. */
+
+import { equalBytes, idToText, type Reward, type RewardClaim } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
 import {
   approveRewardClaims,
   claimRewards,
   type DescribedClaim,
-  equalBytes,
-  type Found,
-  idToText,
   REWARD_ACTIVITY_NAMES,
-  type Reward,
-  type RewardClaim,
   rejectRewardClaim,
   resolveWork,
-} from "@touchmark/client";
+} from "@touchmark/tasks/rewards";
 import { Gift } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useMe } from "../account/account.ts";
@@ -21,13 +19,13 @@ import { Money } from "../records/money.tsx";
 import { recordPath } from "../records/record-link.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Select, TextField } from "../ui/fields.tsx";
-import { parseList } from "../ui/form-input.ts";
-import { PagedTable } from "../ui/paged.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
+import { parseList } from "../ui/forms/form-input.ts";
+import { useForm } from "../ui/forms/use-form.ts";
 import { Empty } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { useForm } from "../ui/use-form.ts";
 
 const STATUSES: Readonly<Record<RewardClaim["status"], readonly [label: string, tone: Tone]>> = {
   PENDING: ["Pending", "warning"],

@@ -1,11 +1,13 @@
-import { type Id, idToText, readRewardPage, rewards, shortId, type WorkflowClient } from "@touchmark/client";
+import { type Id, idToText, rewards, shortId } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { readRewardPage } from "@touchmark/tasks/rewards";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { Notes } from "../trade/payouts.tsx";
+import { Notes } from "../records/payouts.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";

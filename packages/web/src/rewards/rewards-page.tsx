@@ -1,4 +1,6 @@
-import { type Found, idToText, REWARD_ACTIVITY_NAMES, type Reward, rewards } from "@touchmark/client";
+import { idToText, type Reward, rewards } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
+import { REWARD_ACTIVITY_NAMES } from "@touchmark/tasks/rewards";
 import { Gift, Plus } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
@@ -11,7 +13,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 import { RewardBadge } from "./reward-badge.tsx";

@@ -1,5 +1,7 @@
 /** Shows the task that `useAction` runs. */
-import { type Op, type Progress, type Summary, TransactionError } from "@touchmark/client";
+
+import { type Op, TransactionError } from "@touchmark/client";
+import { type Progress, type Summary } from "@touchmark/tasks";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -7,16 +9,17 @@ import { type ActionStep, closeAction, reportInterruptedAction, shownAction } fr
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
 import { chainText, savedChannels } from "../network/chains.ts";
 import { OperationView } from "../records/operation-view.tsx";
+import { FixButton } from "../tasks/suggestions.tsx";
 import { Button } from "../ui/button.tsx";
 import { CodeText } from "../ui/code-text.tsx";
 import { Details } from "../ui/details.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { Form, TextField } from "../ui/fields.tsx";
+import { Form, TextField } from "../ui/forms/fields.tsx";
+import { useSubmit } from "../ui/forms/use-submit.ts";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Spinner } from "../ui/states.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
-import { useSubmit } from "../ui/use-submit.ts";
 import "./action-dialog.css";
 
 const PASSPHRASE_REASONS: Readonly<Record<PassphraseReason, string>> = {
@@ -185,6 +188,7 @@ export function ActionDialog() {
               )}
             <Operations label="Signed so far" ops={signed} isOpen={false} />
             <div class="dialog-actions">
+              {step.kind === "failed" && <FixButton error={step.error} />}
               {step.kind === "working" ? (
                 <Button onClick={step.stop}>Stop</Button>
               ) : (

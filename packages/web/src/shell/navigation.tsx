@@ -11,6 +11,7 @@ import {
   Inbox,
   KeyRound,
   Landmark,
+  ListChecks,
   Lock,
   type LucideIcon,
   MessageSquareQuote,
@@ -29,7 +30,7 @@ import {
 import type { ComponentType } from "preact";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { InboxCount } from "../trade/inbox-count.tsx";
+import { InboxCount } from "../views/inbox-count.tsx";
 
 interface Item {
   readonly href: string;
@@ -62,6 +63,7 @@ const GROUPS: Readonly<Record<string, readonly Item[]>> = {
     { href: "/labels", label: "Codes and markets", icon: Tag },
     { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
     { href: "/files", label: "Files", icon: Files },
+    { href: "/tasks", label: "All tasks", icon: ListChecks },
   ],
   Products: [
     { href: "/units", label: "My products", icon: Package },

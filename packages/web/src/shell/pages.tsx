@@ -2,28 +2,29 @@ import { Compass } from "lucide-preact";
 import { useErrorBoundary } from "preact/hooks";
 import { Route, Router, useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { ASSEMBLY_ROUTES } from "../assemblies/routes.ts";
 import { CHANNEL_ROUTES } from "../channels/routes.ts";
 import { CONTRACT_ROUTES } from "../contracts/routes.ts";
+import { MARKET_ROUTES } from "../designs/routes.ts";
 import { EXPLORER_ROUTES } from "../explorer/routes.ts";
 import { FILES_ROUTES } from "../files/routes.ts";
-import { FINANCE_ROUTES } from "../finance/routes.ts";
+import { INVOICE_ROUTES } from "../finance/routes.ts";
 import { GOVERNANCE_ROUTES } from "../governance/routes.ts";
-import { INVOICE_ROUTES } from "../invoices/routes.ts";
-import { LATER_LIFE_ROUTES } from "../later-life/routes.ts";
-import { MAINTENANCE_ROUTES } from "../maintenance/routes.ts";
-import { MARKET_ROUTES } from "../market/routes.ts";
-import { loadSignInPage, MEMBERSHIP_ROUTES } from "../membership/routes.ts";
+import { loadSignInPage, MEMBERSHIP_ROUTES } from "../identity/routes.ts";
 import { isInChannel } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
+import { FINANCE_ROUTES } from "../payments/routes.ts";
 import { PRODUCTION_ROUTES } from "../production/routes.ts";
 import { RECALL_ROUTES } from "../recalls/routes.ts";
 import { REWARD_ROUTES } from "../rewards/routes.ts";
+import { LATER_LIFE_ROUTES } from "../service/later-life-routes.ts";
+import { MAINTENANCE_ROUTES } from "../service/routes.ts";
+import { ASSEMBLY_ROUTES } from "../trade/assemblies-routes.ts";
 import { TRADE_ROUTES } from "../trade/routes.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Page } from "../ui/page.tsx";
 import type { PageRoute } from "../ui/route.ts";
 import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
+import { VIEW_ROUTES } from "../views/routes.ts";
 
 const ROUTES: readonly PageRoute[] = [
   ...MARKET_ROUTES,
@@ -42,6 +43,7 @@ const ROUTES: readonly PageRoute[] = [
   ...CHANNEL_ROUTES,
   ...GOVERNANCE_ROUTES,
   ...EXPLORER_ROUTES,
+  ...VIEW_ROUTES,
 ];
 
 function LoadedPage({ load }: Pick<PageRoute, "load">) {

@@ -1,6 +1,7 @@
 /** Parses the values that the forms for orders and RFQs share. */
-import { blobSource, type HashedFile, hashFile, ORDER_UNITS_MAX } from "@touchmark/client";
-import { parseCount } from "../ui/form-input.ts";
+import { blobSource, ORDER_UNITS_MAX } from "@touchmark/client";
+import { type HashedFile, hashFile } from "@touchmark/tasks/files";
+import { parseCount } from "../ui/forms/form-input.ts";
 
 export function parseQuantity(text: string, max = ORDER_UNITS_MAX): number {
   return parseCount("Quantity", text, 1, max);

@@ -1,12 +1,6 @@
-import {
-  type CurrencyFormat,
-  designVersions,
-  formatMoney,
-  type Id,
-  idToText,
-  publishRfq,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type CurrencyFormat, designVersions, formatMoney, type Id, idToText } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { publishRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { ActionForm } from "../account/action-controls.tsx";
@@ -18,11 +12,11 @@ import { parseId } from "../records/ids.ts";
 import { DesignLink } from "../records/links.tsx";
 import { TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField } from "../ui/duration-field.tsx";
-import { Checkbox, RadioGroup, TextField } from "../ui/fields.tsx";
+import { DurationField } from "../ui/forms/duration-field.tsx";
+import { Checkbox, RadioGroup, TextField } from "../ui/forms/fields.tsx";
+import { type Bind, useForm } from "../ui/forms/use-form.ts";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Bind, useForm } from "../ui/use-form.ts";
 import { AttachmentField } from "./attachment-field.tsx";
 import { INITIAL_RFQ_FORM, PERIOD_LABELS, type RfqForm, rfqInputOf } from "./rfq-form.ts";
 

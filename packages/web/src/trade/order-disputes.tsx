@@ -1,9 +1,11 @@
 /** the buyer's dispute and the arbiter's ruling. */
-import { disputeOrder, idToText, ruleOnOrder } from "@touchmark/client";
+
+import { idToText } from "@touchmark/client";
+import { disputeOrder, ruleOnOrder } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { ActionPrompt } from "../account/action-controls.tsx";
-import { RadioGroup } from "../ui/fields.tsx";
-import { useForm } from "../ui/use-form.ts";
+import { RadioGroup } from "../ui/forms/fields.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
 import type { OrderView } from "./order-view.ts";
 import { PAY_IN_FULL_FORM, rulingOf, SettlementFields } from "./settlement-fields.tsx";
 import { EMPTY_STATEMENT, StatementFields, statementOf } from "./statement-fields.tsx";

@@ -1,10 +1,11 @@
-import { documentReaders, equalBytes, type ListedDocument, noteOrder } from "@touchmark/client";
+import { equalBytes } from "@touchmark/client";
+import { documentReaders, type ListedDocument, noteOrder } from "@touchmark/tasks/trade";
 import { Plus } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { ActionPrompt } from "../account/action-controls.tsx";
+import { DocumentList } from "../records/document-list.tsx";
 import { Card } from "../ui/card.tsx";
-import { useForm } from "../ui/use-form.ts";
-import { DocumentList } from "./document-list.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
 import type { OrderView } from "./order-view.ts";
 import { EMPTY_STATEMENT, StatementFields, statementOf } from "./statement-fields.tsx";
 

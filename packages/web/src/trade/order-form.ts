@@ -4,24 +4,25 @@ import {
   designs,
   designVersions,
   equalBytes,
-  type Found,
-  findOffers,
   type Id,
   idToText,
   type Offer,
   ORDER_UNITS_MAX,
-  type OrderInput,
   parseMoney,
-  participantName,
-  resolveParticipant,
   SEARCH_PAGE_MAX,
   searchMakers,
   type Version,
+} from "@touchmark/client";
+import {
+  type Found,
+  participantName,
+  resolveParticipant,
   versionTitle,
   type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks";
+import { findOffers, type OrderInput } from "@touchmark/tasks/trade";
 import { DEFAULT_TERMS, lacksInspector, readTermsForm, type TermsForm } from "../records/terms-fields.tsx";
-import { type DurationText, inDays, parseDuration } from "../ui/duration-field.tsx";
+import { type DurationText, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
 import { hashFiles, parseQuantity } from "./form-values.ts";
 
 export const OWN_PRICE = "own price";

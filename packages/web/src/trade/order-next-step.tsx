@@ -1,14 +1,14 @@
 /** Who an order waits for, and the viewer's actions other than those of production. */
+
+import { finalDeadline, type Order } from "@touchmark/client";
 import {
   acceptOrder,
   confirmOrder,
   declineOrder,
-  finalDeadline,
   leaveOrder,
-  type Order,
   type OrderParty,
   withdrawOrder,
-} from "@touchmark/client";
+} from "@touchmark/tasks/trade";
 import { ActionButton } from "../account/action-controls.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Notice } from "../ui/notice.tsx";

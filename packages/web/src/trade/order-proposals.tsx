@@ -1,25 +1,19 @@
 /** changes that the buyer and the maker agree on, and rulings that either of them can approve. */
-import {
-  approveOrderChange,
-  ORDER_PROPOSAL_STATUSES,
-  type OrderChange,
-  parseMoney,
-  partyIn,
-  proposeOrderChange,
-  type Summary,
-  type WorkflowClient,
-} from "@touchmark/client";
+
+import { ORDER_PROPOSAL_STATUSES, parseMoney } from "@touchmark/client";
+import { type Summary, type WorkflowClient } from "@touchmark/tasks";
+import { approveOrderChange, type OrderChange, partyIn, proposeOrderChange } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { Notes } from "../records/payouts.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseOptionalDuration } from "../ui/duration-field.tsx";
-import { RadioGroup, TextField } from "../ui/fields.tsx";
+import { DurationField, inDays, parseOptionalDuration } from "../ui/forms/duration-field.tsx";
+import { RadioGroup, TextField } from "../ui/forms/fields.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
 import { capitalize } from "../ui/text.ts";
-import { useForm } from "../ui/use-form.ts";
 import { parseQuantity } from "./form-values.ts";
 import { isBuyerOrMaker, type OrderView } from "./order-view.ts";
-import { Notes } from "./payouts.tsx";
 import { PAY_IN_FULL_FORM, rulingOf, SettlementFields } from "./settlement-fields.tsx";
 
 const KINDS = [

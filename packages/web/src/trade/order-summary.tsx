@@ -1,29 +1,20 @@
 /** The price breakdown beside the order form, which follows the user's input. */
-import {
-  balances,
-  describeTerms,
-  durationInWords,
-  escrowTotal,
-  getIfReadable,
-  makerShare,
-  needsLicenceGrant,
-  orderTotal,
-  previewOrder,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { balances, durationInWords, escrowTotal, makerShare, orderTotal } from "@touchmark/client";
+import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/trade";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 import { isComplete, type OrderChoices, type OrderForm, orderInputOf } from "./order-form.ts";
-import { AmountRow, Notes, PayoutRows } from "./payouts.tsx";
 
 /** A preview needs dozens of proofs, so it waits for a pause in the typing. */
 const TYPING_PAUSE_MS = 250;

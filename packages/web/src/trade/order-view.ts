@@ -1,15 +1,13 @@
+import { type Id } from "@touchmark/client";
+import { sealsOnUnits, type WorkflowClient } from "@touchmark/tasks";
 import {
   describeGoods,
   findUpheldChallenge,
-  type Id,
   needsLicenceGrant,
-  type OrderPage,
   type OrderParty,
   partyIn,
-  readOrderPage,
-  sealsOnUnits,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/trade";
+import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
 
 /** An order as one viewer sees it. */
 export interface OrderView extends OrderPage {

@@ -1,12 +1,6 @@
-import {
-  type Found,
-  idToText,
-  type Order,
-  type OrderParty,
-  orders,
-  orderTotal,
-  partyIn,
-} from "@touchmark/client";
+import { idToText, type Order, orders, orderTotal } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
+import { type OrderParty, partyIn } from "@touchmark/tasks/trade";
 import { ClipboardList } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { type Me, useClient } from "../account/account.ts";
@@ -19,7 +13,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 import { OrderBadge } from "./order-status.tsx";

@@ -1,4 +1,5 @@
-import { durationInWords, formatMoney, idToText, placeOrder } from "@touchmark/client";
+import { durationInWords, formatMoney, idToText } from "@touchmark/client";
+import { placeOrder } from "@touchmark/tasks/trade";
 import { useLocation, useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
@@ -9,12 +10,12 @@ import { Money } from "../records/money.tsx";
 import { ParticipantField } from "../records/participant-field.tsx";
 import { TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField } from "../ui/duration-field.tsx";
-import { Form, RadioGroup, Select, TextField } from "../ui/fields.tsx";
+import { DurationField } from "../ui/forms/duration-field.tsx";
+import { Form, RadioGroup, Select, TextField } from "../ui/forms/fields.tsx";
+import { type Bind, useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Bind, useForm } from "../ui/use-form.ts";
 import { AttachmentField } from "./attachment-field.tsx";
 import {
   chosenOffer,

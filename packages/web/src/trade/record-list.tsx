@@ -4,8 +4,8 @@ import type { ComponentChildren } from "preact";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle } from "../records/links.tsx";
 import type { Listing } from "../records/listing.ts";
-import { PagedTable } from "../ui/paged.tsx";
-import type { Column } from "../ui/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import "./trade.css";
 
 interface GoodsLinkProps {

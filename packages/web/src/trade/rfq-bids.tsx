@@ -1,4 +1,6 @@
-import { type Bid, chooseBid, type Found, idToText } from "@touchmark/client";
+import { type Bid, idToText } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
+import { chooseBid } from "@touchmark/tasks/trade";
 import { Gavel } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { ActionButton } from "../account/action-controls.tsx";
@@ -7,7 +9,7 @@ import { Money } from "../records/money.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/table.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import type { RfqView } from "./rfq-view.ts";

@@ -1,18 +1,10 @@
 /** The values of the form for a request for quotes, and the request that they stand for. */
-import {
-  type CurrencyFormat,
-  type Id,
-  machineTagsFor,
-  parseMoney,
-  type RfqInput,
-  resolve,
-  resolveParticipant,
-  standards,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type CurrencyFormat, type Id, parseMoney, standards } from "@touchmark/client";
+import { resolve, resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
+import { machineTagsFor, type RfqInput } from "@touchmark/tasks/trade";
 import { DEFAULT_TERMS, readTermsForm, type TermsForm } from "../records/terms-fields.tsx";
-import { type DurationText, inDays, parseDuration } from "../ui/duration-field.tsx";
-import { parseList } from "../ui/form-input.ts";
+import { type DurationText, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
+import { parseList } from "../ui/forms/form-input.ts";
 import { hashFiles, parseQuantity } from "./form-values.ts";
 
 export interface RfqForm {

@@ -1,14 +1,16 @@
 /** What an RFQ waits for, and the viewer's actions. */
-import { cancelRfq, idToText, parseMoney, placeBid, revealBid } from "@touchmark/client";
+
+import { idToText, parseMoney } from "@touchmark/client";
+import { cancelRfq, placeBid, revealBid } from "@touchmark/tasks/trade";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { Money } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseOptionalDuration } from "../ui/duration-field.tsx";
-import { TextField } from "../ui/fields.tsx";
+import { DurationField, inDays, parseOptionalDuration } from "../ui/forms/duration-field.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import { useForm } from "../ui/use-form.ts";
 import type { RfqView } from "./rfq-view.ts";
 
 const DUE_LABEL = "Deliver within";

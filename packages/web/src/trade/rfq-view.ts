@@ -1,15 +1,6 @@
-import {
-  type Bid,
-  describeGoods,
-  equalBytes,
-  type Id,
-  ignoreDenial,
-  matchMakers,
-  type RfqPage,
-  readRfqPage,
-  rfqs,
-  type WorkflowClient,
-} from "@touchmark/client";
+import { type Bid, equalBytes, type Id, ignoreDenial, matchMakers, rfqs } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
 import type { Me } from "../account/account.ts";
 
 /** An RFQ as one viewer sees it. */

@@ -1,4 +1,5 @@
-import { type Found, idToText, Nanos, type Rfq, rfqs } from "@touchmark/client";
+import { idToText, Nanos, type Rfq, rfqs } from "@touchmark/client";
+import { type Found } from "@touchmark/tasks";
 import { MessageSquareQuote, Plus } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
@@ -10,7 +11,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import type { Column } from "../ui/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 import { GoodsLink, RecordList } from "./record-list.tsx";

@@ -6,9 +6,7 @@ export const TRADE_ROUTES: readonly PageRoute[] = [
     load: async () => (await import("./place-order-page.tsx")).PlaceOrderPage,
   },
   { path: "/orders", load: async () => (await import("./orders-page.tsx")).OrdersPage },
-  { path: "/orders/:order", load: async () => (await import("./order-page.tsx")).OrderPage },
   { path: "/rfqs", load: async () => (await import("./rfqs-page.tsx")).RfqsPage },
   { path: "/rfqs/new", load: async () => (await import("./new-rfq-page.tsx")).NewRfqPage },
   { path: "/rfqs/:rfq", load: async () => (await import("./rfq-page.tsx")).RfqPage },
-  { path: "/inbox", load: async () => (await import("./inbox-page.tsx")).InboxPage },
 ];

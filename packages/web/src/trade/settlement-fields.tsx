@@ -1,7 +1,8 @@
 /** how a ruling or an agreement divides an order's money. */
-import { idToText, parsePercent, type Ruling } from "@touchmark/client";
-import { Checkbox, TextField } from "../ui/fields.tsx";
-import type { Bind } from "../ui/use-form.ts";
+import { idToText, type Ruling } from "@touchmark/client";
+import { parsePercent } from "@touchmark/tasks/trade";
+import { Checkbox, TextField } from "../ui/forms/fields.tsx";
+import type { Bind } from "../ui/forms/use-form.ts";
 import type { OrderView } from "./order-view.ts";
 
 export interface SettlementForm {

@@ -1,7 +1,8 @@
 /** A message with files, which only the buyer, the maker and the arbiters can read. */
-import { type Id, PARTY_DOCUMENTS_MAX, type Statement } from "@touchmark/client";
-import { TextArea } from "../ui/fields.tsx";
-import type { Bind } from "../ui/use-form.ts";
+import { type Id, PARTY_DOCUMENTS_MAX } from "@touchmark/client";
+import { type Statement } from "@touchmark/tasks/trade";
+import { TextArea } from "../ui/forms/fields.tsx";
+import type { Bind } from "../ui/forms/use-form.ts";
 import { AttachmentField } from "./attachment-field.tsx";
 import { hashFiles } from "./form-values.ts";
 

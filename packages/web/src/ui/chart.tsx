@@ -1,7 +1,7 @@
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import { Disclosure } from "./disclosure.tsx";
-import { Table } from "./table.tsx";
+import { Table } from "./tables/table.tsx";
 import "uplot/dist/uPlot.min.css";
 import "./chart.css";
 

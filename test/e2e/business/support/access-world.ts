@@ -81,7 +81,9 @@ export class World {
 
   /** Signs the members in, and adds the kinds of record that the demos do not create. */
   async prepare(members: readonly string[]): Promise<void> {
-    const issued = await this.devnet.attempt(`admin api-key issue crawl --home ${this.devnet.home}/node-0`);
+    const issued = await this.devnet.attempt(
+      `node admin api-key issue crawl --home ${this.devnet.home}/node-0`,
+    );
     const apiKey = issued.out.trim();
     this.tokens.set(OPERATOR, apiKey);
     const api = new Api({ url: this.devnet.url, credentials: { apiKey } });

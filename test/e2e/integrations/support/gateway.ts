@@ -59,12 +59,12 @@ export class Factory {
   /** Publishes a free design as `ada`. */
   async publish(title: string, flags = "--policy open"): Promise<void> {
     const model = this.write(`${title}.step`, `the model of ${title}`);
-    await this.run(`design publish ${model} --title ${title} --price 0 --currency EUR ${flags} --as ada`);
+    await this.run(`design create ${model} --title ${title} --price 0 --currency EUR ${flags} --as ada`);
   }
 
   /** Opens a job for stock, and returns its id. */
   async openJob(title: string, flags = "--machine mia-printer --as mia"): Promise<string> {
-    return (await this.json(`job open ${title} --stock ${flags}`)).job;
+    return (await this.json(`production job create ${title} --stock ${flags}`)).job;
   }
 
   /** Starts a gateway in a home that has no keys but `keys`. The first one is the machine's. */
@@ -90,7 +90,7 @@ export class Factory {
     const api = await this.apiOf(reader);
     // The feed never ends, so a new event marks where to stop.
     const { file } = await this.json(
-      `file put ${this.write("marker.txt", crypto.randomUUID())} --public --as ${reader}`,
+      `file create ${this.write("marker.txt", crypto.randomUUID())} --public --as ${reader}`,
     );
     const found: string[] = [];
     for await (const { event } of readEvents({ apis: [api], from: "0.0" })) {
@@ -105,16 +105,16 @@ export class Factory {
     return (await this.events("job.stepRecorded")).filter((it) => it.job === job);
   }
 
-  /** Waits until `gateway status` has these fields. */
+  /** Waits until `production gateway status` has these fields. */
   async waitForStatus(config: string, expected: object): Promise<void> {
-    const status = () => this.json(`gateway status --config ${config}`);
+    const status = () => this.json(`production gateway status --config ${config}`);
     await eventually(async () => expect(await status()).toMatchObject(expected));
   }
 
   /** Downloads telemetry by its digest on the ledger, as its owner. The first line is the header. */
   async telemetry(digest: string, owner = "mia"): Promise<readonly Record<string, unknown>[]> {
     const path = join(this.directory, "telemetry.jsonl");
-    await this.run(`file get ${digest} --out ${path} --as ${owner}`);
+    await this.run(`file download ${digest} --out ${path} --as ${owner}`);
     return readFileSync(path, "utf8")
       .trimEnd()
       .split("\n")

@@ -96,6 +96,6 @@ ${keys.replaceAll(/^/gm, "    ")}`,
     expect(counts, `SEED=${SEED}`).toEqual([...new Array(stepCount * samplesPerStep).keys()]);
     const digests = (await factory.events("file.registered")).flatMap((it) => it.plainDigest ?? []);
     expect(new Set(digests).size).toBe(digests.length);
-    await factory.run(`job abort ${job} --as mia`);
+    await factory.run(`production job cancel ${job} --as mia`);
   }
 }

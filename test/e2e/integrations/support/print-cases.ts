@@ -2,18 +2,11 @@
 
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  addDesignFile,
-  bytesSource,
-  equalBytes,
-  idFromText,
-  isRejection,
-  signerOf,
-  trustGenesis,
-  WorkflowClient,
-} from "@touchmark/client";
+import { bytesSource, equalBytes, idFromText, isRejection, signerOf, trustGenesis } from "@touchmark/client";
 import { NATIVE_CRYPTO, readKeyFile } from "@touchmark/client/native";
 import type { StreamHasher } from "@touchmark/core";
+import { WorkflowClient } from "@touchmark/tasks";
+import { addDesignFile } from "@touchmark/tasks/designs";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { claimPorts } from "../../../support/ports.ts";
 import { type Ending, eventually, type RunningCommand } from "./command.ts";
@@ -69,7 +62,7 @@ async function restartGateway(extraKey = ""): Promise<RunningCommand> {
 
 async function publish(title: string, gcode: string): Promise<void> {
   await factory.run(
-    `design publish ${factory.write(`${title}.gcode`, gcode)} --title ${title} --price 0.10 --as ada`,
+    `design create ${factory.write(`${title}.gcode`, gcode)} --title ${title} --price 0.10 --as ada`,
   );
 }
 
@@ -102,8 +95,8 @@ function filesWith(text: string): readonly string[] {
 export async function printGuideJob(outages: readonly { readonly isDelivered: boolean }[]): Promise<void> {
   const fromGuide = (start: string) =>
     guideCommand("octoprint.md", start).replace("printer/", `${directory}/`);
-  await factory.run(fromGuide("design publish"));
-  const { job } = await factory.json(fromGuide("job open"));
+  await factory.run(fromGuide("design create"));
+  const { job } = await factory.json(fromGuide("production job create"));
   await (await restartGateway()).logged("ready for print 1");
   expect(octoPrint.prints()).toBe(0);
 
@@ -144,7 +137,7 @@ export async function printGuideJob(outages: readonly { readonly isDelivered: bo
   expect(await factory.events("job.started")).toHaveLength(1);
   expect(await problems()).toEqual([]);
   expect(filesWith("A short program")).toEqual([]);
-  expect(await factory.run(fromGuide("job finish"))).toContain("Made 2 units");
+  expect(await factory.run(fromGuide("production job finish"))).toContain("Made 2 units");
 }
 
 interface Failure {
@@ -193,7 +186,7 @@ export async function printFailures(failures: readonly Failure[]): Promise<void>
   expect((await problems()).filter((it) => !it.startsWith("DATA_GAP"))).toEqual(
     failures.map((it) => expect.stringMatching(it.problem)),
   );
-  await factory.run(`job abort ${job} --as mia`);
+  await factory.run(`production job cancel ${job} --as mia`);
 }
 
 /** Stores other G-code under the digest of the newest design's file, as a dishonest designer could. */
@@ -225,7 +218,7 @@ export async function printForgedFile(): Promise<void> {
   const forged = await factory.openJob("Forged", "--due 1d --as mia");
   await publish("Restricted", "G4 P2\n");
   await factory.run("file restrict Restricted --machines DEV-1 --as ada");
-  await factory.run("machine certify mia-printer --as certifier");
+  await factory.run("production machine certify mia-printer --as certifier");
   const restricted = await factory.openJob("Restricted", "--due 2d --as mia");
   const before = octoPrint.prints();
   await restartGateway(`encryption-key-file: ${join(factory.home, "keys/mia-printer.encryption.txt")}`);
@@ -234,7 +227,7 @@ export async function printForgedFile(): Promise<void> {
   await gateway?.logged("succeeded");
   await waitUntilIdle();
   expect((await problems()).filter((it) => it.startsWith("FILE_MISMATCH fault"))).toHaveLength(1);
-  expect(await factory.run(`job show ${forged} --as mia`)).toContain("OPEN");
+  expect(await factory.run(`production job show ${forged} --as mia`)).toContain("OPEN");
   expect([octoPrint.prints() - before, (await factory.stepsOf(restricted)).length]).toEqual([1, 1]);
   expect(filesWith("M104 S300")).toEqual([]);
 }

@@ -2,28 +2,21 @@
 import { randomUUID } from "node:crypto";
 import {
   Amount,
-  acceptOrder,
   balances,
   bytesSource,
   type ChipRecord,
   DEFAULT_CHIP_TYPE,
-  type DesignOptions,
-  finishJob,
   type Id,
   idToText,
   machines,
   newChipRecord,
-  type OrderTerms,
-  openAndStartJob,
-  placeOrder,
-  publishDesign,
-  receiveOrder,
-  resolve,
   SoftwareChip,
-  shipOrder,
-  type WorkflowClient,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { resolve, type WorkflowClient } from "@touchmark/tasks";
+import { type DesignOptions, publishDesign } from "@touchmark/tasks/designs";
+import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
+import { acceptOrder, type OrderTerms, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
 let shared: Promise<TestDevnet> | undefined;

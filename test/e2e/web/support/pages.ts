@@ -3,35 +3,31 @@ import { randomUUID } from "node:crypto";
 import type { Actors } from "@touchmark/cli";
 import {
   Amount,
-  acceptOrder,
   advances,
-  approveOrderChange,
   bytesSource,
   bytesToHex,
-  cancelContract,
-  consentToChange,
   DAY,
-  type Found,
-  fundAdvance,
   idToText,
   type Order,
-  offerContract,
-  openRecall,
-  openReward,
   orders,
   parseMeasurement,
-  placeOrder,
-  proposeOrderChange,
-  proposeSpending,
-  registerLot,
-  requestAdvance,
-  resolveVersion,
   rfqs,
+} from "@touchmark/client";
+import { equalBytes, type Id, must } from "@touchmark/core";
+import {
+  type Found,
+  resolveVersion,
   sealsOnUnits,
   versionFiles,
   type WorkflowClient,
-} from "@touchmark/client";
-import { equalBytes, type Id, must } from "@touchmark/core";
+} from "@touchmark/tasks";
+import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
+import { consentToChange, acceptAdvance, createAdvance } from "@touchmark/tasks/finance";
+import { proposeSpending } from "@touchmark/tasks/governance";
+import { registerLot } from "@touchmark/tasks/production";
+import { openRecall } from "@touchmark/tasks/recalls";
+import { openReward } from "@touchmark/tasks/rewards";
+import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
@@ -117,9 +113,9 @@ async function financedOrder(version: Id<"vers">, actors: Actors) {
   const { order } = await placeOrder(cy, deal);
   await acceptOrder(max, { order });
   const loan = { financier: await financier.me(), amount: Amount.of(1_000), repayment: Amount.of(1_020) };
-  const { advance } = await requestAdvance(max, { order, ...loan });
+  const { advance } = await createAdvance(max, { order, ...loan });
   await proposeOrderChange(max, { order, change: { kind: "cancel" } });
-  await fundAdvance(financier, { advance });
+  await acceptAdvance(financier, { advance });
   await consentToChange(financier, { advance });
   await approveOrderChange(cy, { order });
   const invoice = must((await max.require(advances, advance)).shortfall, "the invoice for the shortfall");

@@ -1,21 +1,8 @@
 /** The second part of the rewards demo: an RFQ with a bonus for early bids. */
-import {
-  Amount,
-  awardedOrder,
-  bids,
-  DAY,
-  Duration,
-  finishJob,
-  type Id,
-  MILLISECOND,
-  openAndStartJob,
-  type PublishedDesign,
-  placeBid,
-  publishRfq,
-  receiveOrder,
-  rfqs,
-  shipOrder,
-} from "@touchmark/client";
+import { Amount, bids, DAY, Duration, type Id, MILLISECOND, rfqs } from "@touchmark/client";
+import { type PublishedDesign } from "@touchmark/tasks/designs";
+import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
+import { awardedOrder, placeBid, publishRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { COMMUNITY_CURRENCY, communityBalance, formatCommunityMoney as money } from "./community-currency.ts";
 import { type Demo, mismatchError } from "./demo.ts";

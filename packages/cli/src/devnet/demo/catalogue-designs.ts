@@ -1,5 +1,7 @@
 /** The designs in the demo's catalogue. No title is one that the guides publish. */
-import type { DesignOptions, ThumbnailOptions } from "@touchmark/client";
+
+import type { ThumbnailOptions } from "@touchmark/client";
+import type { DesignOptions } from "@touchmark/tasks/designs";
 import {
   controlKnob,
   cornerBracket,

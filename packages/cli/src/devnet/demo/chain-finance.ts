@@ -1,30 +1,29 @@
 /** FI-4, FI-5, FI-14: the supply-chain finance demo. Alice buys from Otto, whose suppliers are Bob, Carol and Dave. */
+
 import {
   Amount,
-  acceptOrder,
-  acceptReceivable,
   balances,
   DAY,
   Duration,
-  finishJob,
-  fundAdvance,
   type Id,
   invoices,
   type Op,
-  offerReceivable,
   op,
-  openAndStartJob,
   orderOutcomes,
-  payInvoice,
-  placeOrder,
-  type ReceivableOffer,
   receivables,
-  receiveOrder,
-  requestAdvance,
   SECOND,
-  shipOrder,
   TransactionError,
 } from "@touchmark/client";
+import {
+  acceptAdvance,
+  acceptReceivable,
+  createAdvance,
+  payInvoice,
+  sellReceivable,
+  transferReceivable,
+} from "@touchmark/tasks/finance";
+import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
+import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
@@ -117,9 +116,12 @@ async function pass(
   actors: Actors,
   from: Person,
   to: Person,
-  offer: Omit<ReceivableOffer, "to">,
+  offer: { readonly receivable: Id<"rcv">; readonly amount?: Amount; readonly price?: Amount; readonly recourse?: boolean },
 ): Promise<Id<"rcv">> {
-  const offered = await offerReceivable(await actors.as(from), { ...offer, to: actors.account(to) });
+  const [seller, { price }, input] = [await actors.as(from), offer, { ...offer, to: actors.account(to) }];
+  const offered = await (price === undefined
+    ? transferReceivable(seller, input)
+    : sellReceivable(seller, { ...input, price }));
   await acceptReceivable(await actors.as(to), offered);
   return offered.receivable;
 }
@@ -191,7 +193,7 @@ async function tradeInvoice(demo: Demo, invoice: Id<"inv">, face: number): Promi
     financed,
     () =>
       Promise.all([
-        pass(actors, "otto", "financier", { receivable, price, hasRecourse: true }),
+        pass(actors, "otto", "financier", { receivable, price, recourse: true }),
         pass(actors, "bob", "financier", { receivable: bob, ...LOAN }),
       ]),
   );
@@ -235,7 +237,10 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
     async () => {
       const ids = await Promise.all([order(actors, version, 2, NET_60), order(actors, version, 1)]);
       const request = { order: ids[1], financier: actors.account("financier"), ...ADVANCE };
-      await fundAdvance(await actors.as("financier"), await requestAdvance(await actors.as("otto"), request));
+      await acceptAdvance(
+        await actors.as("financier"),
+        await createAdvance(await actors.as("otto"), request),
+      );
       return ids;
     },
   );

@@ -2,36 +2,34 @@
 import { randomBytes } from "node:crypto";
 import {
   Amount,
-  acceptLot,
-  acceptOrder,
-  activateSeals,
-  attachSeals,
   balances,
-  type ChannelClients,
   channelPools,
   DAY,
   Duration,
+  type Id,
+  NodePassportSource,
+  parseMeasurement,
+  readDisclosure,
+  reportOf,
+} from "@touchmark/client";
+import { issueCertificate } from "@touchmark/tasks/certification";
+import {
+  type ChannelClients,
   depositToChannel,
   disclose,
+  withdrawFromChannel,
+} from "@touchmark/tasks/channels";
+import { hashFile } from "@touchmark/tasks/files";
+import {
+  acceptLot,
   finishJob,
-  hashFile,
-  type Id,
   inspectUnits,
-  installUnit,
-  issueCertificate,
-  issueSeals,
-  NodePassportSource,
   offerLot,
   openAndStartJob,
-  parseMeasurement,
-  placeOrder,
-  readDisclosure,
-  receiveOrder,
   registerLot,
-  reportOf,
-  shipOrder,
-  withdrawFromChannel,
-} from "@touchmark/client";
+} from "@touchmark/tasks/production";
+import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { activateSeals, attachSeals, installUnit, issueSeals } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
 import { CURRENCY } from "../devnet-home.ts";

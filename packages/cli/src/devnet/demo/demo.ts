@@ -1,6 +1,6 @@
 import { type Api, formatMoney, TransactionError } from "@touchmark/client";
-import { CliError, EXIT } from "../../common/errors.ts";
-import type { Output } from "../../common/output.ts";
+import { CliError, EXIT } from "../../terminal/errors.ts";
+import type { Output } from "../../terminal/output.ts";
 import type { Actors } from "../actors.ts";
 import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";

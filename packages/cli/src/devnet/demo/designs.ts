@@ -4,24 +4,23 @@ import {
   DAY,
   Duration,
   digestOfSource,
-  endJob,
-  finishJob,
-  grantLicence,
   type Id,
-  inspectUnits,
-  issueCertificate,
-  openAndStartJob,
-  type PublishDesignInput,
-  type PublishedDesign,
   parseMaterial,
   parseMeasurement,
   parseTolerances,
+  searchDesigns,
+} from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { issueCertificate } from "@touchmark/tasks/certification";
+import {
+  grantLicence,
+  type PublishDesignInput,
+  type PublishedDesign,
   publishDesign,
   publishKit,
   reviseDesign,
-  searchDesigns,
-  type WorkflowClient,
-} from "@touchmark/client";
+} from "@touchmark/tasks/designs";
+import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";

@@ -1,30 +1,23 @@
 /** Three unattended makers compete for an assembly. The winner buys its parts from the other two. */
+
 import {
-  Agent,
-  type AgentEvent,
   Amount,
-  acceptLot,
-  awardedOrder,
   balances,
   DAY,
   Duration,
   type Id,
   idToText,
   MILLISECOND,
-  memoryStore,
-  offerLot,
   orders,
   parseMaterial,
   parseMeasurement,
   parseTolerances,
-  publishRfq,
-  readOrderParts,
-  readPolicy,
-  receiveOrder,
-  registerLot,
   rfqs,
-  type WorkflowClient,
 } from "@touchmark/client";
+import { memoryStore, type WorkflowClient } from "@touchmark/tasks";
+import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
+import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
+import { awardedOrder, publishRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";

@@ -1,33 +1,35 @@
 /** The fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
+
 import {
-  authoriseService,
-  bindMeter,
-  certifyTotals,
-  changeUnit,
   DAY,
   Duration,
-  declareServicePlan,
   type Id,
-  installUnit,
   MINUTE,
   newKey,
   op,
   type PlannedMeter,
   readMaintenance,
+  SECOND,
+  type Signer,
+  signerOf,
+} from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { textDocument } from "@touchmark/tasks/files";
+import {
+  authoriseService,
+  bindMeter,
+  certifyTotals,
+  declareServicePlan,
   readServiceHistory,
   readUnitUsage,
   recordService,
   reportDamage,
-  SECOND,
   type SignedReading,
-  type Signer,
-  signerOf,
   signReading,
   submitReading,
-  textDocument,
-  type WorkflowClient,
-} from "@touchmark/client";
-import { MAINTENANCE_COLUMNS, maintenanceRow } from "../../tasks/service.ts";
+} from "@touchmark/tasks/service";
+import { changeUnit, installUnit } from "@touchmark/tasks/units";
+import { MAINTENANCE_COLUMNS, maintenanceRow } from "../../service/service.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 

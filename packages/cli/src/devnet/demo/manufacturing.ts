@@ -1,5 +1,5 @@
 import { Amount, type Id } from "@touchmark/client";
-import { ThreadFormatter } from "../../common/thread-formatter.ts";
+import { ThreadFormatter } from "../../units/thread-formatter.ts";
 import { giveMoney } from "../faucet.ts";
 import { assignDemoGtins } from "../gtins.ts";
 import { publishCatalogue } from "./catalogue.ts";

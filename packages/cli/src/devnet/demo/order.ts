@@ -1,26 +1,10 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
-import {
-  Amount,
-  activateSeals,
-  attachSeals,
-  DAY,
-  Duration,
-  fetchFile,
-  finishJob,
-  type Id,
-  inspectUnits,
-  issueCertificate,
-  issueSeals,
-  MILLISECOND,
-  openAndStartJob,
-  placeBid,
-  publishRfq,
-  readAllBytes,
-  receiveOrder,
-  revealBid,
-  type SealChip,
-  shipOrder,
-} from "@touchmark/client";
+import { Amount, DAY, Duration, type Id, MILLISECOND, readAllBytes, type SealChip } from "@touchmark/client";
+import { issueCertificate } from "@touchmark/tasks/certification";
+import { fetchFile } from "@touchmark/tasks/files";
+import { finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
+import { placeBid, publishRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
+import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { chipsNamed } from "../equipment.ts";

@@ -13,10 +13,10 @@ import {
   Height,
   type Txid,
   toJson,
-  transferMoney,
 } from "@touchmark/client";
-import { CliError, EXIT } from "../../common/errors.ts";
-import type { Row } from "../../common/output.ts";
+import { transferMoney } from "@touchmark/tasks/payments";
+import { CliError, EXIT } from "../../terminal/errors.ts";
+import type { Row } from "../../terminal/output.ts";
 import { CURRENCY, type Devnet, metricsUrl } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
 import { balanceOf, type Demo, formatCents, mismatchError } from "./demo.ts";

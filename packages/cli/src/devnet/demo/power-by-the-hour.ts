@@ -1,40 +1,44 @@
 /** The power-by-the-hour demo. A customer pays for the hours that a generator runs, and tries to pay for fewer. */
 import {
   Amount,
-  acceptContract,
-  acceptContractReturn,
-  acceptedAccount,
-  authoriseService,
   balances,
-  bindMeter,
   contracts,
   DAY,
   Duration,
-  declareServicePlan,
-  endOutage,
   equalBytes,
-  exportRightOfUse,
   type Id,
   InputError,
   Nanos,
-  type NumberedStatement,
   newKey,
   type Op,
-  offerContract,
   op,
-  readContractStatements,
-  reportOutage,
-  returnContractUnit,
   SECOND,
   type Signer,
   signerOf,
-  signReading,
-  submitReading,
   units,
   verifyRightOfUse,
-  type WorkflowClient,
 } from "@touchmark/client";
-import { statementRows } from "../../common/contract-output.ts";
+import { type WorkflowClient } from "@touchmark/tasks";
+import {
+  acceptContract,
+  acceptContractReturn,
+  acceptedAccount,
+  endOutage,
+  exportRightOfUse,
+  type NumberedStatement,
+  offerContract,
+  readContractStatements,
+  reportOutage,
+  returnContractUnit,
+} from "@touchmark/tasks/contracts";
+import {
+  authoriseService,
+  bindMeter,
+  declareServicePlan,
+  signReading,
+  submitReading,
+} from "@touchmark/tasks/service";
+import { statementRows } from "../../contracts/contract-output.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
 import { type Demo, expectRefusal, formatCents, mismatchError } from "./demo.ts";

@@ -2,19 +2,14 @@
 import { randomBytes } from "node:crypto";
 import {
   Amount,
-  type DesignOptions,
   digestOfSource,
-  finishJob,
   type Id,
-  inspectUnits,
-  openAndStartJob,
-  type PublishedDesign,
   parseMaterial,
   parseMeasurement,
   parseTolerances,
-  publishDesign,
-  serialPrefixOf,
 } from "@touchmark/client";
+import { type DesignOptions, type PublishedDesign, publishDesign } from "@touchmark/tasks/designs";
+import { finishJob, inspectUnits, openAndStartJob, serialPrefixOf } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import {

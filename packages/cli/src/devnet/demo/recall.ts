@@ -1,35 +1,30 @@
 /** The recall demo. A supplier recalls one lot after splits and merges, and remedies the units. */
 import {
   Amount,
-  acceptLot,
-  acceptRemedy,
-  acceptUnit,
-  assignMarket,
-  checkCode,
   completionOf,
   DAY,
   equalBytes,
-  fundRecall,
-  hashFile,
   holds,
   type Id,
   InputError,
-  installUnit,
-  issueCodes,
   listDiversions,
-  mergeLots,
-  offerLot,
-  offerRemedy,
-  offerUnit,
-  openRecall,
   parseMeasurement,
-  readBalances,
   readRecallProgress,
   recallFunds,
-  registerLot,
-  splitLot,
   verifyAuthenticity,
 } from "@touchmark/client";
+import { hashFile } from "@touchmark/tasks/files";
+import { readBalances } from "@touchmark/tasks/payments";
+import { acceptLot, mergeLots, offerLot, registerLot, splitLot } from "@touchmark/tasks/production";
+import { acceptRemedy, fundRecall, offerRemedy, openRecall } from "@touchmark/tasks/recalls";
+import {
+  acceptUnit,
+  assignMarket,
+  checkCode,
+  installUnit,
+  issueCodes,
+  offerUnit,
+} from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";

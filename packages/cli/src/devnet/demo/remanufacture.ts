@@ -1,44 +1,40 @@
 /** The remanufacture demo follows one pump impeller from its first sale into the material of a new one. */
 import {
   Amount,
-  acceptLot,
-  acceptUnit,
-  answerWarrantyClaim,
   type CoreCharge,
-  claimWarranty,
   DAY,
   Duration,
-  declareServicePlan,
-  disputeWarrantyAnswer,
-  documentDigest,
-  fetchFile,
   formatMeasurement,
-  grantRemanufacture,
   type Id,
   idToText,
-  laterLifeOf,
   lots,
-  mergeLots,
-  offerLot,
-  offerUnit,
   op,
-  type PublishedDesign,
   parseMeasurement,
   Quantity,
   readAllBytes,
-  readBalances,
   recycledShareText,
+  TransactionError,
+  unhonouredWarranties,
+} from "@touchmark/client";
+import { type PublishedDesign } from "@touchmark/tasks/designs";
+import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
+import { readBalances } from "@touchmark/tasks/payments";
+import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
+import {
+  answerWarrantyClaim,
+  claimWarranty,
+  declareServicePlan,
+  disputeWarrantyAnswer,
+  grantRemanufacture,
+  laterLifeOf,
   recycleUnit,
   refundCoreDeposit,
-  registerLot,
   remanufactureUnit,
   resolveCoreDeposit,
   returnCore,
   ruleOnWarrantyClaim,
-  TransactionError,
-  textDocument,
-  unhonouredWarranties,
-} from "@touchmark/client";
+} from "@touchmark/tasks/service";
+import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { giveMoney } from "../faucet.ts";

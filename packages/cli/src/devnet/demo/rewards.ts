@@ -1,28 +1,10 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
-import {
-  Amount,
-  acceptUnit,
-  approveRewardClaims,
-  authoriseService,
-  claimRewards,
-  DAY,
-  Duration,
-  digestOfSource,
-  endJob,
-  finishJob,
-  type Id,
-  inspectUnits,
-  offerUnit,
-  openAndStartJob,
-  openReward,
-  type PublishedDesign,
-  publishKit,
-  type RewardWork,
-  recordService,
-  recycleUnit,
-  rejectRewardClaim,
-  rewards,
-} from "@touchmark/client";
+import { Amount, DAY, Duration, digestOfSource, type Id, type RewardWork, rewards } from "@touchmark/client";
+import { type PublishedDesign, publishKit } from "@touchmark/tasks/designs";
+import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
+import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
+import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
+import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
 import {

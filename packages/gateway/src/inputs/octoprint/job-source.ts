@@ -5,15 +5,14 @@ import {
   type Digest,
   type EncryptionKeyPair,
   equalBytes,
-  fetchFile,
   files,
   type Id,
   InputError,
-  memoryStore,
   shortId,
-  startJob,
-  WorkflowClient,
 } from "@touchmark/client";
+import { memoryStore, WorkflowClient } from "@touchmark/tasks";
+import { fetchFile } from "@touchmark/tasks/files";
+import { startJob } from "@touchmark/tasks/production";
 import type { Ledger, MachineJob } from "../../common/input.ts";
 
 export interface GcodeFile {

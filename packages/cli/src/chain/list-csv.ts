@@ -1,0 +1,70 @@
+/** `NOUN list --csv`, which prints every field of every record. */
+import {
+  Amount,
+  type CsvColumn,
+  csvColumns,
+  currencies,
+  eachPage,
+  formatDecimal,
+  type ListedEntity,
+  PAGE_MAX,
+} from "@touchmark/client";
+import type { Session } from "../session/session.ts";
+import type { JsonObject } from "../terminal/output.ts";
+
+async function readDecimals({ api }: Session): Promise<ReadonlyMap<unknown, number>> {
+  const decimals = new Map<unknown, number>();
+  const read = (after: string | undefined) =>
+    api.list(currencies, { limit: PAGE_MAX, ...(after && { after }) });
+  for await (const items of eachPage(read)) for (const it of items) decimals.set(it.id, it.record.decimals);
+  return decimals;
+}
+
+/** The names that the currency of a field can have, nearest first. */
+function currencyNames(field: string): readonly string[] {
+  const parents = field.split(".").slice(0, -1);
+  const nested = parents.map((_, at) => `${parents.slice(0, at + 1).join(".")}.currency`).reverse();
+  return [...nested, "currency", "terms.currency", "agreement.currency"];
+}
+
+/** An amount is a decimal number if its record names the currency. Otherwise the header states the unit. */
+function amountColumn(
+  column: CsvColumn,
+  currency: CsvColumn | undefined,
+  decimals: ReadonlyMap<unknown, number>,
+): CsvColumn {
+  if (currency === undefined) return { ...column, name: `${column.name}InMinorUnits` };
+  const read = (row: unknown) => {
+    const [amount, code] = [column.read(row), currency.read(row)];
+    if (typeof amount !== "number") return undefined;
+    const places = decimals.get(code);
+    return places === undefined ? `${amount} minor units` : formatDecimal(amount, places);
+  };
+  return { ...column, read };
+}
+
+/** `leading` names the text fields that each row has in addition to the record's. */
+export async function printRecordsAsCsv(
+  session: Session,
+  entity: ListedEntity,
+  leading: readonly string[],
+  pages: AsyncIterable<readonly JsonObject[]>,
+): Promise<void> {
+  const text = { kind: "text", min: 0, max: 0 } as const;
+  const all = [...leading.flatMap((it) => csvColumns(text, [it])), ...csvColumns(entity.value.shape)];
+  const isAmount = (it: CsvColumn) => it.shape === Amount.schema.shape;
+  const decimals = all.some(isAmount) ? await readDecimals(session) : new Map<unknown, number>();
+  const currencyOf = ({ name }: CsvColumn) =>
+    (entity.path === currencies.path ? ["id"] : currencyNames(name))
+      .map((wanted) => all.find((it) => it.name === wanted))
+      .find((it) => it !== undefined);
+  const columns = all.map((it) => (isAmount(it) ? amountColumn(it, currencyOf(it), decimals) : it));
+  for await (const rows of pages) {
+    const cells = rows.map((row) => Object.fromEntries(columns.map((it) => [it.name, it.read(row)])));
+    session.out.list(
+      columns.map((it) => it.name),
+      cells,
+      "",
+    );
+  }
+}

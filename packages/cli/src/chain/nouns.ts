@@ -1,0 +1,295 @@
+import {
+  bestPriceResponse,
+  describeEntry,
+  designOffers,
+  ENTITIES,
+  type Entity,
+  eachPage,
+  idFromText,
+  isCurrencyCode,
+  isListed,
+  isRejection,
+  type Json,
+  type LightClient,
+  type ListedEntity,
+  lotGtin,
+  pageOf,
+  parseEntryKey,
+  parseSubject,
+  projectionKeyOf,
+  publicSeals,
+  publicUnits,
+  recordOf,
+  type Shape,
+  shapeOfEntry,
+  storeKey,
+  toJson,
+  verifyAuthenticity,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
+import { withInvocation } from "../session/invocation.ts";
+import { isDenial, RecordFormatter } from "../session/record-formatter.ts";
+import type { Session, SessionOf } from "../session/session.ts";
+import { parseLimit, withCsv } from "../terminal/csv.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { parseId, parseInteger, withExample } from "../terminal/flags.ts";
+import { group, groupOfNoun } from "../terminal/groups.ts";
+import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
+import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
+import { printRecordsAsCsv } from "./list-csv.ts";
+
+/** Adds `show` and `list` for each kind of record under a top-level command, unless a domain has its own. */
+export function addRecordCommands(program: Command, sessionOf: SessionOf, topLevel: string): void {
+  for (const entity of ENTITIES) {
+    const path = groupOfNoun(entity.noun);
+    if (path === undefined || path.split(" ")[0] !== topLevel) continue;
+    const noun = group(program, path);
+    const lacks = (verb: string) => !noun.commands.some((it) => it.name() === verb);
+    if (lacks("show")) addShow(noun, entity, sessionOf);
+    if (isListed(entity) && lacks("list")) addList(noun, entity, sessionOf);
+    if (entity.noun === "rfq") addBestPrice(noun, sessionOf);
+    if (entity.noun === "design") addShowOffer(group(program, "design sale"), sessionOf);
+  }
+}
+
+function addBestPrice(noun: Command, sessionOf: SessionOf): void {
+  const command = noun
+    .command("best-price <rfq>")
+    .description("Show the lowest open bid, without the bidder")
+    .action(async (id: string, _: object, self: Command) => {
+      const session = sessionOf(self);
+      const { api, out } = session;
+      const best = await api.bestPrice(parseId("rfq", await fullId(session, "rfq", id)));
+      out.record(objectOf(toJson(bestPriceResponse, best)));
+      if (best.unitPrice === undefined)
+        out.note("No price: there is no bid yet, bids are sealed, or bidding has closed.");
+      else out.unproven("Only the RFQ's buyer can verify other participants' bids.");
+    });
+  withExample(command, 'trade rfq best-price "Wheel hub"');
+}
+
+function addShowOffer(noun: Command, sessionOf: SessionOf): void {
+  const command = noun
+    .command("show <design>")
+    .description("Show the pending offer to transfer a design")
+    .action(async (text: string, _: object, self: Command) => {
+      const session = sessionOf(self);
+      const id = await fullId(session, "dsgn", text);
+      await showEntry(
+        session,
+        id,
+        storeKey(designOffers, parseId("dsgn", id)),
+        `${text} has no pending offer`,
+      );
+    });
+  withExample(command, 'design sale show "Wheel hub"');
+}
+
+/** Names that exist on the devnet, or after the tutorial. */
+const SAMPLE_NAMES: ReadonlyMap<string, string> = new Map([
+  ["currency", "EUR"],
+  ["standard", "DEV-1"],
+  ["machine", "mia-printer"],
+  ["programme", "PLA"],
+  ...["kit", "licence", "offer", "bid", "job"].map((noun) => [noun, '"Wheel hub"'] as const),
+]);
+
+function addShow(noun: Command, { noun: name, idKind }: Entity, sessionOf: SessionOf): void {
+  const sample = SAMPLE_NAMES.get(name) ?? `${idKind}1k3v9`;
+  const command = noun
+    .command(`show <${name}>`)
+    .summary(`Show one ${name}`)
+    .description(
+      "Show the current record, given by its name, id or id prefix. It is verified if a genesis is known.",
+    )
+    .action(async (text: string, _: object, self: Command) => {
+      const session = sessionOf(self);
+      const id = idKind === undefined ? text.toUpperCase() : await fullId(session, idKind, text);
+      const key = parseEntryKey(id);
+      if (key === undefined) throw usageError(`invalid ${name} ${text}`, `Expected a value like ${sample}.`);
+      await showEntry(session, id, key);
+    });
+  withExample(command, `${groupOfNoun(name)} show ${sample}`);
+}
+
+/** Formats JSON of this shape for text output. Without a genesis there are no proven names, so it is unchanged. */
+async function readable(
+  session: Session,
+  shape: Shape | undefined,
+  json: Json,
+  currency?: string,
+): Promise<Json> {
+  if (session.isJson || shape === undefined || (await session.trusted()) === undefined) return json;
+  return await withInvocation(session, {}, (cli) =>
+    new RecordFormatter(cli.client).format(shape, json, { currency }),
+  );
+}
+
+/** The GTIN and batch number, if the id is that of a lot that has them. */
+async function lotLabel(session: Session, id: string) {
+  const lot = idFromText("lot", id);
+  const found = isRejection(lot)
+    ? undefined
+    : await withInvocation(session, {}, (cli) => lotGtin(cli.client, lot));
+  return found && { gtin: found.gtin, batch: found.batch };
+}
+
+async function showEntry(
+  session: Session,
+  id: string,
+  key: Uint8Array,
+  missing = `${id} not found`,
+): Promise<void> {
+  const { api, out, isJson } = session;
+  const light = await session.light();
+  const read = async (at: Uint8Array) => {
+    const entry = await (light === undefined ? api.proof(at) : light.readEntry(at));
+    return {
+      height: entry.height,
+      record: describeEntry(at, entry.value).record,
+      shape: shapeOfEntry(at),
+      isPublicPart: at !== key,
+    };
+  };
+  const { height, record, shape, isPublicPart } = await read(key).catch((error: unknown) => {
+    const publicPart = isDenial(error) ? projectionKeyOf(key) : undefined;
+    if (publicPart === undefined) throw error;
+    return read(publicPart);
+  });
+  if (record === undefined)
+    throw new CliError(
+      "RECORD_NOT_FOUND",
+      EXIT.notFound,
+      missing,
+      "Check the id, and that you are using the right network.",
+    );
+  const isProven = light !== undefined;
+  const subject = parseSubject(id);
+  const authenticity = subject && (await verifyAuthenticity(light, subject));
+  const label = isProven ? await lotLabel(session, id) : undefined;
+  if (isJson)
+    return out.record({
+      authenticity: authenticity && authenticityJson(authenticity),
+      id,
+      height,
+      isProven,
+      isPublicPart,
+      ...label,
+      record,
+    });
+  if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
+  out.record({ id, ...label });
+  out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
+  if (isPublicPart)
+    out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
+  out.note(
+    isProven
+      ? `Record verified at height ${height}.`
+      : "Not verified. Pass --trust GENESIS to verify the node's response.",
+  );
+}
+
+/**
+ * Puts the authenticity result first in the row of a unit or seal. The proven fields replace the node's,
+ * which could pair the id of a genuine unit with the serial number of a fake.
+ */
+async function withAuthenticity(light: LightClient | undefined, row: JsonObject): Promise<JsonObject> {
+  const subject = parseSubject(`${row["id"]}`);
+  if (subject === undefined) return row;
+  const { result, unitRecord, sealRecord } = await verifyAuthenticity(light, subject);
+  const proven =
+    "seal" in subject
+      ? sealRecord && toJson(publicSeals.value, sealRecord)
+      : unitRecord && toJson(publicUnits.value, unitRecord);
+  return { authenticity: result, ...row, ...objectOf(proven) };
+}
+
+interface ListOptions {
+  readonly as?: string;
+  readonly of?: string;
+  readonly status?: string;
+  readonly after?: string;
+  readonly limit: string;
+}
+
+const LIMIT_MAX = 1_000;
+
+/** Formats only the columns that a table shows, because each name takes a request. */
+async function readableRows(
+  session: Session,
+  entity: ListedEntity,
+  rows: readonly JsonObject[],
+): Promise<readonly Row[]> {
+  const { idKind, columns, value } = entity;
+  if (session.isJson || (await session.trusted()) === undefined) return rows;
+  const needed = ["currency", "unit", ...columns];
+  return await withInvocation(session, {}, async ({ client }) => {
+    const formatter = new RecordFormatter(client);
+    const formatted: Row[] = [];
+    for (const row of rows) {
+      const { id, terms, agreement } = row;
+      const fields = Object.fromEntries(Object.entries(row).filter(([name]) => needed.includes(name)));
+      const currency = idKind === undefined ? id : objectOf(terms ?? agreement)["currency"];
+      const units = { currency: typeof currency === "string" ? currency : undefined };
+      const cells = objectOf(await formatter.format(value.shape, fields, units));
+      formatted.push({ ...row, ...cells, id: await formatter.ownLabel(idKind ?? "", `${id}`) });
+    }
+    return formatted;
+  });
+}
+
+function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): void {
+  const { noun: name, path, columns } = entity;
+  const hasFilters = entity.linkIndex !== undefined;
+  const command = withCsv(noun.command("list"))
+    .summary(`List ${path}`)
+    .description(`List ${path}, one page at a time`)
+    .option("--after <next>", "Start at the next page, using the value printed with the previous page")
+    .option("--limit <count>", "Page size, or with --csv the number of rows", "50");
+  if (hasFilters)
+    command
+      .option("--of <record>", "Only records related to this participant, design or other record")
+      .option("--status <status>", "Only records with this status");
+  command.action(async ({ limit, as: _, ...query }: ListOptions, self: Command) => {
+    const session = sessionOf(self);
+    const { api, out, isJson } = session;
+    const count = session.isCsv
+      ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
+      : parseInteger("--limit", limit, 1, LIMIT_MAX);
+    const of = query.of === undefined ? {} : { of: await fullIdOfAnyKind(session, query.of) };
+    const hasAuthenticity = name === "unit" || name === "seal";
+    const light = hasAuthenticity ? await session.light() : undefined;
+    const read = async (after: string | undefined) => {
+      const page = await api.list(entity, {
+        ...query,
+        ...of,
+        ...(after && { after }),
+        limit: Math.min(count, LIMIT_MAX),
+      });
+      const items: JsonObject[] = [];
+      for (const { id, record } of rowsOf(toJson(pageOf(recordOf(entity)), page)))
+        items.push(await withAuthenticity(light, { id: `${id}`, ...objectOf(record) }));
+      return { items, next: page.next };
+    };
+    const leading = [...(hasAuthenticity ? ["authenticity"] : []), "id"];
+    const page = session.isCsv ? undefined : await read(undefined);
+    if (page === undefined) await printRecordsAsCsv(session, entity, leading, eachPage(read, count));
+    else
+      out.list(
+        [...leading, ...columns],
+        await readableRows(session, entity, page.items),
+        `No ${path} found.`,
+      );
+    if (light !== undefined)
+      out.note(
+        "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
+      );
+    else out.unproven(`\`touchmark ${groupOfNoun(name)} show ID\` verifies a record.`);
+    const next = page?.next;
+    if (next === undefined) return;
+    if (isJson) out.record({ next });
+    else out.note(`More results are available: --after ${next}`);
+  });
+  withExample(command, `${groupOfNoun(name)} list${hasFilters ? " --of mia" : ""}`);
+}

@@ -1,0 +1,380 @@
+import {
+  type BalancesResponse,
+  blockResponse,
+  blocksResponse,
+  bytesToHex,
+  clocksResponse,
+  currencies,
+  eachPage,
+  type FeedEvent,
+  type FeedOptions,
+  feedEvent,
+  formatDecimal,
+  Height,
+  hexToBytes,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  type LedgerVersions,
+  type LightClient,
+  parseCursor,
+  participants,
+  peersResponse,
+  readEvents,
+  readVerifiedEvents,
+  statusResponse,
+  toJson,
+  validatorsResponse,
+  versionsResponse,
+} from "@touchmark/client";
+import { KeyFileError } from "@touchmark/client/native";
+import { describeCredit } from "@touchmark/tasks/trade";
+import type { Command } from "commander";
+import { participantFields } from "../identity/participant-output.ts";
+import { accountOfKey, listBalances, proveBalances } from "../session/accounts.ts";
+import { withInvocation } from "../session/invocation.ts";
+import type { Session, SessionOf } from "../session/session.ts";
+import { parseLimit, withCsv } from "../terminal/csv.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { parseInteger, withExample } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
+
+const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
+const KEY_BYTES = 32;
+const CURRENCIES_MAX = 1_000;
+const BLOCKS_MAX = 1_000;
+const TRANSACTION_COLUMNS = ["txid", "time", "expired"];
+/** N-115: the flag that reads state as of a past height. */
+const AS_OF = ["--height <height>", "Read as of this height (requires storage.history on the node)"] as const;
+
+interface AsOf {
+  readonly height?: string;
+}
+
+function asOf(text: string | undefined): { readonly height?: Height } {
+  if (text === undefined) return {};
+  return { height: Height.of(parseInteger("--height", text, 0, Number.MAX_SAFE_INTEGER)) };
+}
+
+/** Resolves an account id, a public key or a local key name. With a genesis, also a name or an id prefix. */
+async function resolveAccount(session: Session, text: string): Promise<Id<"acct">> {
+  const id = idFromText("acct", text);
+  if (!isRejection(id)) return id;
+  const isKey = hexToBytes(text)?.length === KEY_BYTES || session.keys.names().includes(text);
+  if (!isKey && (await session.trusted()) !== undefined)
+    return await withInvocation(session, {}, (cli) => cli.participant(text));
+  const key = hexToBytes(text) ?? hexToBytes(await session.keys.publicKey(text));
+  if (key?.length !== KEY_BYTES) throw usageError(`invalid account ${text}`, ACCOUNT_ADVICE);
+  return await accountOfKey(session, key);
+}
+
+/** Nodes prove only the latest state. */
+async function lightAsOf(session: Session, height: string | undefined): Promise<LightClient | undefined> {
+  return height === undefined ? await session.light() : undefined;
+}
+
+function printVerification(
+  { out }: Session,
+  light: LightClient | undefined,
+  height: string | undefined,
+): void {
+  if (height === undefined) out.verification(light !== undefined);
+  else out.unproven("Only the latest state has proofs.");
+}
+
+/** CSV has every block unless --limit is given. A table has one page. */
+async function listBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
+  const count = isCsv
+    ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
+    : parseInteger("--limit", limit, 1, BLOCKS_MAX);
+  const read = async (before: Height | undefined) => {
+    const page = await api.blocks({
+      limit: Math.min(count, BLOCKS_MAX),
+      ...(before !== undefined && { before }),
+    });
+    const next = isCsv && page.next !== undefined ? Height.of(Number(page.next)) : undefined;
+    return { items: rowsOf(toJson(blocksResponse, page)), next };
+  };
+  const columns = ["height", "transactionCount", "eventCount", "isFinal", "horizon", "stateRoot"];
+  for await (const rows of eachPage(read, count))
+    out.list(columns, rows, "No blocks yet.", { csvColumns: ["blockHash"], times: ["horizon"] });
+  out.unproven();
+}
+
+/** Adds the transactions after the first page, which a table leaves out. */
+async function listLaterTransactions({ api, out }: Session, height: Height, first: number): Promise<void> {
+  const read = async (from = first) => {
+    const page = await api.block(height, { from });
+    return { items: page.transactions, next: page.next };
+  };
+  for await (const items of eachPage(read)) {
+    const rows = items.map((it) => ({ ...it, txid: bytesToHex(it.txid), time: out.time(it.time) }));
+    out.list(TRANSACTION_COLUMNS, rows, "");
+  }
+}
+
+function addBlockCommand(program: Command, sessionOf: SessionOf): void {
+  const command = withCsv(group(program, "chain").command("block [height]"));
+  command
+    .description("Show a block, or list the latest blocks")
+    .option("--limit <count>", "Number of blocks to list", "10")
+    .action(async (text: string | undefined, { limit }: { limit: string }, self: Command) => {
+      const session = sessionOf(self);
+      const { api, out, isJson } = session;
+      if (text === undefined) return await listBlocks(session, limit);
+      const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
+      const { transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
+      out.record(isJson ? { ...block, transactions, finality } : block);
+      const rows: readonly Row[] = Array.isArray(transactions) ? transactions.filter(isObject) : [];
+      if (!isJson) out.list(TRANSACTION_COLUMNS, rows, "No transactions.", { times: ["time"] });
+      if (session.isCsv && response.next !== undefined)
+        await listLaterTransactions(session, response.height, response.next);
+      out.unproven();
+    });
+  withExample(command, "block", "block 12");
+}
+
+function versionFields({ active, scheduled, supported, validators }: LedgerVersions): Row {
+  const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
+  const warning = (version: number) => (version > supported ? " (upgrade this node before then)" : "");
+  return {
+    ledgerVersion: active,
+    scheduledVersion:
+      scheduled.map((it) => `${it.version} from height ${it.from}${warning(it.version)}`).join(", ") ||
+      undefined,
+    supportedVersion: supported,
+    validatorVersions: [...counts]
+      .map(([version, items]) => `${version} on ${items.length} of ${validators.length}`)
+      .sort((a, b) => a.localeCompare(b))
+      .join(", "),
+  };
+}
+
+export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
+  const status = group(program, "chain")
+    .command("status")
+    .description("Show the node's status and the ledger versions")
+    .action(async (_: object, command: Command) => {
+      const { api, out, isJson } = sessionOf(command);
+      const [nodeStatus, versions] = await Promise.all([api.status(), api.versions()]);
+      const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
+      out.record({ ...objectOf(toJson(statusResponse, nodeStatus)), ...details });
+    });
+  withExample(status, "status --node http://127.0.0.1:7702");
+  addBlockCommand(program, sessionOf);
+
+  const validators = withCsv(group(program, "chain").command("validators"))
+    .description("List validators")
+    .action(async (_: object, command: Command) => {
+      const { api, out } = sessionOf(command);
+      const rows = rowsOf(toJson(validatorsResponse, await api.validators())).map(({ record, ...it }) => ({
+        ...it,
+        ...objectOf(record),
+        hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
+      }));
+      out.list(["key", "status", "isInSet", "hasRecoveryKey", "participant"], rows, "No validators.");
+      out.unproven();
+    });
+  withExample(validators, "validators");
+
+  const peers = withCsv(group(program, "chain").command("peers"), "peers", "bans")
+    .description("List the node's peers with their roles and scores, and its bans")
+    .action(async (_: object, command: Command) => {
+      const { api, out, isCsv } = sessionOf(command);
+      const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.peers()));
+      const members = rowsOf(toJson(validatorsResponse, await api.validators()));
+      const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
+      const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
+      const columns = ["key", "role", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
+      out.list(columns, rows, "No peers connected.", { table: "peers" });
+      const banned = rowsOf({ items: bans });
+      if (banned.length > 0 || isCsv)
+        out.list(["target", "reason", "until"], banned, "", { table: "bans", times: ["until"] });
+    });
+  withExample(peers, "peers");
+
+  const clocks = withCsv(group(program, "chain").command("clocks"))
+    .description("Show each validator's clock offset from the node, in nanoseconds")
+    .action(async (_: object, command: Command) => {
+      const { api, out } = sessionOf(command);
+      const rows = rowsOf(toJson(clocksResponse, await api.clocks()));
+      out.list(["key", "offset", "measuredAt"], rows, "No clock measurements yet.", {
+        times: ["measuredAt"],
+      });
+    });
+  withExample(clocks, "clocks");
+}
+
+/** Text shows decimal money. JSON keeps the ledger's minor units, and adds the number of decimals. */
+async function balanceRow(
+  { api, isJson }: Session,
+  light: LightClient | undefined,
+  { currency, balance: { free, held, frozen } }: BalancesResponse["items"][number],
+): Promise<Row> {
+  const record =
+    light === undefined
+      ? (await api.list(currencies, { limit: CURRENCIES_MAX })).items.find((it) => it.id === currency)?.record
+      : (await light.read(currencies, currency)).value;
+  const decimals = record?.decimals;
+  if (isJson) return { currency, free, held, frozen: frozen && bytesToHex(frozen), decimals };
+  const format = (amount: number) =>
+    decimals === undefined ? `${amount} minor units` : formatDecimal(amount, decimals);
+  return { currency, free: format(free), held: format(held), frozen: frozen && "yes" };
+}
+
+/** Commands that take an account id, a public key or a local key name. */
+export function addBalanceCommand(program: Command, sessionOf: SessionOf): void {
+  const balanceCommand = withCsv(group(program, "pay").command("balance [account]"))
+    .description("Show an account's free money, and the money on hold for orders, bids and payments")
+    .option("--as <name>", "Use the account of this key")
+    .option(...AS_OF)
+    .action(async (text: string | undefined, { as, height }: { as?: string } & AsOf, command: Command) => {
+      const session = sessionOf(command);
+      const [only] = session.keys.names();
+      const name = text ?? as ?? only;
+      if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
+      session.readAccess.prefer(name);
+      const account = await resolveAccount(session, name);
+      const listed = await listBalances(session.api, account, asOf(height).height);
+      const light = await lightAsOf(session, height);
+      const items = light === undefined ? listed : await proveBalances(light, account, listed);
+      const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));
+      const owned = rows.map((it) => ({
+        account: idToText("acct", account),
+        ...it,
+        isProven: light !== undefined,
+      }));
+      const columns = [
+        "currency",
+        "free",
+        "held",
+        ...(session.isCsv || items.some((it) => it.balance.frozen) ? ["frozen"] : []),
+      ];
+      session.out.list(columns, owned, "No balances.", { csvColumns: ["account"] });
+      printVerification(session, light, height);
+    });
+  withExample(balanceCommand, "pay balance --as ada", "pay balance acct1…");
+}
+
+export function addAccountCommands(program: Command, sessionOf: SessionOf): void {
+  const reputation = withCsv(group(program, "participant").command("reputation <account>"))
+    .description("Show a participant's reputation, as counts of distinct trading partners")
+    .option(...AS_OF)
+    .action(async (text: string, { height }: AsOf, command: Command) => {
+      const session = sessionOf(command);
+      const account = await resolveAccount(session, text);
+      const counts = await session.api.reputation(account, asOf(height));
+      const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
+      session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
+      session.out.unproven();
+      if (session.isJson || height !== undefined || (await session.trusted()) === undefined) return;
+      await withInvocation(session, {}, async ({ client }) => {
+        session.out.note(await describeCredit(client, account));
+      });
+    });
+  withExample(reputation, "participant reputation mia");
+
+  const show = group(program, "participant")
+    .command("show <account>")
+    .description("Show a participant by name, id, public key or key name")
+    .option(...AS_OF)
+    .action(async (text: string, { height }: AsOf, command: Command) => {
+      const session = sessionOf(command);
+      const id = await resolveAccount(session, text);
+      const light = await lightAsOf(session, height);
+      const record = light
+        ? (await light.read(participants, id)).value
+        : (await session.api.participant(id, asOf(height))).record;
+      if (record === undefined)
+        throw new CliError(
+          "RECORD_NOT_FOUND",
+          EXIT.notFound,
+          `${text} not found`,
+          "Check the id, and that you are using the right network.",
+        );
+      session.out.record({
+        ...participantFields(id, record),
+        ...(session.isJson ? { isProven: light !== undefined } : {}),
+      });
+      printVerification(session, light, height);
+    });
+  withExample(show, "participant show mia");
+}
+
+interface EventsOptions {
+  readonly from?: string;
+  readonly limit?: string;
+  readonly complete?: boolean;
+}
+
+/** Remarks go to standard error, so that standard output holds only events. */
+async function openFeed(session: Session, options: FeedOptions, isComplete = false) {
+  const { io } = session;
+  const trusted = isComplete ? await session.requireTrusted() : await session.trusted();
+  if (trusted === undefined) {
+    io.err("Not verified. Pass --trust GENESIS to verify the node's events.\n");
+    return readEvents(options);
+  }
+  const onWithheld = (count: number) => io.err(`Events that the node withheld as private: ${count}\n`);
+  return readVerifiedEvents({ ...options, trusted, ...(isComplete ? {} : { onWithheld }) });
+}
+
+const EVENT_COLUMNS = ["cursor", "height", "time", "txid", "kind", "fields"];
+
+function printEvent({ out, isJson, isCsv }: Session, event: FeedEvent): void {
+  const json = objectOf(toJson(feedEvent, event));
+  if (isJson) return out.record(json);
+  const { kind, ...fields } = objectOf(json["event"]);
+  if (isCsv) return out.list(EVENT_COLUMNS, [{ ...json, kind, fields }], "", { times: ["time"] });
+  const pairs = Object.entries(fields).map(([name, value]) => `${name}=${formatTime(textOf(value))}`);
+  out.note(`${event.cursor}  ${textOf(kind)}  ${pairs.join(" ")}`);
+}
+
+/** N-84: streams events until interrupted. */
+export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
+  const events = withCsv(group(program, "chain").command("events"))
+    .description("Stream ledger events, verified if a genesis is known (see --trust)")
+    .option("--complete", "Fail if the node withholds any event, even one that you may not see")
+    .option("--from <cursor>", "Start after this cursor; 0.0 is genesis (default: new events only)")
+    .option("--limit <count>", "Stop after this many events")
+    .action(async ({ from, limit, complete }: EventsOptions, command: Command) => {
+      const session = sessionOf(command);
+      const { out, io } = session;
+      // The other nodes do not accept the API key, so a reconnection to them would skip private events.
+      const apis = session.readAccess.hasApiKey ? [session.api] : session.apis;
+      if (from !== undefined && parseCursor(from) === undefined) {
+        throw usageError(`invalid cursor ${from}`, "A cursor has the form height.index, such as 12.1.");
+      }
+      const maxCount =
+        limit === undefined ? Number.POSITIVE_INFINITY : parseInteger("--limit", limit, 1, 1_000_000_000);
+      // The feed retries forever, so check first that at least one node is reachable.
+      await Promise.any(apis.map((it) => it.status())).catch((failed: unknown) => {
+        throw failed instanceof AggregateError ? failed.errors[0] : failed;
+      });
+      const stop = new AbortController();
+      const signal = AbortSignal.any([io.interrupted, stop.signal]);
+      const onDisconnect = (cause: unknown) => {
+        // A reconnection cannot fix a missing key or a wrong passphrase.
+        if (cause instanceof CliError || cause instanceof KeyFileError) throw cause;
+        const reason = cause instanceof Error ? cause.message : "closed by the node";
+        io.err(`Event stream interrupted (${printable(reason)}). Reconnecting.\n`);
+      };
+      let count = 0;
+      const feed = await openFeed(
+        session,
+        { apis, signal, onDisconnect, ...(from === undefined ? {} : { from }) },
+        complete,
+      );
+      if (session.isCsv) out.list(EVENT_COLUMNS, [], "");
+      for await (const it of feed) {
+        printEvent(session, it);
+        if (++count >= maxCount) {
+          stop.abort();
+          return;
+        }
+      }
+    });
+  withExample(events, "events --from 0.0 --limit 20");
+}

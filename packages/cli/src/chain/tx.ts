@@ -1,0 +1,183 @@
+import {
+  bytesToHex,
+  describeTransaction,
+  encode,
+  hexToBytes,
+  isRejection,
+  type Op,
+  opFromJson,
+  proveOutcome,
+  proveReceipt,
+  readTransaction,
+  refusalTitle,
+  type SignedTransaction,
+  signedEnvelope,
+  type TransactionResponse,
+  toJson,
+  toTxid,
+  transactionResponse,
+} from "@touchmark/client";
+import type { Command } from "commander";
+import type { Session, SessionOf } from "../session/session.ts";
+import { withSigningFlags, withSubmitFlags } from "../session/transaction-flags.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { usageError } from "../terminal/errors.ts";
+import { readFileOrInput, readText } from "../terminal/files.ts";
+import { withExample } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import type { Io } from "../terminal/io.ts";
+import { objectOf } from "../terminal/output.ts";
+import { parseSigningFlags, type SubmitFlags, send } from "./operations.ts";
+import { addPendingCommands, pendingTransactions } from "./pending.ts";
+
+const TXID_BYTES = 32;
+
+/** Reads a signed transaction, as raw bytes or hex. */
+async function readBytes(io: Io, file: string): Promise<Uint8Array> {
+  const bytes = await readFileOrInput(io, file);
+  return hexToBytes(Buffer.from(bytes).toString("latin1").trim()) ?? bytes;
+}
+
+async function readOps(io: Io, file: string): Promise<readonly Op[]> {
+  const advice =
+    'Expected JSON such as [{"kind":"pay.transfer","to":"acct1…","currency":"EUR","amount":500}].';
+  let json: unknown;
+  try {
+    json = JSON.parse(await readText(io, file));
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    throw usageError(`${file} is not valid JSON`, advice, error);
+  }
+  const listed: readonly unknown[] = Array.isArray(json) ? json : [json];
+  return listed.map((it) => {
+    const op = opFromJson(it);
+    if (isRejection(op)) throw usageError(`invalid operation in ${file}: ${op}`, advice);
+    return op;
+  });
+}
+
+/** The signed transaction, from the pending journal or from the node. Its txid shows that it is the right one. */
+function signedOf(
+  session: Session,
+  { txid, transaction }: TransactionResponse,
+): SignedTransaction | undefined {
+  const served = transaction && readTransaction(encode(signedEnvelope, transaction));
+  const known = pendingTransactions(session).map((it) => it.transaction);
+  if (served !== undefined && !isRejection(served)) known.push(served);
+  return known.find((it) => bytesToHex(it.txid) === bytesToHex(txid));
+}
+
+/** Replaces the outcome that a node claims with the proven one. Undefined if none can be proven. */
+async function provenResponse(
+  session: Session,
+  claim: TransactionResponse,
+): Promise<TransactionResponse | undefined> {
+  const light = await session.light();
+  if (light === undefined) return undefined;
+  const signed = signedOf(session, claim);
+  const { api } = session;
+  const proven = await (signed ? proveOutcome(api, light, signed) : proveReceipt(api, light, claim.txid));
+  if (proven === undefined) {
+    // Proving expiry takes the transaction's validity period.
+    if (claim.status === "received" || (claim.status === "expired" && signed === undefined)) return undefined;
+    throw light.unproven(`no proof of the outcome "${claim.status}"`);
+  }
+  const { kind: status, code, height, time } = proven;
+  const details = claim.failure?.code === code ? claim.failure : undefined;
+  const failure = code && {
+    opIndex: undefined,
+    details: [],
+    ...details,
+    code,
+    title: refusalTitle(code) ?? "",
+  };
+  return { ...claim, status, height, time, failure };
+}
+
+export function addTransactionCommands(program: Command, sessionOf: SessionOf): void {
+  const tx = group(program, "chain").command("tx").description("Sign, send and inspect transactions");
+
+  withExample(withSubmitFlags(tx.command("send <file>")), "chain tx send signed.txt")
+    .description("Send a signed transaction from a file, or - for standard input")
+    .action(async (file: string, options: SubmitFlags, command: Command) => {
+      const session = sessionOf(command);
+      const transaction = readTransaction(await readBytes(session.io, file));
+      if (isRejection(transaction)) {
+        throw usageError(
+          `invalid transaction in ${file}: ${transaction}`,
+          "Create a signed transaction with `touchmark tx sign`.",
+        );
+      }
+      await send(session, transaction, options);
+    });
+
+  withExample(withCsv(tx.command("get <txid>")), "chain tx get 9f86d081…")
+    .description("Show a transaction's outcome and each validator's receive timestamp")
+    .action(async (text: string, _: object, command: Command) => {
+      const session = sessionOf(command);
+      const { out, isJson } = session;
+      const bytes = hexToBytes(text);
+      if (bytes?.length !== TXID_BYTES)
+        throw usageError(`invalid txid ${text}`, "A txid is 64 hexadecimal digits.");
+      const claim = await session.api.transaction(toTxid(bytes));
+      const proven = await provenResponse(session, claim);
+      const [response, isProven] = [proven ?? claim, proven !== undefined];
+      const json = toJson(transactionResponse, response);
+      if (isJson) return out.record({ ...objectOf(json), isProven });
+      const { status, height, index, time, failure } = response;
+      out.record({
+        txid: text,
+        status,
+        height,
+        time: time?.toString(),
+        code: failure?.code,
+        reason: failure?.title,
+      });
+      if (isProven) out.note("Verified. The rest is the node's own report.");
+      else if ((await session.trusted()) === undefined) out.verification(false);
+      else out.unproven("`touchmark tx send` proves the outcome of a signed transaction.");
+      out.record({ index });
+      const timestamps = response.timestamps.map(({ lane, timestamp }) => ({
+        validator: bytesToHex(lane),
+        timestamp: timestamp.toString(),
+        ...(time === undefined ? {} : { fromTime: `${timestamp - time}${session.isCsv ? "" : " ns"}` }),
+      }));
+      out.list(
+        ["validator", "timestamp", "fromTime"],
+        timestamps,
+        "This node has no receive timestamps for the transaction.",
+        { times: ["timestamp"] },
+      );
+    });
+
+  addPendingCommands(tx, sessionOf);
+
+  withExample(
+    withSigningFlags(tx.command("sign <file>")),
+    "chain tx sign payment.json --as alice > signed.txt",
+  )
+    .description("Sign operations given as JSON and print the transaction in hex")
+    .action(async (file: string, options: SubmitFlags, command: Command) => {
+      const session = sessionOf(command);
+      const ops = await readOps(session.io, file);
+      session.out.value(
+        "transaction",
+        bytesToHex((await session.sign(ops, parseSigningFlags(options))).bytes),
+      );
+    });
+
+  withExample(tx.command("decode <file>"), "chain tx decode signed.txt")
+    .description("Decode a signed transaction and check its signature")
+    .action(async (file: string, _: object, command: Command) => {
+      const { io, out } = sessionOf(command);
+      const bytes = await readBytes(io, file);
+      const described = describeTransaction(bytes);
+      if (isRejection(described))
+        throw usageError(
+          `invalid transaction in ${file}: ${described}`,
+          "Pass the complete output of `touchmark tx sign`.",
+        );
+      const { body, isSigned } = described;
+      out.record({ ...objectOf(body), isSigned });
+    });
+}

@@ -1,0 +1,205 @@
+import {
+  CONTRACT_PERIODS_MAX,
+  type ContractStep,
+  contractStatements,
+  contracts,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  MILLISECOND,
+  Nanos,
+  RIGHT_CHALLENGE_BYTES_MAX,
+  shortId,
+  toJson,
+  verifyRightOfUse,
+} from "@touchmark/client";
+import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
+import {
+  CLOSING_TEXTS,
+  type ContractPage,
+  exportRightOfUse,
+  readContractPage,
+  readContractStatements,
+  resolveContract,
+  STATEMENTS_PAGE,
+} from "@touchmark/tasks/contracts";
+import type { Command } from "commander";
+import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
+import type { SessionOf } from "../session/session.ts";
+import { shellQuote } from "../session/suggestions.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { readJson, writeDurably } from "../terminal/files.ts";
+import { checkName, parseInteger, requiredOption } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import { documentJson, printDocuments } from "../trade/order-show.ts";
+import { statementColumns, statementRows } from "./contract-output.ts";
+
+export const CONTRACT_ARGUMENT = "The contract's id, or its unit's serial number";
+
+export function addContractShowCommands(program: Command, sessionOf: SessionOf): void {
+  const noun = group(program, "trade contract");
+  for (const add of [addShow, addRight, addVerify]) add(noun, sessionOf);
+}
+
+export function nextCommand(id: Id<"ctrt">, step: ContractStep | undefined): string | undefined {
+  return step?.command.replace("ID", shortId("ctrt", id));
+}
+
+function addShow(noun: Command, sessionOf: SessionOf): void {
+  const show = defineCommand(noun, "show", {
+    summary: "Show a contract's terms, money, statements and next step",
+    examples: ["trade contract show PUMP-1 --as cy"],
+  })
+    .argument("<contract>", CONTRACT_ARGUMENT)
+    .option("--statements <count>", "How many of the newest statements to show", `${STATEMENTS_PAGE}`);
+  onRead(
+    withCsv(show, "statements", "documents"),
+    sessionOf,
+    async (cli, name: string, flags: { readonly statements: string }) => {
+      const { client, out } = cli;
+      const { isCsv } = cli.session;
+      const countMax = CONTRACT_PERIODS_MAX + 1;
+      const isAll = isCsv && show.getOptionValueSource("statements") === "default";
+      const count = isAll ? countMax : parseInteger("--statements", flags.statements, 0, countMax);
+      const page = await readContractPage(client, (await resolveContract(client, name)).id);
+      const { id, contract, usableUntil, documents, next } = page;
+      const statements = await readContractStatements(client, id, contract, count);
+      if (cli.session.isJson)
+        return out.record({
+          id: idToText("ctrt", id),
+          isProven: true,
+          record: toJson(contracts.value, contract),
+          usableUntil,
+          warnings: page.warnings,
+          statements: statements.map((it) => ({
+            number: it.number,
+            record: toJson(contractStatements.value, it),
+          })),
+          documents: documents.map(documentJson),
+          next: next && { ...next, command: nextCommand(id, next) },
+        });
+      await printContract(cli, page);
+      const rows = await statementRows(client, contract.terms, statements, isCsv);
+      if (rows.length > 0 || isCsv)
+        out.list(statementColumns(contract.terms), rows, "", {
+          table: "statements",
+          csvColumns: ["currency"],
+        });
+      if (rows.length > 0) out.note("");
+      await printDocuments(cli, documents);
+      out.verification(true);
+    },
+  );
+}
+
+async function printContract(cli: Invocation, page: ContractPage): Promise<void> {
+  const { client, out } = cli;
+  const { id, contract, serial, usableUntil, reading, reserved, termNotes, next } = page;
+  const { terms, status, account, outcome, until } = contract;
+  if (page.warnings.length > 0) out.note(...page.warnings.map((it) => `WARNING: ${it}`), "");
+  out.record({
+    contract: idToText("ctrt", id),
+    status,
+    unit: serial,
+    provider: await participantName(client, terms.provider),
+    customer: await participantName(client, terms.customer),
+    periods: account && `${account.settled} of ${account.periods} settled`,
+    "usable until": usableUntil && formatDeadline(usableUntil),
+    meter: reading && `${reading.total} ${terms.meter} at ${formatDeadline(reading.at)}`,
+    outage: account?.outageSince && `since ${formatDeadline(account.outageSince)}`,
+    next:
+      next &&
+      `${await participantName(client, terms[next.by])}: ${cli.session.commandLine(nextCommand(id, next) ?? "")}`,
+    deadline: until && `${formatDeadline(until)}. ${next?.otherwise ?? "The current period settles."}`,
+  });
+  out.note("");
+  const amounts = [
+    ["Paid from statements", account?.paid],
+    ["Funds", outcome === undefined ? account?.funds : undefined],
+    ["  reserved for unreported usage", reserved || undefined],
+    ["Arrears", account?.arrears || undefined],
+    ["Paid to the provider at closing", outcome?.toProvider],
+    ["Refunded to the customer", outcome?.refunded],
+  ] as const;
+  const lines = await Promise.all(
+    amounts.flatMap(([label, it]) =>
+      it === undefined ? [] : [moneyLine(client, label, it, terms.currency)],
+    ),
+  );
+  if (lines.length > 0)
+    cli.print({ title: "Money", lines, notes: outcome ? [CLOSING_TEXTS[outcome.reason]] : [] });
+  cli.print({ title: "Terms", lines: [], notes: termNotes });
+}
+
+interface ChallengeFlags {
+  readonly challenge?: string;
+}
+
+function challengeOf({ challenge }: ChallengeFlags): string | undefined {
+  if (challenge !== undefined) checkName("--challenge", challenge, RIGHT_CHALLENGE_BYTES_MAX);
+  return challenge;
+}
+
+function addRight(noun: Command, sessionOf: SessionOf): void {
+  const command = defineCommand(noun, "right", {
+    summary: "Export a right-of-use file, which a lock or controller verifies offline",
+    examples: ["trade contract right PUMP-1 --out pump.right --challenge 4f9a27 --as cy"],
+  })
+    .argument("<contract>", CONTRACT_ARGUMENT)
+    .addOption(requiredOption("--out <file>", "The file to write"))
+    .option("--challenge <text>", "Sign the lock's challenge, so that a copy of the file is useless")
+    .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)");
+  onRead(command, sessionOf, async (cli, name: string, flags: ChallengeFlags & { readonly out: string }) => {
+    const { id: contract, record } = await resolveContract(cli.client, name);
+    const challenge = challengeOf(flags);
+    const { file, right } = await exportRightOfUse(cli.client, { contract, challenge });
+    writeDurably(flags.out, `${JSON.stringify(file)}\n`);
+    const unit = idToText("unit", record.terms.unit);
+    const answered = challenge === undefined ? "" : ` --challenge ${challenge}`;
+    cli.done({
+      message: `Wrote ${flags.out}.`,
+      fields: { unit, usableUntil: formatDeadline(right.until) },
+      next: [`trade contract verify ${shellQuote(flags.out)} --unit ${unit}${answered}`],
+    });
+  });
+}
+
+interface VerifyFlags extends ChallengeFlags {
+  readonly unit: string;
+  readonly minHeight: string;
+}
+
+function addVerify(noun: Command, sessionOf: SessionOf): void {
+  defineCommand(noun, "verify <file>", {
+    summary: "Verify a right-of-use file offline against a genesis (--trust)",
+    details:
+      "With the unit's full id, it contacts no node. The exit status is 0 only if the right is valid at this computer's time.",
+    examples: ["trade contract verify pump.right --unit unit1… --challenge 4f9a27 --trust genesis.json"],
+  })
+    .addOption(
+      requiredOption("--unit <unit>", "The unit that the lock controls. A serial number needs a node"),
+    )
+    .option("--challenge <text>", "Require the holder's signature of this challenge")
+    .option("--min-height <height>", "Reject files from before this block", "0")
+    .action(async (file: string, flags: VerifyFlags, command: Command) => {
+      const session = sessionOf(command);
+      const id = idFromText("unit", flags.unit);
+      const unit = isRejection(id)
+        ? (await withInvocation(session, {}, (cli) => resolveUnit(cli.client, flags.unit))).id
+        : id;
+      const right = verifyRightOfUse(await session.refreshedTrust(), await readJson(session.io, file), {
+        unit,
+        now: Nanos.of(BigInt(Date.now()) * MILLISECOND),
+        challenge: challengeOf(flags),
+        minHeight: parseInteger("--min-height", flags.minHeight, 0, Number.MAX_SAFE_INTEGER),
+      });
+      session.out.note("The right of use is valid.");
+      session.out.record({
+        holder: idToText("acct", right.holder),
+        contract: idToText("ctrt", right.contract),
+        usableUntil: formatDeadline(right.until),
+        height: right.height,
+      });
+    });
+}

@@ -1,0 +1,224 @@
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { type Id, idToText, shortId, systemTimer } from "@touchmark/client";
+import { type Command, Option } from "commander";
+import { runNodeBinary } from "../node/node.ts";
+import { withInvocation } from "../session/invocation.ts";
+import { type GlobalOptions, Session, type SessionOf } from "../session/session.ts";
+import { toCliError, usageError } from "../terminal/errors.ts";
+import { parseInteger, withExample } from "../terminal/flags.ts";
+import { Actors } from "./actors.ts";
+import { DevnetChannel } from "./channel.ts";
+import { DEMOS } from "./demo/all.ts";
+import type { Demo } from "./demo/demo.ts";
+import { runManufacturingDemo } from "./demo/manufacturing.ts";
+import {
+  ACCESS_MODES,
+  type Access,
+  CURRENCY,
+  existingDevnet,
+  openDevnet,
+  openFollower,
+} from "./devnet-home.ts";
+import { giveMoney } from "./faucet.ts";
+import { NodeProcesses } from "./node-processes.ts";
+import { withOperatorApis } from "./operator-apis.ts";
+import { DevnetService } from "./service.ts";
+import { setUp } from "./setup.ts";
+import { printWelcome, saveNetwork } from "./welcome.ts";
+
+const VALIDATORS_MAX = 31;
+const PORT_BASE_MIN = 1_024;
+const PORT_BASE_MAX = 65_000;
+const DEFAULT_GIFT = "1000";
+const STOPPED = "The network has stopped.";
+const DEMO_NAMES = Object.keys(DEMOS).join(", ");
+const STATUS_INTERVAL_MS = 1_000;
+
+interface DevnetOptions {
+  readonly validators?: string;
+  readonly portBase?: string;
+  readonly access?: Access;
+  readonly demo?: true | readonly string[];
+  readonly exit?: boolean;
+  readonly protocol?: string;
+}
+
+/** Runs a local network. */
+export function addDevnetCommand(
+  program: Command,
+  sessionOf: SessionOf,
+  setExit: (code: number) => void,
+): void {
+  const devnet = program
+    .command("devnet")
+    .description("Run a local test network until interrupted")
+    .option("--validators <count>", "Number of validators (default: 4)")
+    .option("--port-base <port>", "First port of the range that the nodes use (default: 7700)")
+    .addOption(
+      new Option("--access <mode>", "With members, private records need sign-in (default: public)").choices(
+        ACCESS_MODES,
+      ),
+    )
+    .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
+    .option("--protocol <file>", "Run a consensus fork: a file that exports createReplica")
+    .option("--exit", "Stop after startup and any demo")
+    .action(async (options: DevnetOptions, command: Command) => {
+      const session = sessionOf(command);
+      await runDevnet(session, devnetDirectory(session, command), options);
+    });
+  withExample(devnet, "devnet", "devnet --demo", "devnet --home ./net --validators 7 --port-base 9700");
+  const follow = devnet
+    .command("follow")
+    .description("Run a follower of the devnet until interrupted. Pass --port-base to choose its ports")
+    .action(async (_: object, command: Command) => {
+      const session = sessionOf(command);
+      const { portBase, protocol } = command.optsWithGlobals<DevnetOptions>();
+      const running = existingDevnet(devnetDirectory(session, command));
+      const home = openFollower(session.io, running, parsePortBase(portBase));
+      setExit(await runNodeBinary(withProtocol(session.io, protocol), ["start", "--home", home]));
+    });
+  withExample(follow, "devnet follow");
+  addFund(devnet, sessionOf);
+}
+
+/** A newcomer's source of test money. */
+function addFund(parent: Command, sessionOf: SessionOf): void {
+  const fund = parent
+    .command("fund")
+    .description("Give a participant test money from the devnet's bank")
+    .argument("<participant>", "Name or id of the recipient")
+    .argument("[amount]", `Amount in ${CURRENCY}`, DEFAULT_GIFT)
+    .action(async (name: string, text: string, _: object, command: Command) => {
+      const session = sessionOf(command);
+      const devnet = existingDevnet(session.keys.isDevnet ? session.home : devnetDirectory(session, command));
+      const options = { ...command.optsWithGlobals<GlobalOptions>(), home: devnet.directory, as: "bank" };
+      await withInvocation(new Session(session.io, options), {}, async (cli) => {
+        const [to, { amount }] = [await cli.participant(name), await cli.money(text, CURRENCY)];
+        await giveMoney(new Actors(devnet, session.io.interrupted), [to], amount);
+        cli.done({
+          message: `Gave ${name} ${await cli.client.money(amount, CURRENCY)}.`,
+          fields: { participant: idToText("acct", to) },
+          next: [`pay balance ${shortId("acct", to)}`],
+        });
+      });
+    });
+  withExample(fund, "devnet fund dana", "devnet fund cy 250");
+}
+
+/** The home itself if the user chose one. The default home may hold real keys, so the devnet gets a subdirectory. */
+function devnetDirectory({ io, root }: Session, command: Command): string {
+  const chosen = command.optsWithGlobals<GlobalOptions>().home ?? io.env["TOUCHMARK_HOME"];
+  return chosen === undefined ? join(root, "devnet") : root;
+}
+
+function parsePortBase(text: string | undefined): number | undefined {
+  return text === undefined ? undefined : parseInteger("--port-base", text, PORT_BASE_MIN, PORT_BASE_MAX);
+}
+
+/** The nodes read the path of a consensus fork from their environment. */
+function withProtocol(io: Session["io"], file: string | undefined): Session["io"] {
+  if (file === undefined) return io;
+  if (!existsSync(file))
+    throw usageError(`no such file: ${file}`, "Pass --protocol a file that exports createReplica.");
+  return { ...io, env: { ...io.env, TOUCHMARK_CONSENSUS_PROTOCOL: resolve(file) } };
+}
+
+function checkDemoNames(demo: DevnetOptions["demo"]): void {
+  const unknown = demo === true ? undefined : demo?.find((name) => !Object.hasOwn(DEMOS, name));
+  if (unknown !== undefined)
+    throw usageError(`unknown demo ${unknown}`, `Use --demo alone, or with some of: ${DEMO_NAMES}.`);
+}
+
+async function runDevnet(
+  session: Session,
+  directory: string,
+  { validators, portBase, access, demo, exit, protocol }: DevnetOptions,
+) {
+  const { io, out } = session;
+  checkDemoNames(demo);
+  const nodeIo = withProtocol(io, protocol);
+  const devnet = await openDevnet(io, {
+    directory,
+    access,
+    validators:
+      validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
+    portBase: parsePortBase(portBase),
+  });
+  out.note(`Starting a local network of ${devnet.validators} validators.`);
+  out.note(`  Chain id:   ${devnet.chainId}`, `  Directory:  ${directory}`);
+  if (protocol !== undefined) out.note(`  Protocol:   ${protocol}`);
+  const nodes = new NodeProcesses(nodeIo, devnet);
+  const actors = new Actors(devnet, AbortSignal.any([io.interrupted, nodes.failed]));
+  const channel = new DevnetChannel(io, actors);
+  const failed = AbortSignal.any([nodes.failed, channel.failed]);
+  const signal = AbortSignal.any([io.interrupted, failed]);
+  const stop = () => channel.stop().finally(() => nodes.stop());
+  const service = new DevnetService(actors, channel);
+  try {
+    await nodes.waitUntilHealthy(signal);
+    await service.listen();
+    out.note(...nodes.apis.map(({ url }, index) => `  Node ${index} API: ${url}`));
+    const selection = saveNetwork(session, devnet);
+    if (!signal.aborted) await setUp(actors);
+    if (!signal.aborted && channel.exists) await channel.start();
+    const unit = await runDemos({ actors, out, channel }, nodes, demo).catch((error: unknown) => {
+      // Users may have changed what the demo needs, and their network must still start.
+      const failure = exit === true || signal.aborted ? undefined : toCliError(error);
+      if (failure === undefined) throw error;
+      out.note(
+        "",
+        `The demo stopped: ${failure.message}.`,
+        `To start again from an empty ledger, delete ${directory}.`,
+      );
+      return undefined;
+    });
+    printWelcome(session, devnet, { selection, unit });
+    if (exit !== true) await watch(session, nodes, signal);
+    failed.throwIfAborted();
+  } catch (error) {
+    // Report the original error, not a secondary one from shutdown.
+    await stop().catch(() => undefined);
+    // A node's exit or Ctrl-C cancels the step in progress. The next start resumes the setup.
+    failed.throwIfAborted();
+    if (io.interrupted.aborted) return out.note("", STOPPED);
+    throw error;
+  } finally {
+    service.close();
+  }
+  await stop();
+  out.note("", STOPPED);
+}
+
+/** Returns the unit that the manufacturing demo made, if it ran. */
+async function runDemos(
+  context: Omit<Demo, "apis">,
+  nodes: NodeProcesses,
+  demo: DevnetOptions["demo"],
+): Promise<Id<"unit"> | undefined> {
+  const { devnet, signal } = context.actors;
+  if (demo === undefined || signal.aborted) return undefined;
+  return await withOperatorApis(devnet, nodes.apis, async (apis) => {
+    const runner = { ...context, apis };
+    for (const name of demo === true ? ["payments"] : demo) if (!signal.aborted) await DEMOS[name]?.(runner);
+    return demo === true && !signal.aborted ? await runManufacturingDemo(runner) : undefined;
+  });
+}
+
+/** Shows a status line until interrupted. */
+async function watch({ io, out, isJson }: Session, nodes: NodeProcesses, signal: AbortSignal): Promise<void> {
+  out.note("", "The network is running. Press Ctrl-C to stop it, and run the same command to resume it.");
+  let previous = "";
+  while (!signal.aborted) {
+    const all = await nodes.statuses();
+    const heights = all.map((it) => it?.finalHeight ?? "-");
+    const peers = all.map((it) => it?.peers ?? "-");
+    const line = `Final heights: ${heights.join(" ")} · Peers: ${peers.join(" ")}`;
+    if (isJson && line !== previous) out.record({ finalHeights: heights, peers });
+    // On a terminal, overwrite the line in place.
+    if (!isJson && io.isTerminal) io.out(`\r\u001b[K${line}`);
+    previous = line;
+    await systemTimer.sleep(STATUS_INTERVAL_MS, signal);
+  }
+  if (!isJson && io.isTerminal) io.out("\n");
+}

@@ -1,0 +1,99 @@
+/** `finance invoice export` and `order export`, which write EN 16931 invoices in UBL. */
+
+import { equalBytes, type Id, invoices, orders } from "@touchmark/client";
+import {
+  type Charge,
+  parseParties,
+  readInvoiceCharge,
+  readOrderCharge,
+  ublInvoice,
+} from "@touchmark/standards";
+import { resolvePreferred } from "@touchmark/tasks";
+import type { Command } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import type { SessionOf } from "../session/session.ts";
+import { readText, saveOutput } from "../terminal/files.ts";
+import { requiredOption } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import { ORDER_ARGUMENT } from "../trade/order.ts";
+import { INVOICE_ARGUMENT } from "./invoice.ts";
+
+interface ExportFlags {
+  readonly parties: string;
+  readonly number?: string;
+  readonly out?: string;
+}
+
+const DETAILS =
+  "The parties file has the addresses, VAT numbers and VAT rates. Ledger amounts count as including VAT.";
+
+/** Returns a test for whether the reader is one of these parties. Without a key, it is none of them. */
+async function partyTest({
+  client,
+  hasKey,
+}: Invocation): Promise<(...parties: readonly Id<"acct">[]) => boolean> {
+  const me = hasKey ? await client.holderOf(await client.publicKey()) : undefined;
+  return (...parties) => me !== undefined && parties.some((it) => equalBytes(it, me));
+}
+
+async function invoiceCharge(cli: Invocation, name: string): Promise<Charge> {
+  const isMine = await partyTest(cli);
+  const { id } = await resolvePreferred(cli.client, invoices, name, (it) => isMine(it.creditor, it.debtor));
+  return await readInvoiceCharge(cli.client, id);
+}
+
+async function orderCharge(cli: Invocation, name: string): Promise<Charge> {
+  const isMine = await partyTest(cli);
+  const { id } = await resolvePreferred(
+    cli.client,
+    orders,
+    name,
+    ({ status, terms }) => status === "SETTLED" && isMine(terms.maker, terms.buyer),
+  );
+  return await readOrderCharge(cli.client, id);
+}
+
+function onExport(
+  command: Command,
+  sessionOf: SessionOf,
+  read: (cli: Invocation, name: string) => Promise<Charge>,
+): void {
+  command
+    .addOption(requiredOption("--parties <file>", "A YAML file with the details of the seller and the buyer"))
+    .option("--number <text>", "Your invoice number (default: the id on the ledger)")
+    .option("--out <file>", "Write to this file instead of standard output");
+  onRead(command, sessionOf, async (cli, name: string, flags: ExportFlags) => {
+    const { io, isJson } = cli.session;
+    const parties = parseParties(flags.parties, await readText(io, flags.parties));
+    const charge = await read(cli, name);
+    const xml = ublInvoice(charge, parties, flags.number);
+    if (flags.out === undefined) return isJson ? cli.out.record({ id: charge.id, xml }) : io.out(xml);
+    saveOutput(flags.out, xml);
+    const money = (amount: number) => cli.client.money(amount, charge.currency.code);
+    cli.done({
+      message: `Wrote the invoice to ${flags.out}.`,
+      fields: {
+        number: flags.number ?? charge.id,
+        total: await money(charge.total),
+        due: await money(charge.total - charge.paid),
+      },
+    });
+  });
+}
+
+export function addInvoiceExportCommands(program: Command, sessionOf: SessionOf): void {
+  const invoice = defineCommand(group(program, "finance invoice"), "export", {
+    summary: "Export an invoice as EN 16931 UBL",
+    details: DETAILS,
+    examples: ['finance invoice export "Wheel hub" --parties parties.yaml --out invoice.xml --as mia'],
+  }).argument("<invoice>", INVOICE_ARGUMENT);
+  onExport(invoice, sessionOf, invoiceCharge);
+  const order = defineCommand(group(program, "order"), "export", {
+    summary: "Export what a settled order paid from escrow, as a paid EN 16931 UBL invoice",
+    details: DETAILS,
+    examples: [
+      'order export "Wheel hub" --parties parties.yaml --number 2027-0042 --out invoice.xml --as mia',
+    ],
+  }).argument("<order>", ORDER_ARGUMENT);
+  onExport(order, sessionOf, orderCharge);
+}

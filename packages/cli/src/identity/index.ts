@@ -1,0 +1,15 @@
+import type { Command } from "commander";
+import type { SessionOf } from "../session/session.ts";
+import { addParticipantCommands } from "./participant.ts";
+import { addParticipantKeyCommands } from "./participant-keys.ts";
+import { addSessionCommands } from "./session.ts";
+import { addDelegationCommands } from "./delegation.ts";
+import { addCredentialCommands } from "./credential.ts";
+
+export function addCommands(program: Command, sessionOf: SessionOf): void {
+  addParticipantCommands(program, sessionOf);
+  addParticipantKeyCommands(program, sessionOf);
+  addSessionCommands(program, sessionOf);
+  addDelegationCommands(program, sessionOf);
+  addCredentialCommands(program, sessionOf);
+}

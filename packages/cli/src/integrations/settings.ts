@@ -1,0 +1,61 @@
+/** The configuration and the database that the `integrations` commands share. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { ConfigSection } from "@touchmark/client";
+import type * as Integrations from "@touchmark/integrations";
+import type { Command } from "commander";
+import type { Session } from "../session/session.ts";
+import { readText } from "../terminal/files.ts";
+
+export interface IntegrationFlags {
+  readonly config?: string;
+  readonly as?: string;
+}
+
+export interface LoadedIntegrations {
+  readonly library: typeof Integrations;
+  readonly config: ConfigSection;
+  readonly plan: Integrations.ServerPlan;
+}
+
+const DEFAULT_CONFIG = "integrations.yaml";
+const ADVICE = "See docs/guide/integrations/README.md for the settings.";
+
+export function withIntegrationFlags(command: Command): Command {
+  return command
+    .option("--config <file>", `Configuration file (default: ${DEFAULT_CONFIG}, if it exists)`)
+    .option("--as <key>", "Your organisation's key, if you have several (env: TOUCHMARK_AS)");
+}
+
+/** Imports the server only now, so that other commands start quickly. */
+export async function loadIntegrations(
+  session: Session,
+  flags: IntegrationFlags,
+): Promise<LoadedIntegrations> {
+  const library = await import("@touchmark/integrations");
+  const file = flags.config ?? DEFAULT_CONFIG;
+  const text = flags.config === undefined && !existsSync(file) ? "" : await readText(session.io, file);
+  const config = ConfigSection.parse(file, text, ADVICE);
+  const name = session.keyName(flags.as);
+  // Fails for an unknown key, before its name becomes part of a path.
+  await session.publicKey(name);
+  const defaults = {
+    nodeUrl: session.api.url,
+    dataDirectory: join(session.journalHome, "integrations", name),
+  };
+  return { library, config, plan: library.planServer(library.INTEGRATIONS, config, defaults) };
+}
+
+export async function withDatabase<T>(
+  session: Session,
+  flags: IntegrationFlags,
+  use: (db: Integrations.Database, loaded: LoadedIntegrations) => T | Promise<T>,
+): Promise<T> {
+  const loaded = await loadIntegrations(session, flags);
+  const db = new loaded.library.Database(loaded.plan.settings.dataDirectory);
+  try {
+    return await use(db, loaded);
+  } finally {
+    db.close();
+  }
+}

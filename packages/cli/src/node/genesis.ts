@@ -1,0 +1,300 @@
+import { existsSync, readFileSync } from "node:fs";
+import {
+  bytesToHex,
+  closestMatch,
+  GenesisDraft,
+  genesisParameter,
+  hexToBytes,
+  idToText,
+  isRejection,
+  ledgerSecretToText,
+  newLedgerSecret,
+  portableHasher,
+  ROLES,
+  type Role,
+  signerOf,
+  timeFromText,
+  toDigest,
+} from "@touchmark/client";
+import { channelGenesisOf } from "@touchmark/tasks/channels";
+import { type Command, Option } from "commander";
+import type { Session, SessionOf } from "../session/session.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { readJson, writeDurably } from "../terminal/files.ts";
+import { collect, requiredOption, withExample } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+
+/** N-120: commands that let several organisations build a genesis by passing one file around. */
+
+const KEY_BYTES = 32;
+const DIGEST_BYTES = 32;
+const CURRENCY = /^([A-Z0-9.-]{1,12}):(\d)$/;
+
+async function readDraft(session: Session, file: string): Promise<GenesisDraft> {
+  return GenesisDraft.parse(await readJson(session.io, file));
+}
+
+function channelDraft({ channel, channels }: Session): GenesisDraft {
+  if (channel === undefined) throw usageError("no genesis given", "Pass a genesis file, or --channel NAME.");
+  return GenesisDraft.parse(channels.get(channel).genesis);
+}
+
+function writeDraft(file: string, draft: GenesisDraft): void {
+  writeDurably(file, `${JSON.stringify(draft.json, undefined, 2)}\n`);
+}
+
+/** The name of a key in the local key store, or undefined if only the public key is known. */
+type KeyName = string | undefined;
+
+/** Resolves a local key name or a public key in hex. */
+async function resolveKey({ keys }: Session, text: string): Promise<{ key: Uint8Array; localName: KeyName }> {
+  const bytes = hexToBytes(text);
+  if (bytes?.length === KEY_BYTES) return { key: bytes, localName: undefined };
+  return { key: hexToBytes(await keys.publicKey(text)) ?? new Uint8Array(), localName: text };
+}
+
+/** Only the digest of the legal document goes into the genesis. The document stays private. */
+function legalDigestOf(text: string): ReturnType<typeof portableHasher.sha256> {
+  const digest = hexToBytes(text);
+  if (digest?.length === DIGEST_BYTES) return toDigest(digest);
+  if (!existsSync(text)) throw usageError(`invalid --legal ${text}`, "Pass a file, or its SHA-256 in hex.");
+  return portableHasher.sha256(Uint8Array.from(readFileSync(text)));
+}
+
+const PUBLIC_NOTE = "The chain is public: it has no ledger secret, and its nodes need `--api-access public`.";
+const SECRET_NOTE =
+  "The chain has a ledger secret. Every node needs it for `touchmark init --ledger-secret`.";
+
+/** N-145: tells the operator how to handle the new secret. */
+function secretNotes(secretFile: string): readonly string[] {
+  return [
+    `Created ${secretFile}, the ledger secret. Keep a copy: no node can start without it.`,
+    "Send it only to node operators, and only encrypted. Never publish it with the genesis.",
+    `Each operator passes it to \`touchmark init --ledger-secret ${secretFile}\`.`,
+  ];
+}
+
+function addNew(genesis: Command, sessionOf: SessionOf): void {
+  const command = genesis
+    .command("create <file>")
+    .description("Create a draft genesis file and the chain's ledger secret")
+    .addOption(requiredOption("--name <name>", "Chain name: lowercase letters, digits and hyphens"))
+    .option("--currency <code:decimals>", "Initial currency, such as EUR:2 (repeatable)", collect)
+    .option("--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m", "+0s")
+    .option("--parameter <name=value>", "Override a ledger parameter (repeatable)", collect)
+    .option("--fast-periods", "Allow waiting periods as short as one second. For test chains only")
+    .option("--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger")
+    .action((file: string, options: NewOptions, self: Command) => {
+      const secret = options.public === true ? undefined : newLedgerSecret();
+      const secretFile = `${file.replace(/\.json$/, "")}.secret`;
+      const existing = (secret === undefined ? [file] : [file, secretFile]).find((it) => existsSync(it));
+      if (existing !== undefined) throw usageError(`${existing} already exists`, "Choose another file name.");
+      const time = timeFromText(options.time, Date.now());
+      if (time === undefined)
+        throw usageError(`invalid --time ${options.time}`, "Use 2027-01-31T12:00:00Z or +30m.");
+      const isFast = options.fastPeriods === true;
+      const draft = GenesisDraft.create({
+        name: options.name,
+        time,
+        secret,
+        currencies: (options.currency ?? []).map(parseCurrency),
+        parameters: [...(isFast ? ["fastPeriods=1"] : []), ...(options.parameter ?? [])].map((pair) => {
+          const at = pair.indexOf("=");
+          return genesisParameter(pair.slice(0, Math.max(at, 0)), pair.slice(at + 1), isFast);
+        }),
+      });
+      // The secret is written first: a genesis whose secret is lost can never start.
+      if (secret !== undefined) writeDurably(secretFile, ledgerSecretToText(secret));
+      writeDraft(file, draft);
+      sessionOf(self).out.note(
+        `Created ${file}.`,
+        ...(secret === undefined ? [PUBLIC_NOTE] : secretNotes(secretFile)),
+        "Next, run `touchmark genesis add-participant`.",
+      );
+    });
+  withExample(command, "node genesis create genesis.json --name mint --currency EUR:2");
+}
+
+interface NewOptions {
+  readonly name: string;
+  readonly currency?: readonly string[];
+  readonly time: string;
+  readonly parameter?: readonly string[];
+  readonly fastPeriods?: true;
+  readonly public?: true;
+}
+
+function parseCurrency(text: string) {
+  const [, code, decimals] = CURRENCY.exec(text) ?? [];
+  if (code !== undefined) return { code, decimals: Number(decimals) };
+  throw usageError(`invalid --currency ${text}`, "Use CODE:DECIMALS, such as EUR:2.");
+}
+
+interface ParticipantOptions {
+  readonly as: string;
+  readonly name: string;
+  readonly country: string;
+  readonly legal: string;
+  readonly recoveryKey?: string;
+  readonly role?: readonly Role[];
+  readonly issues?: readonly string[];
+  readonly attests?: readonly string[];
+}
+
+function addParticipant(genesis: Command, sessionOf: SessionOf): void {
+  const command = genesis
+    .command("add-participant <file>")
+    .description("Add or update a participant, and sign the entry if the key is yours")
+    .addOption(requiredOption("--as <key>", "Participant's key: a local key name, or a public key in hex"))
+    .addOption(requiredOption("--name <name>", "Participant's name"))
+    .addOption(requiredOption("--country <code>", "ISO country code, such as DE"))
+    .addOption(requiredOption("--legal <file>", "Document that identifies the legal entity, or its SHA-256"))
+    .option("--recovery-key <key>", "Offline key that can replace a lost key")
+    .addOption(
+      new Option("--role <role>", "Role to grant (repeatable)").choices(ROLES).argParser(collectRole),
+    )
+    .option("--issues <currency>", "Currency that the participant issues (repeatable)", collect)
+    .option("--attests <currency>", "Currency whose reserves the participant attests (repeatable)", collect)
+    .action(async (file: string, options: ParticipantOptions, self: Command) => {
+      const session = sessionOf(self);
+      const draft = await readDraft(session, file);
+      const { key, localName } = await resolveKey(session, options.as);
+      const recovery =
+        options.recoveryKey === undefined ? undefined : await resolveKey(session, options.recoveryKey);
+      const { name, country, role: roles = [], issues = [], attests = [] } = options;
+      const legalDigest = legalDigestOf(options.legal);
+      const entry = { key, recoveryKey: recovery?.key, legalDigest, name, country, roles };
+      draft.putParticipant(entry, { issues, attests });
+      await signAndSave(session, file, draft, [localName, recovery?.localName]);
+    });
+  withExample(
+    command,
+    "node genesis add-participant genesis.json --as acme --name Acme --country DE --legal register.pdf --role maker",
+  );
+}
+
+function collectRole(value: string, previous: readonly Role[] | undefined): readonly Role[] {
+  const role = ROLES.find((it) => it === value);
+  const suggestion = closestMatch(value, ROLES);
+  if (role !== undefined) return [...(previous ?? []), role];
+  throw usageError(
+    `unknown role ${value}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`,
+    `Valid roles: ${ROLES.join(", ")}.`,
+  );
+}
+
+function addValidator(genesis: Command, sessionOf: SessionOf): void {
+  const command = genesis
+    .command("add-validator <file>")
+    .description("Add a validator, and sign the entry if the key is yours")
+    .addOption(requiredOption("--key <key>", "Validator's key: a local key name, or a public key in hex"))
+    .addOption(requiredOption("--participant <key>", "Key of the participant that operates the validator"))
+    .action(async (file: string, options: { key: string; participant: string }, self: Command) => {
+      const session = sessionOf(self);
+      const draft = await readDraft(session, file);
+      const { key, localName } = await resolveKey(session, options.key);
+      const participant = await resolveKey(session, options.participant);
+      // N-191: `init` copies this key with the validator key. Any other node registers its key when it starts.
+      const encryption = localName === undefined ? undefined : await session.keys.encryptionKey(localName);
+      draft.putValidator(key, participant.key, encryption?.publicKey);
+      await signAndSave(session, file, draft, [localName]);
+    });
+  withExample(command, "node genesis add-validator genesis.json --key acme-validator --participant acme");
+}
+
+/** Signs the draft with the named local keys and saves it. */
+async function signAndSave(session: Session, file: string, draft: GenesisDraft, signers: readonly KeyName[]) {
+  const names = signers.filter((it) => it !== undefined);
+  let signed = 0;
+  for (const name of names) signed += draft.sign(signerOf(await session.keys.read(name)));
+  if (signed === 0 && names.length > 0) {
+    const advice = "Add an entry with `touchmark genesis add-participant`.";
+    throw new CliError(
+      "ENTRY_MISSING",
+      EXIT.notFound,
+      `${file} has no entry for ${names.join(", ")}`,
+      advice,
+    );
+  }
+  writeDraft(file, draft);
+  const missing = draft.signatures.filter((it) => it.state !== "signed").length;
+  session.out.record({ file, signed, missing, chainId: chainIdOf(draft) });
+}
+
+/** Undefined until the genesis is complete. */
+function chainIdOf(draft: GenesisDraft): string | undefined {
+  const { chainId } = draft;
+  return isRejection(chainId) ? undefined : chainId;
+}
+
+const ERROR_EXPLANATIONS: Readonly<Record<string, string>> = {
+  GENESIS_MALFORMED: "it needs at least one validator, and an issuer and an attestor for each currency",
+  GENESIS_DUPLICATE: "a key, role or currency appears twice",
+  GENESIS_KEY: "a public key is invalid",
+  GENESIS_PROOF: "signatures are missing or invalid",
+  GENESIS_UNKNOWN_KEY: "an entry refers to a key that is not a participant's",
+  GENESIS_ROLE:
+    "an issuer or attestor lacks the matching role, or a currency's issuer and attestor are the same legal entity",
+  GENESIS_SHARED_OPERATOR: "a legal entity has more than one validator",
+  GENESIS_CHANNEL: "a channel needs a ledger secret, and exactly one validator for each member",
+  GENESIS_PARAMETER: "the parameters are inconsistent",
+};
+
+function addShow(genesis: Command, sessionOf: SessionOf): void {
+  const command = withCsv(genesis.command("show [file]"))
+    .description("Show the entries, signatures and chain id of a genesis file, or of --channel")
+    .action(async (file: string | undefined, _: object, self: Command) => {
+      const session = sessionOf(self);
+      const draft = file === undefined ? channelDraft(session) : await readDraft(session, file);
+      const channel = channelGenesisOf(draft.json);
+      const rows = draft.signatures.map((it) => ({ ...it, key: bytesToHex(it.key) }));
+      const { chainId, ledgerVersion } = draft;
+      if (session.isJson) {
+        const error = isRejection(chainId) ? chainId.code : undefined;
+        session.out.record({
+          chainId: chainIdOf(draft),
+          error,
+          public: draft.isPublic,
+          ledgerVersion,
+          channel: channel && idToText("chan", channel.id),
+          signatures: rows,
+        });
+        return;
+      }
+      session.out.list(["name", "kind", "key", "state"], rows, "No entries.");
+      session.out.note(
+        `The chain starts at ledger version ${ledgerVersion}.`,
+        ...(channel ? [`It is the channel ${idToText("chan", channel.id)} of ${channel.mainChainId}.`] : []),
+        draft.isPublic ? PUBLIC_NOTE : SECRET_NOTE,
+        isRejection(chainId)
+          ? `Incomplete (${chainId.code}): ${ERROR_EXPLANATIONS[chainId.code] ?? ""}.`
+          : `Complete. Chain id: ${chainId}. Check that every organisation sees this id.`,
+      );
+    });
+  withExample(command, "node genesis show genesis.json");
+}
+
+function addSign(genesis: Command, sessionOf: SessionOf): void {
+  const command = genesis
+    .command("sign <file>")
+    .description("Sign the entries that were added for one of your keys")
+    .addOption(requiredOption("--as <name>", "Name of the signing key"))
+    .action(async (file: string, options: { as: string }, self: Command) => {
+      const session = sessionOf(self);
+      const draft = await readDraft(session, file);
+      await signAndSave(session, file, draft, [options.as]);
+    });
+  withExample(command, "node genesis sign genesis.json --as acme-recovery");
+}
+
+export function addGenesisCommands(program: Command, sessionOf: SessionOf): void {
+  const genesis = group(program, "node")
+    .command("genesis")
+    .description("Build a genesis file with other organisations");
+  addNew(genesis, sessionOf);
+  addParticipant(genesis, sessionOf);
+  addValidator(genesis, sessionOf);
+  addShow(genesis, sessionOf);
+  addSign(genesis, sessionOf);
+}

@@ -1,0 +1,86 @@
+import { spawn } from "node:child_process";
+import type { Command } from "commander";
+import type { GlobalOptions, SessionOf } from "../session/session.ts";
+import { CliError, EXIT } from "../terminal/errors.ts";
+import { commandPath } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import { type Io, nodeEnv, stopSignal } from "../terminal/io.ts";
+
+/**
+ * Commands that are forwarded to the `touchmark-node` binary, which also supplies their help and exit
+ * codes.
+ */
+const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
+  init: "Create a node's home directory",
+  signer: "Run a remote signer for a validator key",
+  recover: "Recover from lost disks: replace one key, or restart a chain that has lost its quorum",
+  start: "Run a node in the foreground",
+  verify: "Re-execute a stopped node's blocks, and compare the results and the search index",
+  repair: "Rebuild a stopped node's damaged data from its blocks and its peers",
+  rollback: "Roll a stopped node's chain back to an earlier height",
+  backup: "Back up a node's data, without its key",
+  restore: "Create a node's home directory from a backup",
+  snapshot: "Export or import a state snapshot",
+  debug: "Collect or compare diagnostic dumps",
+};
+
+type SetExit = (code: number) => void;
+
+function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: SetExit): Command {
+  return parent
+    .command(`${name} [arguments...]`)
+    .allowUnknownOption()
+    .helpOption(false)
+    .action(async (args: readonly string[], _: object, command: Command) => {
+      const { io, nodeHome, channel, isJson } = sessionOf(command);
+      const words = commandPath(command).split(" ").slice(2);
+      const flags = ["--home", nodeHome, ...(isJson ? ["--json"] : [])];
+      const { passphraseFile } = command.optsWithGlobals<GlobalOptions>();
+      if (passphraseFile !== undefined && name in FORWARDED_COMMANDS)
+        flags.push("--passphrase-file", passphraseFile);
+      const code = await runNodeBinary(io, [...words, ...flags, ...args]);
+      // The other members' nodes do not know the new key.
+      if (
+        name === "recover" &&
+        args[0] === "key" &&
+        channel !== undefined &&
+        code === EXIT.ok &&
+        !args.includes("--help")
+      )
+        io.err(`Next, send another member the request from: touchmark channel join ${channel}\n`);
+      setExit(code);
+    });
+}
+
+export function addNodeCommands(program: Command, sessionOf: SessionOf, setExit: SetExit): void {
+  for (const [name, description] of Object.entries(FORWARDED_COMMANDS))
+    forward(group(program, "node"), name, sessionOf, setExit).description(description);
+}
+
+/** N-45: adds `node audit order`. Unlike the other `audit` commands, it is not a ledger operation. */
+export function addAuditCommand(program: Command, sessionOf: SessionOf, setExit: SetExit): void {
+  const command = forward(group(program, "node audit"), "order", sessionOf, setExit);
+  command.description("Recompute the order of transactions from a stopped node's archived lanes");
+}
+
+/** Runs the node binary in the foreground and returns its exit code. */
+export function runNodeBinary(io: Io, args: readonly string[]): Promise<number> {
+  return new Promise((resolve, fail) => {
+    const child = spawn(process.execPath, [io.nodeBinary, ...args], {
+      stdio: ["inherit", "pipe", "pipe"],
+      env: nodeEnv(io),
+    });
+    child.stdout.setEncoding("utf8").on("data", (text: string) => io.out(text));
+    child.stderr.setEncoding("utf8").on("data", (text: string) => io.err(text));
+    const stop = () => void child.kill(stopSignal(io));
+    io.interrupted.addEventListener("abort", stop);
+    child.once("error", (error) => {
+      const message = `cannot run the node binary: ${error.message}`;
+      fail(new CliError("NODE_BINARY", EXIT.network, message, "Check that @touchmark/node is installed."));
+    });
+    child.once("close", (code) => {
+      io.interrupted.removeEventListener("abort", stop);
+      resolve(code ?? EXIT.network);
+    });
+  });
+}

@@ -1,0 +1,85 @@
+import {
+  bytesToHex,
+  equalBytes,
+  type Id,
+  idToText,
+  op,
+  ProofBuilder,
+  type Signer,
+  signerOf,
+  validators,
+} from "@touchmark/client";
+import { claimChannelValidator } from "@touchmark/tasks/channels";
+import type { Command } from "commander";
+import { resolveActor, type SubmitFlags, signAndSubmit } from "../chain/operations.ts";
+import { ChannelNode } from "../channels/channel-node.ts";
+import { savedChannelId } from "../session/find-channel.ts";
+import { withInvocation } from "../session/invocation.ts";
+import type { Session, SessionOf } from "../session/session.ts";
+import { withTransactionFlags } from "../session/transaction-flags.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { withExample } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+
+async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uint8Array> {
+  const { items } = await session.api.validators();
+  const current = items.find((it) => it.isInSet && equalBytes(it.record.participant, operator));
+  const name = idToText("acct", operator);
+  if (current === undefined) {
+    const advice = "Run `touchmark validators` to see the operators, or use another --as key.";
+    throw new CliError("NO_VALIDATOR", EXIT.notFound, `${name} has no validator`, advice);
+  }
+  const light = await session.light();
+  const proven = light && (await light.read(validators, current.key)).value;
+  if (light !== undefined && (proven === undefined || !equalBytes(proven.participant, operator)))
+    throw light.unproven(`validator ${bytesToHex(current.key)} does not belong to ${name}`);
+  return current.key;
+}
+
+/** N-66: rotates the operator's validator to the signer's key, with a proof of possession. */
+async function rotate(session: Session, signer: Signer, options: SubmitFlags): Promise<void> {
+  const { chainId, by } = await resolveActor(session, options);
+  const { publicKey: newKey } = signer;
+  const proof = new ProofBuilder(chainId).validatorKey(signer, by);
+  const rotation = op("validator.rotate", { key: await currentKeyOf(session, by), newKey, proof });
+  // The current key is left out, because it changes once the replacement has succeeded.
+  await signAndSubmit(session, rotation, options, `node validator replace ${bytesToHex(newKey)}`);
+}
+
+/** The rotation comes first, so that it does not depend on the main chain. A repeated command only claims the new key. */
+async function replaceInChannel(session: Session, channel: string, signer: Signer, options: SubmitFlags) {
+  const isRotated = (await (await session.light())?.read(validators, signer.publicKey))?.value !== undefined;
+  if (!isRotated) await rotate(session, signer, options);
+  if (options.dryRun === true) return;
+  const id = savedChannelId(session, channel);
+  const flags = options.as === undefined ? {} : { as: options.as };
+  await withInvocation(session.on(undefined), flags, async (main) => {
+    await claimChannelValidator(main.client, id, signer).catch((error: unknown) => {
+      main.warn(
+        "The new key is not claimed on the main chain, and your membership depends on it. Repeat this command.",
+      );
+      throw error;
+    });
+    main.out.note("The new key is claimed on the main chain. It becomes active within ten minutes.");
+  });
+}
+
+export function addValidatorCommands(program: Command, sessionOf: SessionOf): void {
+  const validator = group(program, "node validator");
+  withExample(
+    withTransactionFlags(validator.command("replace [key-file]")),
+    "node validator replace node/config/validator_key.json --as operator",
+    "node validator replace --channel supply",
+  )
+    .description("Replace your validator's key with the key of a new or recovered node")
+    .action(async (given: string | undefined, options: SubmitFlags, command: Command) => {
+      const session = sessionOf(command);
+      const { channel } = session;
+      const file = given ?? (channel && new ChannelNode(session, channel).keyFile);
+      if (file === undefined)
+        throw usageError("no key file given", "Pass the new node's config/validator_key.json.");
+      const signer = signerOf(await session.keys.readFile(file));
+      if (channel === undefined) await rotate(session, signer, options);
+      else await replaceInChannel(session, channel, signer, options);
+    });
+}

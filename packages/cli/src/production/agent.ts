@@ -1,0 +1,109 @@
+/** Runs a maker unattended. */
+
+import { Duration, HOUR, MILLISECOND, machines, type Signer, shortIdText } from "@touchmark/client";
+import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
+import { type MachineKeys } from "@touchmark/tasks/production";
+import type { Command } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import { Journal } from "../session/journal.ts";
+import type { SessionOf } from "../session/session.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { readText } from "../terminal/files.ts";
+import { parseDuration } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import { printable } from "../terminal/output.ts";
+
+const INTERVAL_MIN = Duration.of(100n * MILLISECOND);
+const KIND_WIDTH = "cancelled".length;
+
+const DETAILS = `The agent bids on RFQs, accepts orders, buys or makes their parts, books machines, assembles and ships. It never asks for confirmation. Stop it at any time: with the same --home it continues without repeating an action.
+
+A policy is a YAML file:
+
+  currency: EUR
+  machines: [mia-printer]
+  simulate: false           # true: report jobs as done at once
+  lead-time: 2d             # for production, once the parts are there
+  buyers: [cy]              # optional; the default is any buyer
+  designs: [Wheel module]   # optional; the default is any design
+  pricing:
+    per-unit: 1.00          # labour and machine time
+    margin: 20%
+    materials: { PLA: 25.00/kg, bearing: 0.40/pcs }
+  sourcing:                 # optional; the default is to make all parts
+    suppliers: [max]        # paid as soon as they have shipped
+    premium: 50%            # the most above your own price for a part
+    bidding: 1h
+    delivery: 4d
+  limits:                   # bonds, parts and royalties
+    per-order: 100.00
+    per-day: 500.00
+    open-orders: 5`;
+
+interface AgentFlags {
+  readonly check?: true;
+  readonly untilIdle?: true;
+  readonly interval: string;
+}
+
+/** Unlocks the keys at the start, because nobody is there to type a passphrase later. */
+async function unlockMachines(cli: Invocation, policy: AgentPolicy): Promise<MachineKeys> {
+  const signers: Signer[] = [];
+  for (const id of policy.simulate ? policy.machines : []) {
+    const { key, serial } = await cli.client.require(machines, id);
+    const signer = await cli.signerFor(key);
+    if (signer === undefined)
+      throw usageError(
+        `the policy simulates production, but the key of ${serial} is not in your key store`,
+        "Set `simulate: false` if the machine reports its own jobs.",
+      );
+    signers.push(signer);
+  }
+  return (key) => Promise.resolve(signers.find((it) => Buffer.compare(it.publicKey, key) === 0));
+}
+
+function print({ out, session }: Invocation, { kind, subject, message }: AgentEvent): void {
+  const time = new Date().toISOString();
+  if (session.isJson) return out.record({ time, kind, subject, message });
+  const about = subject === undefined ? "" : `${shortIdText(subject)}  `;
+  session.io.out(
+    `${time}  ${kind.padEnd(KIND_WIDTH)}  ${about}${printable(message.replaceAll("\n", " "))}\n`,
+  );
+}
+
+export function addAgentCommands(program: Command, sessionOf: SessionOf): void {
+  const command = defineCommand(group(program, "production"), "agent", {
+    summary: "Run a maker unattended, within the prices and limits of a policy file",
+    details: DETAILS,
+    examples: ["agent policy.yaml --check --as mia", "agent policy.yaml --as mia"],
+  })
+    .argument("<policy>", "The policy file")
+    .option("--check", "Check the policy and exit")
+    .option("--until-idle", "Exit when nothing more can be done now")
+    .option("--interval <duration>", "How often to look for work", "5s")
+    .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)")
+    .option("--for <participant>", "Act for this participant under a delegation");
+  onRead(command, sessionOf, async (cli, path: string, flags: AgentFlags) => {
+    const { client, session } = cli;
+    const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
+    const policy = await readPolicy(client, path, await readText(session.io, path));
+    const machineKeys = await unlockMachines(cli, policy);
+    if (flags.check) return cli.done({ message: "The policy is valid.", next: [`agent ${path}`] });
+    const agent = await Agent.open(
+      { ...client.options, key: await client.signer() },
+      {
+        policy,
+        machineKeys,
+        store: Journal.unattendedStore(session.journalHome),
+        onEvent: (it) => print(cli, it),
+      },
+    );
+    if (!flags.untilIdle) {
+      cli.out.note("The agent is running. Press Ctrl-C to stop it.");
+      return await agent.run(Number(interval / MILLISECOND));
+    }
+    await agent.runUntilIdle();
+    if (agent.hasFailures)
+      throw new CliError("AGENT_FAILED", EXIT.network, "a step failed", "See the lines marked as errors.");
+  });
+}

@@ -1,0 +1,63 @@
+/** Reads accounts and balances, with proofs if a genesis is known. */
+import {
+  type Api,
+  accountUsage,
+  type BalancesResponse,
+  balances,
+  bytesToHex,
+  type Height,
+  type Id,
+  keys,
+  type LightClient,
+} from "@touchmark/client";
+import { CliError, EXIT } from "../terminal/errors.ts";
+import type { Session } from "./session.ts";
+
+type Balances = BalancesResponse["items"];
+
+/** The participant that a public key belongs to, or used to. */
+export async function accountOfKey(session: Session, key: Uint8Array): Promise<Id<"acct">> {
+  const light = await session.light();
+  if (light === undefined) return (await session.api.participant(key)).id;
+  const { value } = await light.read(keys, key);
+  if (value?.kind === "participant") return value.id;
+  const advice = "Check the key and the network. A registrar can register a new participant.";
+  throw new CliError(
+    "RECORD_NOT_FOUND",
+    EXIT.notFound,
+    `no participant has the key ${bytesToHex(key)}`,
+    advice,
+  );
+}
+
+/** Reads every page. An empty page is not necessarily the last. */
+export async function listBalances(
+  api: Api,
+  account: Id<"acct">,
+  height: Height | undefined,
+): Promise<Balances> {
+  let page = await api.balances(account, { height });
+  const items = [...page.items];
+  while (page.next !== undefined) {
+    page = await api.balances(account, { height, after: page.next });
+    items.push(...page.items);
+  }
+  return items;
+}
+
+/** Takes only the currency codes from the node's list. The proven number of balances shows that none is missing. */
+export async function proveBalances(
+  light: LightClient,
+  account: Id<"acct">,
+  listed: Balances,
+): Promise<Balances> {
+  const proven: Balances[number][] = [];
+  for (const currency of new Set(listed.map((it) => it.currency))) {
+    const { value: balance } = await light.read(balances, { account, currency });
+    if (balance !== undefined) proven.push({ currency, balance });
+  }
+  const count = (await light.read(accountUsage, account)).value?.balances ?? 0;
+  if (count !== proven.length)
+    throw light.unproven(`got ${proven.length} balances, but the account has ${count}`);
+  return proven;
+}

@@ -1,0 +1,80 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { closestMatch, type Json } from "@touchmark/client";
+import { usageError } from "../terminal/errors.ts";
+import { writeDurably } from "../terminal/files.ts";
+import { checkName } from "../terminal/flags.ts";
+import { isObject, type JsonObject } from "../terminal/output.ts";
+import { DEVNET_FILE } from "./key-store.ts";
+
+/** A channel that this user has joined. */
+export interface SavedChannel {
+  readonly nodes: readonly string[];
+  readonly genesis: JsonObject;
+}
+
+const FILE = "channel.json";
+
+/** The saved channels. Each has a directory under `channels` in the home, which also holds its node's home. */
+export class Channels {
+  private readonly root: string;
+
+  constructor(home: string) {
+    this.root = join(home, "channels");
+  }
+
+  get names(): readonly string[] {
+    const entries = existsSync(this.root) ? readdirSync(this.root) : [];
+    return entries.filter((it) => existsSync(join(this.root, it, FILE))).sort();
+  }
+
+  directoryOf(name: string): string {
+    checkName("channel name", name);
+    return join(this.root, name);
+  }
+
+  /** A devnet's channel has a node for each member. Commands use the first as the local node. */
+  nodeHomeOf(name: string): string {
+    const directory = this.directoryOf(name);
+    return join(directory, existsSync(join(directory, DEVNET_FILE)) ? "node-0" : "node");
+  }
+
+  /** The channel that has a node with this URL. */
+  withNode(url: string): string | undefined {
+    return this.names.find((it) => this.get(it).nodes.includes(url));
+  }
+
+  get(name: string): SavedChannel {
+    const path = join(this.directoryOf(name), FILE);
+    if (!existsSync(path)) {
+      const suggestion = closestMatch(name, this.names);
+      const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
+      const advice = existsSync(this.directoryOf(name))
+        ? `Finish joining with \`touchmark channel join ${name} --invitation FILE\`.`
+        : "See `touchmark channel list`.";
+      throw usageError(`unknown channel ${name}${hint}`, advice);
+    }
+    const { nodes, genesis } = readObject(path);
+    if (!Array.isArray(nodes) || !isObject(genesis)) throw corrupt(path);
+    return { nodes: nodes.filter((it) => typeof it === "string"), genesis };
+  }
+
+  put(name: string, { nodes, genesis }: SavedChannel): void {
+    writeDurably(join(this.directoryOf(name), FILE), `${JSON.stringify({ nodes, genesis }, undefined, 2)}\n`);
+  }
+}
+
+function corrupt(path: string, cause?: unknown): Error {
+  return usageError(`${path} is corrupt`, "Delete the file, and run `touchmark channel join` again.", cause);
+}
+
+function readObject(path: string): JsonObject {
+  let json: Json;
+  try {
+    json = JSON.parse(readFileSync(path, "utf8"));
+  } catch (cause) {
+    throw corrupt(path, cause);
+  }
+  if (!isObject(json)) throw corrupt(path);
+  return json;
+}

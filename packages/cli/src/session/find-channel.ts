@@ -1,0 +1,61 @@
+import { type Channel, equalBytes, type Id } from "@touchmark/client";
+import { participantName } from "@touchmark/tasks";
+import {
+  type ChannelGenesis,
+  channelGenesisOf,
+  channelRole,
+  resolveChannel,
+} from "@touchmark/tasks/channels";
+import { usageError } from "../terminal/errors.ts";
+import type { Invocation } from "./invocation.ts";
+import type { GlobalOptions, Session, SessionOf } from "./session.ts";
+
+/** For the commands that name their channel in an argument, and start on the main chain. */
+export function onMainChain(sessionOf: SessionOf): SessionOf {
+  return (command) => {
+    const [named] = command.args;
+    const { channel } = command.optsWithGlobals<GlobalOptions>();
+    if (channel && named !== undefined && channel !== named)
+      throw usageError(
+        `the command names the channel ${named}, but --channel is ${channel}`,
+        "Leave out --channel.",
+      );
+    return sessionOf(command).on(undefined);
+  };
+}
+
+function savedChannelGenesis({ channels }: Session, name: string): ChannelGenesis {
+  const genesis = channelGenesisOf(channels.get(name).genesis);
+  if (genesis !== undefined) return genesis;
+  throw usageError(
+    `the saved genesis of channel ${name} is corrupt`,
+    `Delete channel.json in ${channels.directoryOf(name)}, and run \`touchmark channel join\` again.`,
+  );
+}
+
+export function savedChannelId(session: Session, name: string): Id<"chan"> {
+  return savedChannelGenesis(session, name).id;
+}
+
+/** Finds a channel by its saved name or, on the main chain, by its id or name. `saved` is its saved name. */
+export async function findChannel(
+  { session, client }: Invocation,
+  text: string,
+): Promise<{ readonly id: Id<"chan">; readonly saved: string | undefined }> {
+  const { names } = session.channels;
+  if (names.includes(text)) return { id: savedChannelId(session, text), saved: text };
+  const id = await resolveChannel(client, text);
+  return { id, saved: names.find((it) => equalBytes(savedChannelId(session, it), id)) };
+}
+
+/** Only the genesis names the founders. The main chain knows just their validator keys. */
+export async function absentFounders(
+  cli: Invocation,
+  saved: string,
+  record: Channel,
+): Promise<readonly string[]> {
+  if (record.status !== "PROPOSED") return [];
+  const founders = savedChannelGenesis(cli.session, saved).terms.members.map((it) => it.account);
+  const absent = founders.filter((it) => channelRole(record, it) !== "member");
+  return await Promise.all(absent.map((it) => participantName(cli.client, it)));
+}

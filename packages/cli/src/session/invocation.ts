@@ -1,0 +1,321 @@
+/** The shared behaviour of task commands, which parse their flags, call a workflow and print its result. */
+
+import { join } from "node:path";
+import {
+  type Amount,
+  type CurrencyFormat,
+  DAY,
+  Duration,
+  formatDecimal,
+  formatMoney,
+  hexToBytes,
+  type Id,
+  parseMoney,
+  SECOND,
+  type Signer,
+  signerOf,
+  TransactionError,
+} from "@touchmark/client";
+import { directorySpool, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
+import {
+  type TaskReport,
+  resolveParticipant,
+  type Summary,
+  WorkflowClient,
+  type WorkflowOptions,
+} from "@touchmark/tasks";
+import type { Command } from "commander";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { checkName, commandPath, parseDuration, withExample } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import { type Output, printable, type Row } from "../terminal/output.ts";
+import { ProgressLine, paint } from "../terminal/terminal.ts";
+import { Journal } from "./journal.ts";
+import { refusalError } from "./refusals.ts";
+import { RENAMED } from "./renamed.ts";
+import type { Session, SessionOf } from "./session.ts";
+import { suggestedCommand } from "./suggestions.ts";
+
+export interface SigningFlags {
+  readonly as?: string;
+  readonly for?: string;
+  readonly once?: string;
+  readonly yes?: boolean;
+}
+
+export interface CommandResult {
+  /** One sentence, such as `Published "Wheel hub".` */
+  readonly message: string;
+  /** The new ids and other results. They are the output with --json. */
+  readonly fields?: Row;
+  /** Commands to run next, without "touchmark". They are shown on a terminal. */
+  readonly next?: readonly string[];
+}
+
+const ONCE_KEY_MAX = 128;
+const PERIOD_MAX = Duration.of(3_650n * DAY);
+
+/** Parses a period or a deadline, such as `--due 14d`. */
+export function parsePeriod(flag: string, text: string): Duration {
+  return parseDuration(flag, text, SECOND, PERIOD_MAX);
+}
+
+export class Invocation {
+  readonly session: Session;
+  readonly client: WorkflowClient;
+  private readonly flags: SigningFlags;
+  private readonly progress: ProgressLine;
+  private readonly finished = new Set<string>();
+
+  constructor(session: Session, flags: SigningFlags, options: Pick<WorkflowOptions, "trusted" | "for">) {
+    const { io, home, journalHome, keys, apis, timeoutMs } = session;
+    this.session = session;
+    this.flags = flags;
+    this.progress = new ProgressLine(io);
+    this.client = new WorkflowClient({
+      ...options,
+      apis,
+      crypto: NATIVE_CRYPTO,
+      timeoutMs,
+      key: {
+        publicKey: () => this.publicKey(session.keyName(flags.as)),
+        signer: () => this.signer(session.keyName(flags.as)),
+      },
+      localKey: (publicKey) => this.signerIfUnlocked(publicKey),
+      store: {
+        open: (name) => Journal.workflow(journalHome, name),
+        remove: (name) => Promise.resolve(void this.finished.add(name)),
+      },
+      spool: directorySpool(join(home, "spool")),
+      confirm: (summary) => this.confirm(summary),
+      onProgress: (progress) => this.progress.show(progress),
+      onWarning: (message) => this.warn(message),
+      alias: async (name) =>
+        keys.names().includes(name) ? await this.client.holderOf(await this.publicKey(name)) : undefined,
+      idempotencyKey: flags.once,
+      signal: io.interrupted,
+    });
+  }
+
+  get out(): Output {
+    this.progress.clear();
+    return this.session.out;
+  }
+
+  /** Whether --as, the environment or the only key in the key store selects a key. */
+  get hasKey(): boolean {
+    const { io, keys } = this.session;
+    return (this.flags.as ?? io.env["TOUCHMARK_AS"]) !== undefined || keys.names().length === 1;
+  }
+
+  /** Finds a participant by the name of a local key, its name on the ledger, its id or an id prefix. */
+  participant(text: string): Promise<Id<"acct">> {
+    return resolveParticipant(this.client, text);
+  }
+
+  /** Parses "2.50", "2.50 EUR" or "2.50EUR". Without any currency, the network's only one applies. */
+  async money(
+    text: string,
+    currency: string | undefined,
+  ): Promise<{ readonly amount: Amount; readonly currency: CurrencyFormat }> {
+    const [, number = text, code = currency] = /^([\d.]+) ?([A-Za-z]{3,})$/.exec(text) ?? [];
+    if (currency !== undefined && code?.toUpperCase() !== currency.toUpperCase())
+      throw usageError(`${text} is not an amount in ${currency}`, `Write the amount in ${currency}.`);
+    const format = await this.client.currency(code);
+    return { amount: parseMoney(number, format), currency: format };
+  }
+
+  /** An amount for a table cell. CSV has only the number, and the currency in a column of its own. */
+  async amount(minorUnits: number, currency: string): Promise<string> {
+    const format = await this.client.currency(currency);
+    return this.session.isCsv ? formatDecimal(minorUnits, format.decimals) : formatMoney(minorUnits, format);
+  }
+
+  /** Unlocks a key in the key store. */
+  async signer(name: string): Promise<Signer> {
+    this.progress.clear();
+    return signerOf(await this.session.keys.read(name));
+  }
+
+  /** Unlocks the local key that has this public key, such as a machine's. Undefined if there is none. */
+  async signerFor(publicKey: Uint8Array): Promise<Signer | undefined> {
+    const name = await this.keyNameOf(publicKey);
+    return name === undefined ? undefined : await this.signer(name);
+  }
+
+  /** A replaced key may have a forgotten passphrase. That must not stop a workflow that can do without the key. */
+  private async signerIfUnlocked(publicKey: Uint8Array): Promise<Signer | undefined> {
+    try {
+      return await this.signerFor(publicKey);
+    } catch (error) {
+      const isLocked = error instanceof CliError && error.code === "PASSPHRASE_MISSING";
+      if (!isLocked && !(error instanceof KeyFileError)) throw error;
+      this.warn(`Continuing without another key of yours: ${error.message}`);
+      return undefined;
+    }
+  }
+
+  async keyNameOf(publicKey: Uint8Array): Promise<string | undefined> {
+    for (const name of this.session.keys.names())
+      if (Buffer.compare(await this.publicKey(name), publicKey) === 0) return name;
+    return undefined;
+  }
+
+  done({ message, fields = {}, next = [] }: CommandResult): void {
+    const { io, isJson } = this.session;
+    const { out } = this;
+    if (!isJson) io.out(`${io.isTerminal ? `${paint(io, "green", "✓")} ` : ""}${printable(message)}\n`);
+    out.record(fields);
+    this.hint(...next);
+  }
+
+  /** Prints the report of a task. */
+  async report({ next = [], ...report }: TaskReport): Promise<void> {
+    const commands = (this.session.io.isTerminal ? next : []).map(
+      async (it) => `${await suggestedCommand(it)}${it.by === undefined ? "" : `  # by ${it.by}`}`,
+    );
+    this.done({ ...report, next: await Promise.all(commands) });
+  }
+
+  /** Prints a summary as part of a command's text output. */
+  print(summary: Summary): void {
+    this.progress.clear();
+    if (!this.session.isJson) this.session.io.out(formatSummary(this.session.io, summary));
+  }
+
+  /** On a terminal, suggests commands to run next. They are given without "touchmark". */
+  hint(...commands: readonly string[]): void {
+    const { io, isJson } = this.session;
+    if (isJson || !io.isTerminal) return;
+    for (const [at, command] of commands.entries())
+      io.out(
+        `${paint(io, "dim", at === 0 ? "\nNext:" : "     ")} ${printable(this.session.commandLine(command))}\n`,
+      );
+  }
+
+  warn(message: string): void {
+    const { io, isJson } = this.session;
+    this.progress.clear();
+    const text = `${paint(io, "yellow", "Warning:")} ${printable(message)}`;
+    io.err(`${isJson ? JSON.stringify({ warning: message }) : text}\n`);
+  }
+
+  /** Deletes finished runs only after the output is written. Otherwise the next run reports the result again. */
+  async close(): Promise<void> {
+    const { io, journalHome } = this.session;
+    this.progress.clear();
+    if ((await io.flush()) !== undefined) return;
+    for (const name of this.finished) Journal.workflow(journalHome, name).remove();
+  }
+
+  async publicKey(name: string): Promise<Uint8Array> {
+    return hexToBytes(await this.session.keys.publicKey(name)) ?? new Uint8Array();
+  }
+
+  private async confirm(summary: Summary): Promise<boolean> {
+    const { io, isJson } = this.session;
+    this.progress.clear();
+    const isAsked = this.flags.yes !== true;
+    // The question goes to standard error, so its summary must too, in case standard output is redirected.
+    if (!isJson) (isAsked ? io.err : io.out)(formatSummary(io, summary));
+    else if (isAsked) io.err(`${JSON.stringify({ summary })}\n`);
+    const answer = isAsked ? await io.confirm("Continue?") : true;
+    if (answer !== undefined) return answer;
+    throw new CliError(
+      "CONFIRMATION_REQUIRED",
+      EXIT.usage,
+      "there is no terminal to confirm on",
+      "Check the summary, then repeat the command with --yes.",
+    );
+  }
+}
+
+function formatSummary(io: Session["io"], { title, lines, notes = [] }: Summary): string {
+  const labelWidth = Math.max(0, ...lines.map((it) => it.label.length));
+  const valueWidth = Math.max(0, ...lines.map((it) => it.value.length));
+  const rows = lines.map(
+    ({ label, value }) => `  ${label.padEnd(labelWidth)}  ${value.padStart(valueWidth)}`,
+  );
+  return [paint(io, "bold", printable(title)), ...[...rows, ...notes].map(printable), "", ""].join("\n");
+}
+
+export interface CommandHelp {
+  /** One line, without a full stop. */
+  readonly summary: string;
+  /** Further sentences for the command's own help. */
+  readonly details?: string;
+  /** Commands without "touchmark" that work on the devnet. */
+  readonly examples: readonly [string, ...string[]];
+}
+
+/** Adds a subcommand, such as `defineCommand(order, "accept <order>", help)`. Add its flags, then its action. */
+export function defineCommand(
+  parent: Command,
+  usage: string,
+  { summary, details, examples }: CommandHelp,
+): Command {
+  const description = details === undefined ? summary : `${summary}.\n\n${details}`;
+  const [verb = "", ...args] = usage.split(" ");
+  const words = RENAMED[`${commandPath(parent)} ${verb}`.slice("touchmark ".length)]?.split(" ");
+  if (words !== undefined) {
+    while (parent.parent !== null) parent = parent.parent;
+    parent = group(parent, words.slice(0, -1).join(" "));
+    usage = [words.at(-1), ...args].join(" ");
+  }
+  return withExample(parent.command(usage).summary(summary).description(description), ...examples);
+}
+
+type Handler<Args extends readonly unknown[]> = (cli: Invocation, ...args: Args) => Promise<void>;
+
+/** Sets the action of a command that only reads. `handler` gets the arguments and then the flags. */
+export function onRead<Args extends readonly unknown[]>(
+  command: Command,
+  sessionOf: SessionOf,
+  handler: Handler<Args>,
+): Command {
+  return command.action((...args: [...Args, Command]) =>
+    withInvocation(sessionOf(command), command.opts<SigningFlags>(), (cli) =>
+      handler(cli, ...withoutLast(args)),
+    ),
+  );
+}
+
+/** Like `onRead`, for a command that signs. It adds the flags --as, --for, --yes and --once. */
+export function onWrite<Args extends readonly unknown[]>(
+  command: Command,
+  sessionOf: SessionOf,
+  handler: Handler<Args>,
+): Command {
+  command
+    .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)")
+    .option("--for <participant>", "Act for this participant under a delegation")
+    .option("-y, --yes", "Do not ask for confirmation")
+    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice");
+  return onRead(command, sessionOf, handler);
+}
+
+function withoutLast<Args extends readonly unknown[]>(args: [...Args, Command]): Args;
+function withoutLast(args: readonly unknown[]): readonly unknown[] {
+  return args.slice(0, -1);
+}
+
+export async function withInvocation<T>(
+  session: Session,
+  flags: SigningFlags,
+  use: (cli: Invocation) => Promise<T>,
+): Promise<T> {
+  if (flags.once !== undefined) checkName("--once key", flags.once, ONCE_KEY_MAX);
+  const trusted = await session.requireTrusted();
+  const actor =
+    flags.for === undefined
+      ? undefined
+      : await new Invocation(session, {}, { trusted }).participant(flags.for);
+  const cli = new Invocation(session, flags, { trusted, for: actor });
+  try {
+    return await use(cli);
+  } catch (error) {
+    throw error instanceof TransactionError ? await refusalError(error, cli.client) : error;
+  } finally {
+    await cli.close();
+  }
+}

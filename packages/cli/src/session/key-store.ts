@@ -1,0 +1,157 @@
+import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { bytesToHex, type EncryptionKeyPair, type SecretKey } from "@touchmark/client";
+import {
+  createDirectory,
+  currentEncryptionKey,
+  encryptionKeyPathOf,
+  KeyFileError,
+  readEncryptionKeys,
+  readKeyFile,
+  readPublicKey,
+  writeKeyFile,
+} from "@touchmark/client/native";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { writeDurably } from "../terminal/files.ts";
+import { checkName } from "../terminal/flags.ts";
+import type { Io } from "../terminal/io.ts";
+
+/** Marks a home as the directory of a devnet. */
+export const DEVNET_FILE = "devnet.json";
+const EXTENSION = ".json";
+const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";
+
+export interface KeyStoreOptions {
+  readonly home: string;
+  readonly passphraseFile: string | undefined;
+}
+
+interface WriteOptions {
+  readonly isPlain: boolean;
+}
+
+/** The user's named keys, stored as key files (N-80) in the `keys` directory of the home. */
+export class KeyStore {
+  private readonly directory: string;
+  private readonly io: Io;
+  private readonly passphraseFile: string | undefined;
+  /** A command can both sign in and sign a transaction, but asks for the passphrase only once. */
+  private readonly unlocked = new Map<string, Promise<SecretKey>>();
+
+  constructor(io: Io, { home, passphraseFile }: KeyStoreOptions) {
+    this.io = io;
+    this.directory = join(home, "keys");
+    this.passphraseFile = passphraseFile;
+  }
+
+  get isDevnet(): boolean {
+    return existsSync(join(this.directory, "..", DEVNET_FILE));
+  }
+
+  path(name: string): string {
+    checkName("key name", name);
+    return join(this.directory, `${name}${EXTENSION}`);
+  }
+
+  names(): readonly string[] {
+    try {
+      const files = readdirSync(this.directory).filter((it) => it.endsWith(EXTENSION));
+      return files.map((it) => it.slice(0, -EXTENSION.length)).sort((a, b) => (a < b ? -1 : 1));
+    } catch (error) {
+      if (error instanceof Error && "code" in error && error.code === "ENOENT") return [];
+      throw new KeyFileError("KEY_FILE_IO", { path: this.directory, cause: error });
+    }
+  }
+
+  async publicKey(name: string): Promise<string> {
+    return bytesToHex(await readPublicKey(this.path(name)));
+  }
+
+  read(name: string): Promise<SecretKey> {
+    return this.readFile(this.path(name), name);
+  }
+
+  /** N-191: the encryption keys that are kept beside a signing key, oldest first. */
+  encryptionKeys(name: string): Promise<readonly EncryptionKeyPair[]> {
+    return readEncryptionKeys(encryptionKeyPathOf(this.path(name)));
+  }
+
+  /** The newest encryption key of a signing key. Creates one if there is none. */
+  encryptionKey(name: string): Promise<EncryptionKeyPair> {
+    return currentEncryptionKey(encryptionKeyPathOf(this.path(name)));
+  }
+
+  /** Reads a key file outside the store, such as a node's validator key. */
+  readFile(path: string, label = path): Promise<SecretKey> {
+    const key =
+      this.unlocked.get(path) ?? readKeyFile(path, () => this.passphrase(`Passphrase for ${label}: `));
+    this.unlocked.set(path, key);
+    return key;
+  }
+
+  /** Stores a new key, encrypted unless `isPlain` is set. Never overwrites one. */
+  async write(name: string, secret: SecretKey, options: WriteOptions): Promise<void> {
+    const path = this.path(name);
+    if (this.names().includes(name)) throw new KeyFileError("KEY_FILE_EXISTS", { path });
+    await this.writeFile(path, secret, options, name);
+  }
+
+  /** Like `write`, for a key file outside the store. */
+  async writeFile(path: string, secret: SecretKey, { isPlain }: WriteOptions, label = path): Promise<void> {
+    // A devnet's keys protect nothing, so there is no prompt for a passphrase.
+    const isTestKey = this.isDevnet && this.configuredPassphrase() === undefined;
+    const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(label);
+    createDirectory(dirname(path));
+    await writeKeyFile(path, secret, passphrase);
+    this.unlocked.set(path, Promise.resolve(secret));
+  }
+
+  /** Gives the key `by` the name `name`. After a crash at any point, both keys still exist. */
+  replace(name: string, { by, keepAs }: { readonly by: string; readonly keepAs: string }): void {
+    writeDurably(this.path(keepAs), readFileSync(this.path(name), "utf8"));
+    renameSync(this.path(by), this.path(name));
+    this.unlocked.delete(this.path(name));
+  }
+
+  private async passphrase(question: string): Promise<string> {
+    const configuredPassphrase = this.configuredPassphrase() ?? (await this.io.promptHidden(question));
+    if (configuredPassphrase !== undefined) return configuredPassphrase;
+    const advice = `Set ${PASSPHRASE_VARIABLE}, or pass --passphrase-file.`;
+    throw new CliError(
+      "PASSPHRASE_MISSING",
+      EXIT.key,
+      "a passphrase is required, but there is no terminal to prompt on",
+      advice,
+    );
+  }
+
+  private async newPassphrase(name: string): Promise<string> {
+    const configuredPassphrase = this.configuredPassphrase();
+    const first = configuredPassphrase ?? (await this.passphrase(`New passphrase for ${name}: `));
+    if (first === "")
+      throw usageError(
+        "the passphrase must not be empty",
+        "To store the key unencrypted, pass --insecure-plain-keys.",
+      );
+    if (configuredPassphrase === undefined && (await this.passphrase("Again: ")) !== first) {
+      throw new CliError(
+        "PASSPHRASE_MISMATCH",
+        EXIT.key,
+        "the passphrases do not match",
+        "No key was written. Try again.",
+      );
+    }
+    return first;
+  }
+
+  private configuredPassphrase(): string | undefined {
+    if (this.passphraseFile === undefined) return this.io.env[PASSPHRASE_VARIABLE];
+    try {
+      // Editors usually add a final newline.
+      return readFileSync(this.passphraseFile, "utf8").replace(/\r?\n$/, "");
+    } catch (cause) {
+      const message = `cannot read passphrase file ${this.passphraseFile}`;
+      throw usageError(message, "Check the path given to --passphrase-file.", cause);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+/** Turns a failed transaction into an error with its details and the fix. */
+import {
+  ApiError,
+  ClientError,
+  channelLink,
+  type FailureDetails,
+  InputError,
+  idFromText,
+  isRejection,
+  SINGLETON_KEY,
+  type TransactionError,
+} from "@touchmark/client";
+import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
+import { formatTime } from "../terminal/output.ts";
+
+type Details = FailureDetails["details"];
+
+/** If the details name a currency, these are amounts of it. */
+const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
+
+/** `client` turns ids into names and minor units into decimal money. */
+export async function refusalError(error: TransactionError, client: WorkflowClient): Promise<CliError> {
+  const { code, message, operation, details, advice } = error;
+  if (code === "CURRENCY_PAUSED" && (await isClosedChannel(client)))
+    return new CliError(
+      code,
+      EXIT.refused,
+      "the channel is closed, so its money can no longer move",
+      "Its pool is divided on the main chain. `touchmark channel show NAME` shows the next step.",
+    );
+  const readable = await readableDetails(client, details);
+  const values = Object.entries(readable).map(([name, value]) => `${name}: ${formatTime(value)}`);
+  const subject = operation === undefined ? "" : `the ledger refused ${operation}. `;
+  const text = `${subject}${message}${values.length === 0 ? "" : ` (${values.join(", ")})`}`;
+  return new CliError(code, EXIT.refused, text, commandAdvice(code, readable) ?? advice, error);
+}
+
+async function isClosedChannel(client: WorkflowClient): Promise<boolean> {
+  try {
+    return (await client.get(channelLink, SINGLETON_KEY))?.isClosed === true;
+  } catch (error) {
+    if (toCliError(error) === undefined) throw error;
+    return false;
+  }
+}
+
+async function readableDetails(client: WorkflowClient, details: Details): Promise<Details> {
+  const { currency, ...rest } = details;
+  const readable: Record<string, string> = {};
+  try {
+    for (const [name, value] of Object.entries(rest)) {
+      const account = idFromText("acct", value);
+      if (!isRejection(account)) readable[name] = await participantName(client, account);
+      else if (currency !== undefined && MONEY_DETAILS.includes(name))
+        readable[name] = await client.money(Number(value), currency);
+      else readable[name] = value;
+    }
+  } catch (error) {
+    // The refusal matters more than a failure to format it.
+    if (error instanceof ApiError || error instanceof ClientError || error instanceof InputError)
+      return details;
+    throw error;
+  }
+  return readable;
+}
+
+/** The details come from a node, so only plain words may appear in a suggested command. */
+function commandAdvice(code: string, { participant, role, parameter }: Details): string | undefined {
+  const word = (text: string | undefined, fallback: string) =>
+    /^[\w.-]+$/.test(text ?? "") ? text : fallback;
+  if (code === "ROLE_MISSING" && participant !== undefined)
+    return `A registrar can grant a trading role: \`touchmark participant grant ${word(participant, "NAME")} ${word(role, "ROLE")}\`. Other roles need a proposal.`;
+  if (code === "FEE_NOT_AGREED")
+    return "The fee has changed. Repeat the command to see it. A machine key cannot pay a fee.";
+  if (code === "NOT_DELEGATED")
+    return "Leave out --for, or ask that participant to run `touchmark delegation offer`.";
+  if (code === "INSUFFICIENT_FUNDS")
+    return "Add money to the account. `touchmark pay balance` shows your balance.";
+  if (code === "DEADLINE_OUT_OF_BOUNDS" && parameter !== undefined)
+    return "Choose a time no later than `latest`.";
+  return undefined;
+}

@@ -1,0 +1,53 @@
+/** Prints the tasks that the SDK suggests as commands. */
+import { InputError, type Suggestion, shortIdText, TransactionError } from "@touchmark/client";
+import { type AnyField, recordFieldOf } from "@touchmark/tasks";
+import { findTask } from "@touchmark/tasks/domains";
+import { CliError } from "../terminal/errors.ts";
+
+/** Quotes a word for the shell if necessary. */
+export function shellQuote(word: string): string {
+  if (/^[\w./=@:+,-]+$/.test(word)) return word;
+  return /["$`\\!]/.test(word) ? `'${word.replaceAll("'", "'\\''")}'` : `"${word}"`;
+}
+
+export function commandOf(taskName: string): string {
+  return taskName.replaceAll(".", " ");
+}
+
+export function flagOf(name: string, field: AnyField | undefined): string {
+  return field?.options.flag ?? name.replaceAll(/[A-Z]/g, (it) => `-${it.toLowerCase()}`);
+}
+
+function wordsOf(name: string, field: AnyField | undefined, value: string | undefined): readonly string[] {
+  const [flag, control] = [flagOf(name, field), field?.kind.control];
+  const isNeeded = field?.options.isRequired === true && field.options.condition === undefined;
+  if (control?.kind === "provided" || (value === undefined && !isNeeded)) return [];
+  if (control?.kind === "choice" && control.isFlags)
+    return [(value === undefined ? control.choices : [value]).map((it) => `--${it}`).join("|")];
+  if (control?.kind === "flag") return [`--${flag}`];
+  const missing = control?.kind === "file" || control?.kind === "participant" ? field?.kind.argument : flag;
+  const word = value === undefined ? `${missing}`.toUpperCase() : shellQuote(value);
+  return field?.options.isPositional ? [word] : [`--${flag}`, word];
+}
+
+/** The command without "touchmark". A required value that is not known appears in capitals. */
+export async function suggestedCommand({ task: name, record, values = {} }: Suggestion): Promise<string> {
+  const task = await findTask(name);
+  // In members mode, an arbiter can read only the public part of a seal, and cannot search seals by prefix.
+  const id = record?.startsWith("seal1") || !/^[a-z]+1[a-z0-9]{38}$/.test(record ?? "") ? record : shortIdText(record ?? "");
+  const known = task === undefined ? values : suggestedEntries(task, { task: name, record: id, values });
+  const names = new Set([...Object.keys(task?.input ?? {}), ...Object.keys(known)]);
+  return [
+    commandOf(name),
+    ...(task === undefined && id !== undefined ? [shellQuote(id)] : []),
+    ...[...names].flatMap((it) => wordsOf(it, task?.input[it], known[it])),
+  ].join(" ");
+}
+
+/** Adds the command that fixes an error to its advice. `cause` is the error that was thrown. */
+export async function withFix(error: CliError, cause: unknown): Promise<CliError> {
+  const fix = [cause, error.cause].find((it) => it instanceof InputError || it instanceof TransactionError)?.fix;
+  if (fix === undefined) return error;
+  const advice = `${error.advice}\nRun \`touchmark ${await suggestedCommand(fix)}\`.`.trim();
+  return new CliError(error.code, error.exit, error.message, advice, error.cause);
+}

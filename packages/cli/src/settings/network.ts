@@ -1,0 +1,170 @@
+import {
+  Api,
+  bytesToHex,
+  hexToBytes,
+  LightClient,
+  Nanos,
+  timeToText,
+  toJson,
+  trustGenesis,
+  trustState,
+  WITNESSES_MAX,
+  type Witnesses,
+} from "@touchmark/client";
+import { NATIVE_CRYPTO } from "@touchmark/client/native";
+import type { Command } from "commander";
+import type { GlobalOptions, Session, SessionOf } from "../session/session.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { usageError } from "../terminal/errors.ts";
+import { readJson } from "../terminal/files.ts";
+import { collect, parseInteger, withExample } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import { isObject, objectOf } from "../terminal/output.ts";
+
+interface AddFlags {
+  readonly unverified?: boolean;
+  readonly witness?: readonly string[];
+  readonly witnessQuorum?: string;
+}
+
+function witnessesOf({ witness = [], witnessQuorum }: AddFlags): Witnesses | undefined {
+  const urls = [...new Set(witness.map((url) => new Api({ url }).url))];
+  if (urls.length > WITNESSES_MAX)
+    throw usageError(`got ${urls.length} witnesses`, `Name at most ${WITNESSES_MAX}.`);
+  if (urls.length === 0 && witnessQuorum !== undefined)
+    throw usageError("--witness-quorum needs witnesses", "Pass --witness URL for each of them.");
+  if (urls.length === 0) return undefined;
+  const majority = `${Math.floor(urls.length / 2) + 1}`;
+  return { urls, quorum: parseInteger("--witness-quorum", witnessQuorum ?? majority, 1, urls.length) };
+}
+
+const TRUST_DETAILS = `
+The CLI trusts the newest validator set that it has verified, and renews that trust whenever it reads the chain.
+After 30 days without a read (the genesis can set another period), it needs the network's witnesses or a fingerprint.
+Get the fingerprint from a validator's operator, who runs this command without an argument. Never take it from the node that you query.`;
+
+interface TrustFlags {
+  readonly ownNode?: boolean;
+}
+
+function parseFingerprint(text: string): Uint8Array {
+  const fingerprint = /^[0-9a-f]{64}$/i.test(text) ? hexToBytes(text.toLowerCase()) : undefined;
+  if (fingerprint !== undefined) return fingerprint;
+  throw usageError(`invalid fingerprint ${text}`, "A fingerprint has 64 hex digits.");
+}
+
+async function trustNetwork(session: Session, text: string | undefined, flags: TrustFlags): Promise<void> {
+  const light = new LightClient(session.api, await session.requireTrusted(), NATIVE_CRYPTO);
+  if (text !== undefined) {
+    await light.acceptCheckpoint(parseFingerprint(text));
+    return printTrust(session, light, "trusted");
+  }
+  if (flags.ownNode === true) await light.acceptCheckpoint(await light.claimedFingerprint());
+  await light.readCurrentSet().catch((error: unknown) => {
+    printTrust(session, light, "not verified");
+    throw error;
+  });
+  printTrust(session, light, "trusted");
+}
+
+function printTrust(session: Session, light: LightClient, status: "trusted" | "not verified"): void {
+  const { chainId, epoch, validators, expiry, witnesses, store } = light.trusted;
+  const state = store?.load();
+  const conflict = state?.conflict && objectOf(toJson(trustState, state))["conflict"];
+  session.out.record({
+    chainId,
+    status,
+    // A user who copied an unverified fingerprint into this command could trust retired keys.
+    fingerprint: status === "trusted" ? bytesToHex(light.fingerprint) : undefined,
+    epoch,
+    validators: validators.length,
+    expiresAt: expiry && timeToText(Nanos.of(expiry.confirmedAt + expiry.period)),
+    witnesses: witnesses && `${witnesses.quorum} of ${witnesses.urls.join(", ")}`,
+    conflict: session.isJson ? conflict : undefined,
+  });
+}
+
+/** Commands that manage named networks. */
+export function addNetworkCommands(program: Command, sessionOf: SessionOf): void {
+  const network = group(program, "network");
+
+  const add = network
+    .command("add <name>")
+    .description("Save a network's nodes (--node) and genesis (--trust) under a name")
+    .option("--unverified", "Save the network without a genesis, and so believe whatever its nodes report")
+    .option(
+      "--witness <url>",
+      "A node that confirms the validators, repeatable. Name one node per organisation",
+      collect,
+    )
+    .option("--witness-quorum <count>", "How many witnesses must agree (default: more than half)")
+    .action(async (name: string, { unverified, ...flags }: AddFlags, command: Command) => {
+      const session = sessionOf(command);
+      const { node = [], trust } = command.optsWithGlobals<GlobalOptions>();
+      if (node.length === 0) throw usageError("no nodes given", "Pass at least one --node URL.");
+      if (trust === undefined && unverified !== true) {
+        const advice = "Pass the genesis file from a validator with --trust GENESIS, or pass --unverified.";
+        throw usageError("no genesis given, so the nodes' responses could not be verified", advice);
+      }
+      const nodes = node.map((url) => new Api({ url }).url);
+      const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
+      const chainId = genesis === undefined ? undefined : trustGenesis(genesis).chainId;
+      session.networks.put(name, {
+        nodes,
+        genesis: isObject(genesis) ? genesis : undefined,
+        witnesses: witnessesOf(flags),
+      });
+      session.out.record({ name, nodes: nodes.join(" "), chainId });
+    });
+  withExample(add, "network add mint --node http://10.0.0.1:7702 --trust genesis.json");
+
+  const trust = network
+    .command("trust [fingerprint]")
+    .description("Show which validators are trusted, or trust those with this fingerprint")
+    .option("--own-node", "Trust the validators that the node reports. Use it only for a node that you run")
+    .option("--as <name>", "Key to sign in with, which a channel's node requires")
+    .addHelpText("after", TRUST_DETAILS)
+    .action((text: string | undefined, flags: TrustFlags, command: Command) =>
+      trustNetwork(sessionOf(command), text, flags),
+    );
+  withExample(trust, "network trust");
+
+  const list = withCsv(network.command("list"))
+    .description("List saved networks; * marks the current one")
+    .action((_: object, command: Command) => {
+      const { networks, out } = sessionOf(command);
+      const { inUse } = networks;
+      const rows = networks.all.map(([name, { nodes, genesis }]) => ({
+        inUse: name === inUse ? "*" : "",
+        name,
+        chainId: genesis === undefined ? "" : trustGenesis(genesis).chainId,
+        nodes: nodes.join(" "),
+      }));
+      out.list(
+        ["inUse", "name", "chainId", "nodes"],
+        rows,
+        "No networks yet. Save one with `touchmark network add`.",
+      );
+    });
+  withExample(list, "network list");
+
+  const use = network
+    .command("use <name>")
+    .description("Select the current network")
+    .action((name: string, _: object, command: Command) => {
+      const { networks, out } = sessionOf(command);
+      networks.use(name);
+      out.record({ inUse: name });
+    });
+  withExample(use, "network use mint");
+
+  const remove = network
+    .command("remove <name>")
+    .description("Remove a saved network")
+    .action((name: string, _: object, command: Command) => {
+      const { networks, out } = sessionOf(command);
+      networks.remove(name);
+      out.record({ removed: name });
+    });
+  withExample(remove, "network remove mint");
+}

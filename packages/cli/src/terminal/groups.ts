@@ -1,0 +1,39 @@
+/** Commands that only group other commands, such as `production lot`. */
+import { derived, MANIFESTS } from "@touchmark/client";
+import type { Command } from "commander";
+import { TOP_LEVEL_SUMMARIES } from "./top-level.ts";
+
+/** The group of each of the ledger's nouns. */
+const NOUN_GROUPS: readonly string[] = ["certification accreditation", "certification audit", "certification certificate", "certification programme", "certification standard", "channel", "channel disclosure", "design", "design kit", "design licence", "file", "finance advance", "finance invoice", "finance receivable", "finance reward", "governance arbiter", "governance proposal", "node custodian", "node validator", "order", "participant", "participant credential", "participant delegation", "participant session", "pay", "pay currency", "production job", "production lot", "production machine", "service", "service core", "service meter", "service recall", "service warranty", "trade bid", "trade contract", "trade offer", "trade rfq", "unit", "unit code", "unit gtin", "unit seal"];
+
+/** The summaries of the groups that are not named after a noun of the ledger. */
+const SUMMARIES: Readonly<Record<string, string>> = {
+  "design contest": "Contest the authorship of a design",
+  "design sale": "Sell a design with all its versions",
+  "node audit": "Audit a stopped node's data",
+  "pay hold": "Set money aside, and release it later",
+  "unit ntag": "Use NTAG 424 DNA tags, which phones can read, as seals",
+};
+
+const nouns = derived(() => new Map(MANIFESTS.flatMap((it) => Object.entries(it.commands))));
+
+export function describeNoun(noun: string): string {
+  return nouns().get(noun) ?? "";
+}
+
+/** For example "production lot" for "lot". The nouns of custom modules are under `chain`. */
+export function groupOfNoun(noun: string): string | undefined {
+  // Nodes submit evidence themselves, so it has commands only under `chain op`.
+  if (!nouns().has(noun) || noun === "evidence") return undefined;
+  return NOUN_GROUPS.find((it) => it.split(" ").at(-1) === noun) ?? `chain ${noun}`;
+}
+
+/** The command at this path, which is created if necessary. */
+export function group(program: Command, path: string): Command {
+  const words = path.split(" ");
+  return words.reduce((parent, name, at) => {
+    const prefix = words.slice(0, at + 1).join(" ");
+    const summary = TOP_LEVEL_SUMMARIES.get(prefix) ?? SUMMARIES[prefix] ?? describeNoun(name);
+    return parent.commands.find((it) => it.name() === name) ?? parent.command(name).description(summary);
+  }, program);
+}

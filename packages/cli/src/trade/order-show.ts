@@ -1,0 +1,133 @@
+import {
+  type Id,
+  InputError,
+  idToText,
+  type Order,
+  orderOutcomes,
+  orders,
+  orderTotal,
+  shortId,
+  toJson,
+} from "@touchmark/client";
+import { formatDeadline, moneyLine, participantName, resolve, type Summary } from "@touchmark/tasks";
+import {
+  describeDueDate,
+  describeGoods,
+  type ListedDocument,
+  partyIn,
+  payoutLines,
+  payoutTotal,
+} from "@touchmark/tasks/trade";
+import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
+import type { Command } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import type { SessionOf } from "../session/session.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { group } from "../terminal/groups.ts";
+import { ORDER_ARGUMENT } from "./order.ts";
+import { partsJson, printParts } from "./order-parts.ts";
+
+export function addOrderShowCommands(program: Command, sessionOf: SessionOf): void {
+  const command = defineCommand(group(program, "order"), "show", {
+    summary: "Show an order's status, money, deadlines, documents and next step",
+    examples: ['order show "Wheel hub" --as cy'],
+  }).argument("<order>", ORDER_ARGUMENT);
+  onRead(
+    withCsv(command, "parts", "sub-orders", "documents"),
+    sessionOf,
+    async (cli, name: string, _: object) => {
+      const id = await findAnyOrder(cli, name);
+      const page = await readOrderPage(cli.client, id);
+      if (!cli.session.isJson) return await printOrder(cli, id, page);
+      cli.out.record({
+        id: idToText("ordr", id),
+        isProven: true,
+        record: toJson(orders.value, page.order),
+        outcome: page.outcome && toJson(orderOutcomes.value, page.outcome),
+        payouts: page.payouts.map((it) => ({ ...it, payee: it.payee && idToText("acct", it.payee) })),
+        documents: page.documents.map(documentJson),
+        parts: page.order.hasBill && partsJson(page.parts),
+        next: page.next,
+      });
+    },
+  );
+}
+
+/** A title means the reader's own order, if the reader is known, and an open order before one that has ended. */
+async function findAnyOrder(cli: Invocation, name: string): Promise<Id<"ordr">> {
+  const me = cli.hasKey ? await cli.client.holderOf(await cli.client.publicKey()) : undefined;
+  const isMine = (order: Order) => me === undefined || partyIn(order, me) !== undefined;
+  for (const where of [(it: Order) => isMine(it) && it.until !== undefined, isMine]) {
+    try {
+      return (await resolve(cli.client, orders, name, { where })).id;
+    } catch (error) {
+      if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
+    }
+  }
+  return (await resolve(cli.client, orders, name)).id;
+}
+
+export function documentJson({ purpose, by, file }: ListedDocument) {
+  return { purpose, by: idToText("acct", by), file: file && idToText("file", file) };
+}
+
+export async function printDocuments(cli: Invocation, documents: readonly ListedDocument[]): Promise<void> {
+  if (documents.length === 0 && !cli.session.isCsv) return;
+  const rows = documents.map(async ({ purpose, by, file }) => ({
+    document: purpose,
+    file: file && idToText("file", file),
+    by: await participantName(cli.client, by),
+    "read with":
+      file === undefined
+        ? "(not available to you)"
+        : cli.session.commandLine(`file download ${cli.out.id("file", file)}`),
+  }));
+  cli.out.list(["document", "by", "read with"], await Promise.all(rows), "", {
+    table: "documents",
+    csvColumns: ["file"],
+  });
+  cli.out.note("");
+}
+
+/** An order that has ended shows what it paid. An open one shows the agreed split, until a ruling replaces it. */
+async function moneySections({ client }: Invocation, page: OrderPage): Promise<readonly Summary[]> {
+  const { order, outcome, payouts, payoutNotes, termNotes, ruling } = page;
+  const { terms } = order;
+  const agreed = await moneyLine(client, "Agreed total", orderTotal(terms), terms.currency);
+  const lines = await payoutLines(client, payouts, terms.currency);
+  const notes = [describeDueDate(terms), ...termNotes];
+  if (ruling !== undefined) return [{ title: "Terms", lines: [agreed], notes }];
+  if (outcome === undefined) return [{ title: "Terms", lines: [agreed, ...lines], notes }];
+  const paid = await moneyLine(client, "Paid out", payoutTotal(payouts), terms.currency);
+  return [
+    { title: `Ended ${formatDeadline(outcome.at)}`, lines: [paid, ...lines], notes: payoutNotes },
+    { title: "Terms", lines: [agreed], notes },
+  ];
+}
+
+async function printOrder(cli: Invocation, id: Id<"ordr">, page: OrderPage) {
+  const { order, outcome, advance, units, ruling, proposal, documents, next } = page;
+  const { client } = cli;
+  const { terms, status, until, received } = order;
+  const party = next && terms[next.by];
+  const made = units.map(({ serial, quality }) => (quality === "NONE" ? serial : `${serial} (${quality})`));
+  cli.out.record({
+    order: idToText("ordr", id),
+    status,
+    goods: `${await describeGoods(client, terms)} at ${await client.money(terms.unitPrice, terms.currency)} each`,
+    buyer: await participantName(client, terms.buyer),
+    maker: await participantName(client, terms.maker),
+    "parts for": order.parent && shortId("ordr", order.parent),
+    units: made.length === 0 ? undefined : `${made.join(", ")}; ${received.length} received`,
+    invoice: outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined,
+    advance: advance && `${shortId("advn", advance.id)}: ${advance.description}`,
+    next: party && `${await participantName(client, party)}: ${cli.session.commandLine(next.command)}`,
+    deadline: until && next && `${formatDeadline(until)}, after which ${next.otherwise}`,
+  });
+  cli.out.note("");
+  await printParts(cli, page.parts);
+  for (const section of [...(await moneySections(cli, page)), ruling, proposal])
+    if (section !== undefined) cli.print(section);
+  await printDocuments(cli, documents);
+  cli.out.verification(true);
+}

@@ -1,0 +1,87 @@
+import { type Bid, bids, type Id, idToText, type Rfq, rfqs, shortId, toJson } from "@touchmark/client";
+import { formatDeadline, participantName } from "@touchmark/tasks";
+import { describeGoods, findRfq, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
+import type { Command } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import type { SessionOf } from "../session/session.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { group } from "../terminal/groups.ts";
+import { documentJson, printDocuments } from "./order-show.ts";
+import { RFQ_ARGUMENT } from "./rfq.ts";
+
+export function addRfqShowCommands(program: Command, sessionOf: SessionOf): void {
+  const command = defineCommand(group(program, "trade rfq"), "show", {
+    summary: "Show an RFQ with its terms, and the bids that you may see",
+    examples: ['trade rfq show "Wheel hub" --as cy'],
+  }).argument("<rfq>", RFQ_ARGUMENT);
+  onRead(withCsv(command, "bids", "documents"), sessionOf, async (cli, name: string, _: object) => {
+    const { client } = cli;
+    const found = await findRfq(client, name, (it) => it.until !== undefined);
+    const { id } = found;
+    const page = await readRfqPage(client, found);
+    const { rfq, bids: placed, order, documents } = page;
+    if (cli.session.isJson)
+      return cli.out.record({
+        id: idToText("rfq", id),
+        isProven: true,
+        record: toJson(rfqs.value, rfq),
+        bids: placed.map((it) => ({ id: idToText("bid", it.id), record: toJson(bids.value, it.record) })),
+        documents: documents.map(documentJson),
+        order: order && idToText("ordr", order),
+      });
+    await printRfq(cli, id, page);
+    const rows = await Promise.all(
+      placed.map(async (it) => ({
+        id: idToText("bid", it.id),
+        ...(await bidRow(cli, it.record, rfq.agreement.currency)),
+      })),
+    );
+    cli.out.list(["maker", "price", "due", "status"], rows, "No bids to show.", {
+      table: "bids",
+      csvColumns: ["currency", "id"],
+    });
+    cli.out.note("");
+    await printDocuments(cli, documents);
+    cli.out.verification(true);
+  });
+}
+
+async function bidRow(cli: Invocation, { bidder, quote, status }: Bid, currency: string) {
+  const price = quote && (await cli.amount(quote.unitPrice, currency));
+  return {
+    maker: await participantName(cli.client, bidder),
+    price: price ?? (cli.session.isCsv ? undefined : "sealed"),
+    currency,
+    due: quote && cli.out.time(quote.dueAt, formatDeadline),
+    status,
+  };
+}
+
+async function printRfq(
+  cli: Invocation,
+  id: Id<"rfq">,
+  { rfq, order, openTo, termNotes }: RfqPage,
+): Promise<void> {
+  const { client, session } = cli;
+  const { agreement, bidding, status, until } = rfq;
+  const short = shortId("rfq", id);
+  const next: Partial<Record<Rfq["status"], string>> = {
+    OPEN: `makers: ${session.commandLine(`trade bid create ${short} --price AMOUNT`)}`,
+    REVEALING: `bidders: ${session.commandLine(`trade bid reveal ${short}`)}`,
+    CHOOSING: `buyer: ${session.commandLine(`trade rfq choose ${short} --maker NAME`)}`,
+  };
+  cli.out.record({
+    rfq: idToText("rfq", id),
+    status: until === undefined ? status : `${status} until ${formatDeadline(until)}`,
+    goods: `${await describeGoods(client, agreement)} at up to ${await client.money(rfq.maxUnitPrice, agreement.currency)} each`,
+    buyer: await participantName(client, rfq.buyer),
+    due: formatDeadline(rfq.dueAt),
+    bidding: `${bidding.kind}; ${rfq.chooseBy === undefined ? "the lowest price wins" : "the buyer chooses"}`,
+    "open to": openTo,
+    bids: rfq.bids.length,
+    order: order && idToText("ordr", order),
+    next: next[status],
+  });
+  cli.out.note("");
+  cli.print({ title: "Terms", lines: [], notes: termNotes });
+}

@@ -1,0 +1,145 @@
+/** Prints the authenticity result, which comes first wherever a unit or seal is shown. */
+import {
+  ApiError,
+  type Authenticity,
+  ClientError,
+  FAULT_TEXT,
+  type Id,
+  idToText,
+  isTap,
+  shortId,
+  unitGtin,
+} from "@touchmark/client";
+import { participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { describeFailure } from "@touchmark/tasks/production";
+import { readUnitUsage } from "@touchmark/tasks/service";
+import type { Session } from "../session/session.ts";
+import { CliError, EXIT } from "../terminal/errors.ts";
+import { formatTime, type Row } from "../terminal/output.ts";
+
+export function authenticityJson(authenticity: Authenticity): Row {
+  const { result, isPresent, reasons, recalls, checked, notChecked, unit, height, time } = authenticity;
+  return {
+    result,
+    isPresent,
+    reasons,
+    checked,
+    recalls: recalls.map((it) => ({
+      recall: idToText("rcll", it.id),
+      unit: idToText("unit", it.unit),
+      reason: it.record.reason,
+      isRecorded: it.isRecorded,
+      remedy: it.remedy?.kind,
+    })),
+    notChecked,
+    unit: unit && idToText("unit", unit),
+    height,
+    time,
+  };
+}
+
+function headline({ result, isPresent, challenge }: Authenticity): string {
+  if (result === "unverified" && challenge?.kind === "replayed") return "REPLAYED";
+  if (result !== "genuine") return result.toUpperCase();
+  if (isTap(challenge)) return "GENUINE: the record is sound, and the tap is fresh";
+  return isPresent
+    ? "GENUINE: the record is sound, and its chip answered a new challenge"
+    : "GENUINE: the record is sound. Only a chip challenge shows that an item is this unit";
+}
+
+/** The result and its reasons, followed by an empty line. */
+export function authenticityLines(authenticity: Authenticity): readonly string[] {
+  const reasons = authenticity.reasons.map(({ subject, message }) => `  ${subject}: ${message}`);
+  return [headline(authenticity), ...reasons, ""];
+}
+
+/** The age of the evidence, and what the result does and does not cover. */
+export function scopeLines({ checked, notChecked, height, time }: Authenticity): readonly string[] {
+  const section = (title: string, items: readonly string[]) =>
+    items.length === 0 ? [] : [title, ...items.map((it) => `  ${it}`)];
+  return [
+    ...section(`Checked at height ${height} (${formatTime(`${time}`)}):`, checked),
+    ...section("Not checked:", notChecked),
+  ];
+}
+
+/** A unit's proven GTIN and serial number, as GS1 prints them under a barcode. */
+export async function gtinText(client: WorkflowClient, unit: Id<"unit">): Promise<string | undefined> {
+  const found = await unitGtin(client, unit);
+  return found && `(01) ${found.gtin} (21) ${found.serial}`;
+}
+
+/** Names the maker, because a serial number is unique only per maker. */
+async function unitFields(client: WorkflowClient, { unit, unitRecord }: Authenticity): Promise<Row> {
+  if (unit === undefined || unitRecord === undefined) return {};
+  const { serial, version, maker, status, quality } = unitRecord;
+  // A node that fails now must not hide the result.
+  const orElse = (text: Promise<string>, fallback: string) =>
+    text.catch((error: unknown) => {
+      if (error instanceof ApiError || error instanceof ClientError) return fallback;
+      throw error;
+    });
+  const faults = await orElse(
+    readUnitUsage(client, unit).then((usage) => usage.faults.map((it) => FAULT_TEXT[it]).join(", ")),
+    "unknown, because the node did not prove the unit's usage",
+  );
+  const failure = await orElse(
+    describeFailure(client, unit, unitRecord).then((it) => it ?? ""),
+    "unknown, because the node did not prove the inspection",
+  );
+  const gtin = await orElse(
+    gtinText(client, unit).then((it) => it ?? ""),
+    "unknown, because the node did not prove it",
+  );
+  return {
+    serial,
+    ...(gtin !== "" && { gtin }),
+    design: await orElse(versionTitle(client, version), shortId("vers", version)),
+    maker: await orElse(participantName(client, maker), idToText("acct", maker)),
+    status,
+    inspection: quality === "NONE" ? "none" : quality,
+    ...(failure !== "" && { "failed because": failure }),
+    ...(faults !== "" && { faults }),
+    id: idToText("unit", unit),
+  };
+}
+
+/** Prints the result with its unit. Throws unless it is genuine. `client` is undefined without a genesis. */
+export async function printAuthenticity(
+  { out, isJson }: Pick<Session, "out" | "isJson">,
+  client: WorkflowClient | undefined,
+  authenticity: Authenticity,
+): Promise<void> {
+  const fields = client === undefined ? {} : await unitFields(client, authenticity);
+  out.note(...authenticityLines(authenticity));
+  out.record(isJson ? { authenticity: authenticityJson(authenticity), ...fields } : fields);
+  out.note(...(Object.keys(fields).length > 0 ? [""] : []), ...scopeLines(authenticity));
+  requireGenuine(authenticity);
+}
+
+const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], string>>> = {
+  CHALLENGE_FAILED: "Scan the chip again. If the ledger refuses the proof again, do not accept the item.",
+  NO_SEAL: "Its owner can attach one with `touchmark seal attach`. Until then, do not rely on this record.",
+  SEAL_NOT_ACTIVATED:
+    "The order's inspector or buyer, or an independent participant, must run `touchmark seal activate`, or `touchmark ntag activate` for an NFC tag.",
+  NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
+  NOT_PROVEN:
+    "Run `touchmark network trust`, which checks the trusted validators and says how to renew them. Otherwise check the genesis file, or choose another node with --node URL.",
+  NOT_FOUND: "Check the id, and that you are using the right network.",
+};
+
+/** Gives the command a non-zero exit code unless the result is genuine. */
+export function requireGenuine({ result, reasons }: Authenticity): void {
+  if (result === "genuine") return;
+  if (result === "recalled")
+    throw new CliError(
+      "NOT_GENUINE",
+      EXIT.notGenuine,
+      "the unit is recalled, or contains a recalled part",
+      "Follow the recall's instructions. The owner gets a remedy with `touchmark recall accept UNIT`.",
+    );
+  // The reason that ended the check comes last.
+  const fixes = result === "unverified" ? reasons.flatMap((it) => ADVICE[it.code] ?? []) : [];
+  const advice = fixes.at(-1) ?? "Do not accept the item as genuine. Contact its maker or the seal's issuer.";
+  throw new CliError("NOT_GENUINE", EXIT.notGenuine, `the result is "${result}"`, advice);
+}

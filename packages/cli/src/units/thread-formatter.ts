@@ -1,0 +1,206 @@
+import {
+  type Api,
+  designVersions,
+  formatMeasurement,
+  formatTotals,
+  fromJson,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  type Json,
+  type LightClient,
+  meterTotals,
+  type ProvenThread,
+  publicJobs,
+  publicLots,
+  publicMachines,
+  publicUnits,
+  readThread,
+  shortId,
+  type TrustPoint,
+  threadEntry,
+  toJson,
+  verifyAuthenticity,
+} from "@touchmark/client";
+import { participantName, versionTitle, WorkflowClient } from "@touchmark/tasks";
+import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
+import { authenticityJson, authenticityLines } from "./authenticity-output.ts";
+
+interface Branch {
+  readonly text: string;
+  readonly branches?: readonly Branch[];
+}
+
+/** Renders a tree with box-drawing characters. */
+function treeLines({ text, branches = [] }: Branch): readonly string[] {
+  const below = branches.flatMap((branch, at) => {
+    const isLast = at === branches.length - 1;
+    return treeLines(branch).map((line, i) => {
+      const stem = i === 0 ? (isLast ? "└─ " : "├─ ") : isLast ? "   " : "│  ";
+      return `${stem}${line}`;
+    });
+  });
+  return [text, ...below];
+}
+
+/** Matches an id, to abbreviate it. JSON output has the full ids. */
+const LONG_ID = /^([a-z]{3,4}1[a-z0-9]{8})[a-z0-9]{24,}$/;
+/** Limits recursion into a unit's parts. The ledger never allows parts to be nested this deeply. */
+const DEPTH_MAX = 16;
+
+/** Combines the numbers of a condition report with their unit. */
+function withUnits(fields: JsonObject): JsonObject {
+  const { min, max, in: unit, ...rest } = fields;
+  if (typeof min !== "number" || typeof max !== "number" || typeof unit !== "string") return fields;
+  return { ...rest, min: formatMeasurement(min, unit), max: formatMeasurement(max, unit) };
+}
+
+interface ThreadTree extends Branch {
+  readonly height: number;
+  /** The unit's own events, excluding those of its parts. */
+  readonly events: number;
+}
+
+/** Formats a digital thread. Everything in it, including names, is verified by the light client. */
+export class ThreadFormatter {
+  private readonly api: Api;
+  private readonly client: WorkflowClient;
+  private readonly light: LightClient;
+  private readonly names = new Map<string, string>();
+
+  constructor(api: Api, trusted: TrustPoint) {
+    this.api = api;
+    this.client = new WorkflowClient({ apis: [api], trusted });
+    this.light = this.client.light;
+  }
+
+  async json(unit: Id<"unit">): Promise<Readonly<Record<string, unknown>>> {
+    const thread = await this.threadJson(unit);
+    return { authenticity: authenticityJson(await verifyAuthenticity(this.light, { unit })), ...thread };
+  }
+
+  private async threadJson(unit: Id<"unit">, depth = 0): Promise<Readonly<Record<string, unknown>>> {
+    const { unit: record, height, items } = await readThread(this.api, this.light, unit);
+    const parts: Readonly<Record<string, unknown>>[] = [];
+    for (const { unit: part, slot } of depth < DEPTH_MAX ? record.children : [])
+      parts.push({ slot, ...(await this.threadJson(part, depth + 1)) });
+    const events = items.map((it) => toJson(threadEntry, it));
+    const { serial, status, quality } = record;
+    return { unit: idToText("unit", unit), height, serial, status, quality, events, parts };
+  }
+
+  async lines(unit: Id<"unit">): Promise<readonly string[]> {
+    const tree = await this.tree(unit);
+    // Checked after the thread, so that the result is no older than any event shown.
+    const authenticity = await verifyAuthenticity(this.light, { unit });
+    const summary = `Verified all ${tree.events} events against the validators' signatures at height ${tree.height}.`;
+    const { result } = authenticity;
+    const warning =
+      result === "genuine" ? [] : [`This does not make the unit genuine. Its result is "${result}".`];
+    return [...authenticityLines(authenticity), ...treeLines(tree), summary, ...warning];
+  }
+
+  private async tree(unit: Id<"unit">, depth = 0): Promise<ThreadTree> {
+    const thread = await readThread(this.api, this.light, unit);
+    const { serial, status, quality, children } = thread.unit;
+    const parts: Branch[] = [];
+    for (const { unit: part, slot } of depth < DEPTH_MAX ? children : []) {
+      const { text, branches = [] } = await this.tree(part, depth + 1);
+      parts.push({ text: `${slot}: ${text}`, branches });
+    }
+    const grade = quality === "NONE" ? "" : `, ${quality}`;
+    return {
+      text: `${serial}  ${idToText("unit", unit)}  ${status}${grade}`,
+      height: thread.height,
+      events: thread.items.length,
+      branches: [
+        { text: "origin", branches: await this.origin(thread) },
+        { text: "events", branches: await this.eventLines(thread) },
+        ...(parts.length === 0 ? [] : [{ text: "parts", branches: parts }]),
+      ],
+    };
+  }
+
+  /** The maker, machine, design and material. */
+  private async origin({ unit: { maker, version, job } }: ProvenThread): Promise<readonly Branch[]> {
+    const { value: jobRecord } = await this.light.read(publicJobs, job);
+    const { value: design } = await this.light.read(designVersions, version);
+    const machine = jobRecord && (await this.light.read(publicMachines, jobRecord.machine)).value;
+    const authors: string[] = [];
+    for (const it of design?.confirmedAuthors ?? []) authors.push(await this.nameOf(it));
+    const byAuthors = authors.length === 0 ? "" : ` by ${authors.join(", ")}`;
+    const parents: Branch[] = [];
+    for (const it of design?.parents ?? [])
+      parents.push({ text: `remix of ${await this.designOf(it.version)}` });
+    const materials: Branch[] = [];
+    for (const lot of jobRecord?.lots ?? []) materials.push(await this.material(lot));
+    const equipment = machine === undefined ? "" : ` on ${machine.model} (${machine.serial})`;
+    return [
+      { text: `made by ${await this.nameOf(maker)}${equipment}` },
+      { text: `design ${await this.designOf(version)}${byAuthors}`, branches: parents },
+      ...materials,
+    ];
+  }
+
+  private async material(id: Id<"lot">): Promise<Branch> {
+    const { value: lot } = await this.light.read(publicLots, id);
+    const supplier = lot?.supplier === undefined ? "" : ` from ${await this.nameOf(lot.supplier)}`;
+    const branches = (lot?.parents ?? []).map((it) => ({ text: `from ${shortId("lot", it)}` }));
+    return { text: `material ${lot?.class ?? ""} ${shortId("lot", id)}${supplier}`, branches };
+  }
+
+  private async eventLines({ items }: ProvenThread): Promise<readonly Branch[]> {
+    const lines: Branch[] = [];
+    for (const item of items) {
+      const { time, disclosed } = objectOf(toJson(threadEntry, item));
+      const { kind: _, unit: __, ...fields } = objectOf(objectOf(disclosed)["event"]);
+      const values = item.disclosed === undefined ? ["(private)"] : [];
+      for (const [name, value] of Object.entries(withUnits(fields)))
+        values.push(await this.field(name, value));
+      const text = `${formatTime(textOf(time))}  ${item.kind}  ${values.filter(Boolean).join(", ")}`;
+      lines.push({ text });
+    }
+    return lines;
+  }
+
+  /** Shows participants by name. Digests and nested values appear only in JSON output. */
+  private async field(name: string, value: Json): Promise<string> {
+    const totals = Array.isArray(value) ? fromJson(meterTotals, value) : undefined;
+    if (totals !== undefined && !isRejection(totals) && totals.length > 0)
+      return `${name} ${formatTotals(totals)}`;
+    if (Array.isArray(value) || isObject(value) || value === null) return "";
+    const text = textOf(value);
+    if (text === "" || /^[0-9a-f]{32,}$/.test(text)) return "";
+    const account = idFromText("acct", text);
+    if (!isRejection(account)) return `${name} ${await this.nameOf(account)}`;
+    return `${name} ${(await this.labelOf(text)) ?? formatTime(text).replace(LONG_ID, "$1")}`;
+  }
+
+  /** The title of a version, or the serial number of a machine or unit. */
+  private async labelOf(text: string): Promise<string | undefined> {
+    const [version, machine, unit] = [
+      idFromText("vers", text),
+      idFromText("mach", text),
+      idFromText("unit", text),
+    ];
+    if (!isRejection(version)) return await versionTitle(this.client, version);
+    if (!isRejection(machine)) return (await this.client.get(publicMachines, machine))?.serial;
+    return isRejection(unit) ? undefined : (await this.client.get(publicUnits, unit))?.serial;
+  }
+
+  /** Anyone can choose any title, so the id follows it. */
+  private async designOf(version: Id<"vers">): Promise<string> {
+    const [title, id] = [await versionTitle(this.client, version), shortId("vers", version)];
+    return title === id ? id : `${title} (${id})`;
+  }
+
+  private async nameOf(account: Id<"acct">): Promise<string> {
+    const id = idToText("acct", account);
+    const cached = this.names.get(id);
+    if (cached !== undefined) return cached;
+    const name = await participantName(this.client, account);
+    this.names.set(id, name);
+    return name;
+  }
+}

@@ -1,0 +1,164 @@
+/** N-123: the commands that check a unit. They need no key, because a passport is public. */
+
+import {
+  ApiError,
+  type AuthenticitySubject,
+  type Id,
+  idToText,
+  type PublicUnit,
+  parseSubject,
+  publicUnits,
+  shortId,
+  toJson,
+  type Unit,
+  units,
+  verifyAuthenticity,
+} from "@touchmark/client";
+import { participantName, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
+import { describeFailure } from "@touchmark/tasks/production";
+import { readUnitUsage } from "@touchmark/tasks/service";
+import type { Command } from "commander";
+import {
+  isDisclosureArgument,
+  openDisclosure,
+  printDisclosure,
+  requireVouched,
+} from "../channels/disclosure-output.ts";
+import { usageFields } from "../service/meter.ts";
+import { laterLifeFields } from "../service/remanufacture.ts";
+import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
+import { findUnit, makerOption, type UnitFlags } from "../session/production.ts";
+import type { SessionOf } from "../session/session.ts";
+import { CliError } from "../terminal/errors.ts";
+import { group } from "../terminal/groups.ts";
+import { formatTime, type Row } from "../terminal/output.ts";
+import { authenticityJson, authenticityLines, gtinText, printAuthenticity } from "./authenticity-output.ts";
+import { ThreadFormatter } from "./thread-formatter.ts";
+
+async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
+  if (text.startsWith("seal1")) return { seal: (await resolveSeal(cli.client, text)).id };
+  return { unit: (await findUnit(cli, text, flags)).id };
+}
+
+/** The full record. Undefined if the caller is not a party to it. */
+async function privateRecord({ client }: Invocation, id: Id<"unit">): Promise<Unit | undefined> {
+  try {
+    return await client.get(units, id);
+  } catch (error) {
+    if (error instanceof ApiError && (error.status === 401 || error.status === 403)) return undefined;
+    if (error instanceof CliError && error.code === "SIGN_IN_REQUIRED") return undefined;
+    throw error;
+  }
+}
+
+async function unitFields(
+  { client }: Invocation,
+  id: Id<"unit">,
+  unit: PublicUnit & Partial<Unit>,
+): Promise<Row> {
+  const nameOf = (account: Id<"acct"> | undefined) => account && participantName(client, account);
+  const serialOf = async (other: Id<"unit">) => (await client.get(publicUnits, other))?.serial;
+  const parts: string[] = [];
+  for (const { unit: part, slot } of unit.children) parts.push(`${slot}: ${await serialOf(part)}`);
+  const seals = (await sealsOnUnits(client, [id])).map(
+    ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
+  );
+  const { offer, parent, bestBefore, order, kit } = unit;
+  const price = offer?.price && ` for ${await client.money(offer.price.amount, offer.price.currency)}`;
+  const right = offer?.what === "both" ? "ownership and custody" : offer?.what;
+  return {
+    serial: unit.serial,
+    gtin: await gtinText(client, id),
+    design: await versionTitle(client, unit.version),
+    maker: await nameOf(unit.maker),
+    status: unit.status,
+    inspection: unit.quality === "NONE" ? "none" : unit.quality,
+    "failed because": await describeFailure(client, id, unit),
+    flag: unit.flag === "none" ? undefined : unit.flag,
+    owner: await nameOf(unit.owner),
+    custodian: await nameOf(unit.custodian),
+    "pledged to": await nameOf(unit.lien),
+    contract: unit.contract && shortId("ctrt", unit.contract),
+    offer:
+      offer && `${right} to ${await nameOf(offer.to)}${price ?? ""}, until ${formatTime(`${offer.until}`)}`,
+    royalty: unit.royalty,
+    ...(await laterLifeFields(client, id)),
+    seals: seals.join(", ") || "none",
+    "installed in": parent && `${await serialOf(parent)} (${unit.slot})`,
+    parts: parts.join(", ") || undefined,
+    ...usageFields(await readUnitUsage(client, id)),
+    "best before": bestBefore && `${bestBefore}`,
+    order: order && shortId("ordr", order),
+    job: shortId("job", unit.job),
+    kit: kit && shortId("kit", kit),
+    id: idToText("unit", id),
+  };
+}
+
+function addShow(noun: Command, sessionOf: SessionOf): void {
+  const show = defineCommand(noun, "show <unit>", {
+    summary: "Show a unit's verified record, by serial number or id",
+    examples: ["unit show WHEEL-HUB-1"],
+  }).addOption(makerOption());
+  onRead(show, sessionOf, async (cli, text: string, flags: UnitFlags) => {
+    const { id, record } = await findUnit(cli, text, flags);
+    const full = await privateRecord(cli, id);
+    const authenticity = await verifyAuthenticity(cli.client.light, { unit: id });
+    const { height } = authenticity;
+    if (cli.session.isJson)
+      return cli.out.record({
+        authenticity: authenticityJson(authenticity),
+        id: idToText("unit", id),
+        height,
+        isProven: true,
+        isPublicPart: full === undefined,
+        record: full === undefined ? toJson(publicUnits.value, record) : toJson(units.value, full),
+      });
+    const fields = await unitFields(cli, id, full ?? record);
+    cli.out.note(...authenticityLines(authenticity));
+    cli.out.record(fields);
+    if (full === undefined)
+      cli.out.note(
+        "Only the public fields are shown. A party to the record can see the rest with --as NAME.",
+      );
+    cli.out.verification(true);
+    cli.hint(`unit thread ${idToText("unit", id)}`);
+  });
+}
+
+export function addUnitPassportCommands(program: Command, sessionOf: SessionOf): void {
+  const noun = group(program, "unit");
+  const verify = defineCommand(noun, "verify <unit>", {
+    summary: "Check whether a unit is genuine",
+    details:
+      "Checks its seals, flags, parts and material against a genesis (see --trust). Takes a serial number, a unit id or a seal id, and needs no key. Exits with code 11 unless the result is genuine. For a channel's unit, pass the id or the .json proof file of its disclosure.",
+    examples: ["unit verify WHEEL-HUB-1", "unit verify WHEEL-HUB-1 --maker mia --trust genesis.json"],
+  }).addOption(makerOption());
+  verify.action(async (text: string, flags: UnitFlags) => {
+    const session = sessionOf(verify);
+    // With --maker, the argument is a serial number, whatever it looks like.
+    if (flags.maker === undefined && isDisclosureArgument(text))
+      return requireVouched(printDisclosure(session, await openDisclosure(session, text)));
+    const exact = flags.maker === undefined ? parseSubject(text) : undefined;
+    // For a full id, a missing genesis or a failing node is a result ("unverified"), not an error.
+    if (exact !== undefined && (await session.trusted()) === undefined)
+      return await printAuthenticity(session, undefined, await verifyAuthenticity(undefined, exact));
+    await withInvocation(session, {}, async (cli) => {
+      const subject = exact ?? (await findSubject(cli, text, flags));
+      await printAuthenticity(session, cli.client, await verifyAuthenticity(cli.client.light, subject));
+    });
+  });
+
+  const thread = defineCommand(noun, "thread <unit>", {
+    summary: "Show a unit's verified digital thread",
+    details: "Shows its origin, events and parts, verified against a genesis (see --trust).",
+    examples: ["unit thread WHEEL-HUB-1"],
+  }).addOption(makerOption());
+  onRead(thread, sessionOf, async (cli, text: string, flags: UnitFlags) => {
+    const { id } = await findUnit(cli, text, flags);
+    const formatter = new ThreadFormatter(cli.client.api, cli.client.light.trusted);
+    if (cli.session.isJson) return cli.out.record(await formatter.json(id));
+    cli.out.note(...(await formatter.lines(id)));
+  });
+  addShow(noun, sessionOf);
+}

@@ -1,0 +1,47 @@
+/** Shows what waits for a participant, with the commands that deal with each item. */
+import { type InboxItem, readInbox } from "@touchmark/client";
+import { inboxCommands, inboxSummary } from "@touchmark/tasks/views";
+import type { Command } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import type { SessionOf } from "../session/session.ts";
+import { shellQuote } from "../session/suggestions.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { printable } from "../terminal/output.ts";
+import { paint } from "../terminal/terminal.ts";
+
+const COLUMNS = ["action", "summary", "record", "name", "deadline", "otherwise", "commands"];
+
+async function print(cli: Invocation, item: InboxItem, key: string | undefined): Promise<void> {
+  const { io, isJson, isCsv } = cli.session;
+  const { action, record, name, otherwise } = item;
+  const summary = inboxSummary(action);
+  const deadline = item.deadline === undefined ? undefined : cli.out.time(item.deadline);
+  const commands = (await Promise.all((await inboxSuggestions(item)).map(suggestedCommand))).map((it) =>
+    cli.session.commandLine(`${it}${key === undefined ? "" : ` --as ${shellQuote(key)}`}`),
+  );
+  if (isJson || isCsv) {
+    cli.out.list(COLUMNS, [{ action, summary, record, name, deadline, otherwise, commands }], "");
+    return;
+  }
+  const lines = [
+    paint(io, "bold", printable(name === undefined ? summary : `${summary}: ${name}`)),
+    `  ${printable(deadline === undefined ? otherwise : `By ${deadline}. Then: ${otherwise}`)}`,
+    ...commands.map((it) => `    ${it}`),
+  ];
+  io.out(`${lines.join("\n")}\n\n`);
+}
+
+export function addInboxCommands(program: Command, sessionOf: SessionOf): void {
+  const inbox = defineCommand(program, "inbox", {
+    summary: "Show what waits for you, by deadline, with the command for each item",
+    details: "Replace words in capitals, such as PRICE, with your own values.",
+    examples: ["inbox --as mia"],
+  });
+  onRead(withCsv(inbox), sessionOf, async (cli, flags: { readonly as?: string }) => {
+    const { client } = cli;
+    const { items, isComplete } = await readInbox(client.api, await client.me(), { signal: client.signal });
+    for (const item of items) await print(cli, item, flags.as);
+    if (items.length === 0) cli.out.list(COLUMNS, [], "Nothing waits for you.");
+    if (!isComplete) cli.warn("The inbox is too large to show completely. Some items may be missing.");
+  });
+}

@@ -1,0 +1,333 @@
+/** Commands that query the node's index. */
+
+import {
+  DESIGN_SORTS,
+  type DesignSort,
+  type FoundMachine,
+  type FoundMaker,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  lots,
+  type MakerMatch,
+  matchMakers,
+  type Page,
+  publicLots,
+  rfqs,
+  SEARCH_PAGE_MAX,
+  searchDesigns,
+  searchMakers,
+  shortId,
+  standards,
+  traceLot,
+} from "@touchmark/client";
+import { participantName, resolve } from "@touchmark/tasks";
+import { type Command, Option } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import type { SessionOf } from "../session/session.ts";
+import { parseLimit, withCsv } from "../terminal/csv.ts";
+import { usageError } from "../terminal/errors.ts";
+import { collect, parseInteger } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+import type { Row } from "../terminal/output.ts";
+
+const DEFAULT_LIMIT = "20";
+const LIMIT_MAX = 100_000;
+const BPS_PER_PERCENT = 100;
+const DESIGN_GROUP = "Design filters:";
+const MAKER_GROUP = "Maker filters (with --makers):";
+
+interface SearchFlags {
+  readonly makers?: boolean;
+  readonly limit: string;
+  readonly tag?: readonly string[];
+  readonly designer?: string;
+  readonly policy?: string;
+  readonly licence?: string;
+  readonly format?: string;
+  readonly currency?: string;
+  readonly maxPrice?: string;
+  readonly sort?: DesignSort;
+  readonly process?: string;
+  readonly material?: string;
+  readonly region?: string;
+  readonly certified?: string;
+  readonly minCompleted?: string;
+  readonly maxDisputed?: string;
+}
+
+export function addSearchCommands(program: Command, sessionOf: SessionOf): void {
+  const search = defineCommand(program, "search [words...]", {
+    summary: "Search the catalogue of designs, or find makers",
+    details:
+      "A design matches if every word is in its title, description, tags or designer's name. Without words, the newest designs are listed.",
+    examples: [
+      'search "wheel hub"',
+      "search --designer ada --max-price 5 --sort price",
+      "search --makers --process fdm --region EU",
+    ],
+  })
+    .option("--makers", "Find makers instead of designs, by most completed orders")
+    .option("--limit <count>", "The most results to show", DEFAULT_LIMIT)
+    .optionsGroup(DESIGN_GROUP)
+    .option("--tag <tag>", "Only designs with this tag (repeatable)", collect)
+    .option("--designer <participant>", "Only designs that this participant owns")
+    .addOption(
+      new Option("--policy <policy>", "Only designs with this licensing policy").choices([
+        "open",
+        "licensed",
+        "private",
+      ]),
+    )
+    .option("--licence <name>", "Only designs under this licence, such as CC-BY-4.0")
+    .option("--format <extension>", "Only designs in this file format, such as stl")
+    .option("--currency <code>", "Only designs priced in this currency")
+    .option("--max-price <amount>", "The highest royalty per unit, such as 2.50")
+    .addOption(
+      new Option("--sort <order>", "The order of the results (default: relevance)").choices(DESIGN_SORTS),
+    )
+    .optionsGroup(MAKER_GROUP)
+    .option("--process <process>", "Only makers with a machine for this process, such as fdm")
+    .option("--material <material>", "Only makers with a machine for this material, such as PLA")
+    .option(
+      "--region <region>",
+      "Where that machine is: EU, a country such as DE, or a subdivision such as DE-BY",
+    )
+    .option("--certified <standard>", "Only makers or machines that are certified under this standard")
+    .option("--min-completed <count>", "Only makers that have completed orders for at least this many buyers")
+    .option(
+      "--max-disputed <percent>",
+      "Only makers with disputes from at most this percentage of their buyers",
+    )
+    .optionsGroup("Options:");
+  onRead(withCsv(search), sessionOf, async (cli, words: readonly string[], flags: SearchFlags) => {
+    checkFilters(search, words, flags.makers === true);
+    await (flags.makers === true ? showMakers(cli, flags) : showDesigns(cli, words.join(" "), flags));
+  });
+
+  const match = defineCommand(group(program, "trade rfq"), "match <rfq>", {
+    summary: "List the makers that can bid on an RFQ, and why",
+    examples: ['trade rfq match "Wheel hub" --all --as cy'],
+  })
+    .option("--all", "Also list the makers that miss a criterion")
+    .option("--limit <count>", "The most makers to show", DEFAULT_LIMIT);
+  onRead(withCsv(match), sessionOf, showMatches);
+
+  const trace = defineCommand(group(program, "production lot"), "trace <lot>", {
+    summary: "List the units made from a lot, also after splits and merges",
+    details: "In members mode, it lists the units that you hold or made.",
+    examples: ["production lot trace PLA --as mia"],
+  }).option("--limit <count>", "The most units to show", "1000");
+  onRead(withCsv(trace), sessionOf, showTrace);
+}
+
+function checkFilters(search: Command, words: readonly string[], isForMakers: boolean): void {
+  const otherGroup = isForMakers ? DESIGN_GROUP : MAKER_GROUP;
+  const misplaced = search.options.find(
+    (it) => it.helpGroupHeading === otherGroup && search.getOptionValue(it.attributeName()) !== undefined,
+  );
+  if (misplaced !== undefined && isForMakers)
+    throw usageError(
+      `${misplaced.long} filters designs, not makers`,
+      `Remove ${misplaced.long} or --makers.`,
+    );
+  if (misplaced !== undefined) throw usageError(`${misplaced.long} filters makers`, "Add --makers.");
+  if (isForMakers && words.length > 0)
+    throw usageError("--makers takes no search words", "Use --process, --material, --region or --certified.");
+}
+
+/** Reads pages until it has `limitText` items. `hasMore` is true if the node may have further results. */
+async function readPages<T>(
+  limitText: string,
+  read: (page: { readonly after: string | undefined; readonly limit: number }) => Promise<Page<T>>,
+): Promise<{ readonly items: readonly T[]; readonly hasMore: boolean }> {
+  const limit = parseLimit(limitText, LIMIT_MAX);
+  const items: T[] = [];
+  let after: string | undefined;
+  do {
+    const page = await read({ after, limit: Math.min(SEARCH_PAGE_MAX, limit - items.length) });
+    items.push(...page.items);
+    after = page.next;
+  } while (after !== undefined && items.length < limit);
+  return { items, hasMore: after !== undefined };
+}
+
+function noteEnd(
+  { out }: Invocation,
+  { items, hasMore }: { readonly items: readonly unknown[]; readonly hasMore: boolean },
+): void {
+  if (hasMore) out.note(`These are the first ${items.length}. Raise --limit to see more.`);
+  if (items.length > 0) out.unproven();
+}
+
+async function showDesigns(cli: Invocation, text: string, flags: SearchFlags): Promise<void> {
+  const { client } = cli;
+  const { tag: tags, policy, licence, format, sort } = flags;
+  const price = flags.maxPrice === undefined ? undefined : await cli.money(flags.maxPrice, flags.currency);
+  const currency =
+    price?.currency ?? (flags.currency === undefined ? undefined : await client.currency(flags.currency));
+  const designer = flags.designer === undefined ? undefined : await cli.participant(flags.designer);
+  const filters = {
+    text,
+    tags,
+    designer,
+    policy,
+    licence,
+    format,
+    sort,
+    currency: currency?.code,
+    maxPrice: price?.amount,
+  };
+  const found = await readPages(flags.limit, (page) => searchDesigns(client.api, { ...filters, ...page }));
+  const rows: Row[] = [];
+  for (const it of found.items)
+    rows.push({
+      title: it.title ?? "(no title)",
+      designer: it.designerName ?? cli.out.id("acct", it.designer),
+      royalty: await cli.amount(it.price, it.currency),
+      currency: it.currency,
+      policy: it.policy,
+      licence: it.licence,
+      tags: cli.session.isJson ? it.tags : it.tags.join(", "),
+      version: cli.out.id("vers", it.version),
+      design: idToText("dsgn", it.design),
+      designerId: idToText("acct", it.designer),
+      summary: it.summary,
+    });
+  const empty = "No designs match. Try fewer words or filters.";
+  cli.out.list(["title", "designer", "royalty", "policy", "licence", "tags", "version"], rows, empty, {
+    csvColumns: ["currency", "design", "designerId", "summary"],
+  });
+  noteEnd(cli, found);
+  const first = found.items[0]?.version;
+  if (first !== undefined) cli.hint(`design show ${shortId("vers", first)}`, "search --makers");
+}
+
+function machineText({ model, region, tags }: FoundMachine): string {
+  const details = [region, ...tags.map((it) => it.replace(/^(?:process|material):/, ""))].filter(
+    (it) => it !== "",
+  );
+  return details.length === 0 ? model : `${model} (${details.join(", ")})`;
+}
+
+function makerRow(
+  cli: Invocation,
+  { maker, name, country, completed, late, disputed }: FoundMaker | MakerMatch,
+) {
+  return { maker: name ?? "(no name)", country, completed, late, disputed, id: cli.out.id("acct", maker) };
+}
+
+function optionalInteger(flag: string, text: string | undefined, max: number): number | undefined {
+  return text === undefined ? undefined : parseInteger(flag, text, 0, max);
+}
+
+async function showMakers(cli: Invocation, flags: SearchFlags): Promise<void> {
+  const { client } = cli;
+  const { process, material, region, certified } = flags;
+  const current = {
+    where: (it: { readonly status: string }) => it.status === "CURRENT",
+    that: "that is current",
+  };
+  const standard =
+    certified === undefined ? undefined : (await resolve(client, standards, certified, current)).id;
+  const minCompleted = optionalInteger("--min-completed", flags.minCompleted, LIMIT_MAX);
+  const percent = optionalInteger("--max-disputed", flags.maxDisputed?.replace(/%$/, ""), 100);
+  const filters = {
+    process,
+    material,
+    region,
+    standard,
+    minCompleted,
+    maxDisputedBps: percent && percent * BPS_PER_PERCENT,
+  };
+  const found = await readPages(flags.limit, (page) => searchMakers(client.api, { ...filters, ...page }));
+  const rows = found.items.map((it) => ({
+    ...makerRow(cli, it),
+    machines: it.machines.map(machineText).join("; "),
+  }));
+  const columns = ["maker", "country", "completed", "late", "disputed", "machines", "id"];
+  cli.out.list(columns, rows, "No makers match. Try fewer filters.");
+  noteEnd(cli, found);
+  if (rows[0] !== undefined) cli.hint(`order create DESIGN --maker ${rows[0].id} --qty 1 --due 14d`);
+}
+
+async function showMatches(
+  cli: Invocation,
+  name: string,
+  flags: { readonly all?: boolean; readonly limit: string },
+) {
+  const { client } = cli;
+  const { id } = await resolve(client, rfqs, name, {
+    where: (it) => it.status === "OPEN",
+    that: "that is open",
+  });
+  const include = flags.all === true ? "all" : "eligible";
+  const found = await readPages(flags.limit, (page) => matchMakers(client.api, id, { include, ...page }));
+  const rows = found.items.map((it) => {
+    const listed = (label: string, isMet: boolean) => {
+      const details = it.reasons.filter((reason) => reason.isMet === isMet).map((reason) => reason.detail);
+      return details.length === 0 ? [] : [`${label}: ${details.join("; ")}`];
+    };
+    return {
+      ...makerRow(cli, it),
+      eligible: cli.session.isJson ? it.isEligible : it.isEligible ? "yes" : "no",
+      machine: it.machine && machineText(it.machine),
+      reasons: cli.session.isJson
+        ? it.reasons
+        : [...listed("Lacks", false), ...listed("Has", true)].join(". ") || "The RFQ is open to every maker",
+    };
+  });
+  const empty =
+    flags.all === true
+      ? "There are no makers."
+      : "No maker meets the criteria. Add --all to see what each one lacks.";
+  cli.out.list(["maker", "eligible", "completed", "disputed", "machine", "reasons"], rows, empty, {
+    csvColumns: ["id"],
+  });
+  noteEnd(cli, found);
+}
+
+/** A full id need not be readable, because a lot that has been sold can still be traced. */
+async function findLot(cli: Invocation, name: string): Promise<Id<"lot">> {
+  const { client } = cli;
+  const id = idFromText("lot", name);
+  if (!isRejection(id) && (await client.get(publicLots, id)) !== undefined) return id;
+  const me = cli.hasKey ? await client.me() : undefined;
+  const where = (it: { readonly owner: Uint8Array }) =>
+    me === undefined || Buffer.compare(it.owner, me) === 0;
+  return (await resolve(client, lots, name, { where, that: "of yours" })).id;
+}
+
+async function showTrace(cli: Invocation, name: string, flags: { readonly limit: string }): Promise<void> {
+  const { client, out } = cli;
+  const lot = await findLot(cli, name);
+  const derived: Id<"lot">[] = [];
+  const found = await readPages(flags.limit, async (page) => {
+    const trace = await traceLot(client.api, lot, page);
+    derived.push(...trace.lots);
+    return trace;
+  });
+  const makers = new Map<string, string>();
+  const rows: (Row & { readonly serial: string })[] = [];
+  for (const { id, record } of found.items) {
+    const key = idToText("acct", record.maker);
+    const maker = makers.get(key) ?? (await participantName(client, record.maker));
+    makers.set(key, maker);
+    const { serial, status, quality } = record;
+    rows.push({
+      serial,
+      maker,
+      status,
+      quality,
+      job: cli.out.id("job", record.job),
+      unit: cli.out.id("unit", id),
+    });
+  }
+  rows.sort((a, b) => a.serial.localeCompare(b.serial, "en", { numeric: true }));
+  if (derived.length > 0)
+    out.note(`Lots split or merged from it: ${derived.map((it) => shortId("lot", it)).join(", ")}`);
+  const empty = `No units that you may see were made from ${shortId("lot", lot)}.`;
+  out.list(["serial", "maker", "status", "quality", "job", "unit"], rows, empty);
+  noteEnd(cli, found);
+}

@@ -1,0 +1,177 @@
+/**
+ * Runs a maker unattended. Nodes only suggest which RFQs and orders to look at. Every decision depends on
+ * proven state and on the agent's own store, so a restart continues where the ledger is.
+ */
+
+import { type InboxItem, InputError, readInbox } from "@touchmark/client";
+import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
+import { needsRekey, rekeyFile } from "../files/rekey.ts";
+import type { MachineKeys } from "../production/machines.ts";
+import { WorkflowClient, type WorkflowOptions } from "../runtime/client.ts";
+import { storageName } from "../runtime/run.ts";
+import type { WorkflowStore } from "../runtime/store.ts";
+import { awardedOrder } from "../trade/rfqs.ts";
+import { considerRfq, followBid } from "./bidding.ts";
+import { Commitments } from "./commitments.ts";
+import type { AgentContext, AgentEvent } from "./context.ts";
+import { advanceOrder } from "./fulfilment.ts";
+import type { AgentPolicy } from "./policy.ts";
+import { Declined } from "./pricing.ts";
+
+export interface AgentOptions {
+  readonly policy: AgentPolicy;
+  /** It must be durable, and must delete entries at once. It holds the spending so far and the salts of bids. */
+  readonly store: WorkflowStore;
+  /** Needed if the policy simulates production. */
+  readonly machineKeys?: MachineKeys | undefined;
+  readonly onEvent: (event: AgentEvent) => void;
+}
+
+/** A subject that was skipped or has failed waits twice as long each time, within these limits. */
+const RETRY_MS_MIN = 500;
+const RETRY_MS_MAX = 60_000;
+
+interface Setback {
+  readonly message: string;
+  readonly isFailure: boolean;
+  readonly delayMs: number;
+  readonly retryAt: number;
+}
+
+function describe(error: unknown): string {
+  if (error instanceof InputError) return `${error.message}. ${error.advice}`.trim();
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** F-8: a node only suggests the file. The proven state decides whether it needs new shares. */
+async function renewShares({ client, log }: AgentContext, text: string): Promise<void> {
+  const file = idFromText("file", text);
+  if (isRejection(file) || !(await needsRekey(client, { file }))) return;
+  const { threshold, custodians } = await rekeyFile(client, { file });
+  log("rekey", `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`);
+}
+
+export class Agent {
+  private readonly shared: Omit<AgentContext, "log">;
+  private readonly onEvent: AgentOptions["onEvent"];
+  private readonly setbacks = new Map<string, Setback>();
+  private readonly visited = new Set<string>();
+  private hasProgressed = false;
+
+  private constructor(shared: Omit<AgentContext, "log">, onEvent: AgentOptions["onEvent"]) {
+    this.shared = shared;
+    this.onEvent = onEvent;
+  }
+
+  /** The agent acts for the participant of `connection`, without confirmations, until its signal aborts. */
+  static async open(connection: WorkflowOptions, options: AgentOptions): Promise<Agent> {
+    const { policy, store, machineKeys, onEvent } = options;
+    const unattended = {
+      confirm: undefined,
+      review: undefined,
+      onProgress: undefined,
+      idempotencyKey: undefined,
+      localKey: undefined,
+    };
+    const client = new WorkflowClient({ ...connection, ...unattended, store });
+    const me = await client.me();
+    const outbox = store.open(`agent-${storageName([client.chainId, me, policy.currency])}`);
+    const commitments = new Commitments(outbox, policy.limits, await client.currency(policy.currency));
+    return new Agent({ client, store, me, policy, commitments, machineKeys }, onEvent);
+  }
+
+  /** Whether the work on an RFQ or order, or a request to a node, has failed and not yet succeeded. */
+  get hasFailures(): boolean {
+    return [...this.setbacks.values()].some((it) => it.isFailure);
+  }
+
+  /** Works until the signal aborts. It looks for new work every `intervalMs`. */
+  async run(intervalMs: number): Promise<void> {
+    const { client } = this.shared;
+    try {
+      for (;;) {
+        await this.runUntilIdle();
+        // N-157: an agent without work reads no proofs, so its trust would expire.
+        await this.attempt("trust", undefined, async () => void (await client.light.readTime()));
+        await client.sleep(intervalMs);
+      }
+    } catch (error) {
+      if (!client.signal.aborted) throw error;
+    }
+  }
+
+  /** Works until every further step depends on another party, a machine or a deadline. */
+  async runUntilIdle(): Promise<void> {
+    do await this.pass();
+    while (this.hasProgressed);
+  }
+
+  private async pass(): Promise<void> {
+    const { commitments } = this.shared;
+    this.hasProgressed = false;
+    this.visited.clear();
+    // Commitments come first, because a missed reveal or delivery costs money.
+    for (const it of await commitments.open()) {
+      const { rfq, order } = it;
+      if (order !== undefined) await this.visitOrder(order);
+      else if (rfq !== undefined)
+        await this.attempt(`bid on ${idToText("rfq", rfq)}`, idToText("rfq", rfq), async (ctx) => {
+          const won = (await followBid(ctx, rfq, it)) ? await awardedOrder(ctx.client, rfq) : undefined;
+          if (won !== undefined) await this.visitOrder(won);
+        });
+    }
+    for (const { action, record } of await this.suggestions()) {
+      const [rfq, order] = [idFromText("rfq", record), idFromText("ordr", record)];
+      if (!isRejection(order)) await this.visitOrder(order);
+      else if (action === "rfq.bid" && !isRejection(rfq))
+        await this.attempt(record, record, (ctx) => considerRfq(ctx, rfq));
+      else if (action === "file.rekey") await this.attempt(record, record, (ctx) => renewShares(ctx, record));
+    }
+    for (const task of this.setbacks.keys()) if (!this.visited.has(task)) this.setbacks.delete(task);
+  }
+
+  private visitOrder(id: Id<"ordr">): Promise<void> {
+    const text = idToText("ordr", id);
+    return this.attempt(text, text, (ctx) => advanceOrder(ctx, id));
+  }
+
+  /** Asks every node, so that one node cannot hide an order until the maker has lost its bond. */
+  private async suggestions(): Promise<readonly InboxItem[]> {
+    const { client, me } = this.shared;
+    const items: InboxItem[] = [];
+    await Promise.all(
+      client.options.apis.map((api, at) =>
+        this.attempt(`node ${at}`, undefined, async () => {
+          items.push(...(await readInbox(api, me, { signal: client.signal })).items);
+        }),
+      ),
+    );
+    return items;
+  }
+
+  /** Runs a task at most once per pass. Its failure is logged when it first occurs, and stops no other task. */
+  private async attempt(
+    task: string,
+    subject: string | undefined,
+    work: (ctx: AgentContext) => Promise<void>,
+  ) {
+    const before = this.setbacks.get(task);
+    if (this.visited.has(task)) return;
+    this.visited.add(task);
+    if (before !== undefined && Date.now() < before.retryAt) return;
+    const log: AgentContext["log"] = (kind, message) => {
+      this.hasProgressed = true;
+      this.onEvent({ kind, subject, message });
+    };
+    try {
+      await work({ ...this.shared, log });
+      this.setbacks.delete(task);
+    } catch (error) {
+      this.shared.client.checkAborted();
+      const [message, isFailure] = [describe(error), !(error instanceof Declined)];
+      const delayMs = Math.min(RETRY_MS_MAX, 2 * (before?.delayMs ?? 0) || RETRY_MS_MIN);
+      this.setbacks.set(task, { message, isFailure, delayMs, retryAt: Date.now() + delayMs });
+      if (message !== before?.message) this.onEvent({ kind: isFailure ? "error" : "skip", subject, message });
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/** What the parts of an agent share. */
+import { decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
+import type { MachineKeys } from "../production/machines.ts";
+import { WorkflowClient } from "../runtime/client.ts";
+import { storageName } from "../runtime/run.ts";
+import { getOrCreate, type WorkflowStore } from "../runtime/store.ts";
+import type { Commitments } from "./commitments.ts";
+import type { AgentPolicy } from "./policy.ts";
+
+/** A transaction that the agent has executed. */
+type AgentAction =
+  | "bid"
+  | "reveal"
+  | "accept"
+  | "source"
+  | "receive"
+  | "book"
+  | "start"
+  | "finish"
+  | "assemble"
+  | "ship"
+  | "rekey";
+
+/** Something that the agent has observed or decided without a transaction. */
+type AgentNotice = "won" | "lost" | "paid" | "cancelled" | "skip" | "error";
+
+export interface AgentEvent {
+  readonly kind: AgentAction | AgentNotice;
+  /** The id of the RFQ, order or file. */
+  readonly subject: string | undefined;
+  readonly message: string;
+}
+
+/** The context of the work on one RFQ or order. */
+export interface AgentContext {
+  readonly client: WorkflowClient;
+  readonly store: WorkflowStore;
+  readonly me: Id<"acct">;
+  readonly policy: AgentPolicy;
+  readonly commitments: Commitments;
+  readonly machineKeys: MachineKeys | undefined;
+  log(kind: AgentEvent["kind"], message: string): void;
+}
+
+interface Purchase<Plan, Result> {
+  readonly key: string;
+  readonly schema: Schema<Plan>;
+  plan(): Plan | Promise<Plan>;
+  perform(client: WorkflowClient, plan: Plan): Promise<Result>;
+}
+
+/**
+ * Runs a workflow that the ledger would accept twice. Its plan is durable before anything is signed, so a
+ * restart resumes the same request even if prices or free machines have changed.
+ */
+export async function purchaseOnce<Plan, Result>(
+  { client, store, me }: Pick<AgentContext, "client" | "store" | "me">,
+  { key, schema, plan, perform }: Purchase<Plan, Result>,
+): Promise<Result> {
+  const name = storageName([client.chainId, me, key]);
+  const stored = decode(
+    schema,
+    await getOrCreate(store.open(name), "plan", async () => encode(schema, await plan())),
+  );
+  // A run with an idempotency key is removed only after it has failed without effect. Its plan may be the cause.
+  const remove = async (run: string) => {
+    await store.remove(run);
+    await store.remove(name);
+  };
+  const keyed = new WorkflowClient({
+    ...client.options,
+    idempotencyKey: name,
+    store: { open: (run) => store.open(run), remove },
+  });
+  return await perform(keyed, must(isRejection(stored) ? undefined : stored, "a stored plan"));
+}

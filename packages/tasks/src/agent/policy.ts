@@ -1,0 +1,191 @@
+/** What an agent may make, charge, buy and spend. */
+
+import {
+  ClientError,
+  type CurrencyFormat,
+  InputError,
+  measurementIn,
+  parseMeasurement,
+  parseMoney,
+  storageUnitOf,
+} from "@touchmark/client";
+import { type Amount, type Duration, durationToText, equalBytes, type Id } from "@touchmark/core";
+import { designVersions, machines } from "@touchmark/state";
+import { requireOwnRole } from "../records/checks.ts";
+import { resolve, resolveParticipant } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { durationOf, oneOf, parsePercent } from "../trade/order-terms.ts";
+import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
+
+/** `per` of the material's `unit` cost `price`. */
+interface MaterialPrice {
+  readonly class: string;
+  readonly unit: string;
+  readonly per: number;
+  readonly price: Amount;
+}
+
+interface Pricing {
+  /** Labour and machine time for each unit. */
+  readonly perUnit: Amount;
+  readonly marginBps: number;
+  readonly materials: readonly MaterialPrice[];
+}
+
+export interface Sourcing {
+  /** Only they may bid, because the agent pays as soon as a supplier has shipped. */
+  readonly suppliers: readonly Id<"acct">[];
+  /** How far a part may cost more than the agent would charge for it. */
+  readonly premiumBps: number;
+  readonly bidding: Duration;
+  /** From publishing the RFQ until the parts are due. */
+  readonly delivery: Duration;
+}
+
+export interface Limits {
+  readonly perOrder: Amount;
+  readonly perDay: Amount;
+  readonly openOrders: number;
+}
+
+export interface AgentPolicy {
+  readonly currency: string;
+  readonly machines: readonly Id<"mach">[];
+  /** The agent reports each job as done with the machine's key. Otherwise it waits for the machine's reports. */
+  readonly simulate: boolean;
+  /** The time that production needs once the parts are there. */
+  readonly leadTime: Duration;
+  /** Undefined allows all. */
+  readonly buyers: readonly Id<"acct">[] | undefined;
+  readonly designs: readonly Id<"vers">[] | undefined;
+  readonly pricing: Pricing;
+  /** Without it, the agent makes all parts itself. */
+  readonly sourcing: Sourcing | undefined;
+  readonly limits: Limits;
+}
+
+const OPEN_ORDERS_MAX = 100;
+
+/** Parses `PLA=25.00/kg`. */
+function materialPriceOf(text: string, currency: CurrencyFormat): MaterialPrice {
+  const [, name, price = "", unit = ""] = /^(.+)=([^/=]+?) ?\/ ?([^\d\s/=]+)$/.exec(text) ?? [];
+  if (name === undefined)
+    throw new InputError(`${text.replace("=", ": ")} is not a price per unit`, "Write 25.00/kg or 0.40/pcs.");
+  const one = parseMeasurement(`1${unit}`);
+  const stored = storageUnitOf(one.unit);
+  return { class: name, unit: stored, per: measurementIn(one, stored), price: parseMoney(price, currency) };
+}
+
+function countOf(text: string): number {
+  if (/^[1-9]\d*$/.test(text) && Number(text) <= OPEN_ORDERS_MAX) return Number(text);
+  throw new InputError(
+    `invalid count ${JSON.stringify(text)}`,
+    `Write a number from 1 to ${OPEN_ORDERS_MAX}.`,
+  );
+}
+
+async function ownFabricator(client: WorkflowClient, text: string): Promise<Id<"mach">> {
+  const me = await client.me();
+  const { id, record } = await resolve(client, machines, text, {
+    where: (it) => equalBytes(it.owner, me),
+    that: "of yours",
+  });
+  if (equalBytes(record.owner, me) && record.kind === "fabricator") return id;
+  throw new InputError(
+    `${text} is not one of your fabricators`,
+    "`touchmark machine list` shows your machines.",
+  );
+}
+
+type Parse<T> = (text: string) => T | Promise<T>;
+
+/** Reads values, and adds the file, line and key to their errors. */
+class Values {
+  private readonly fileName: string;
+  private readonly written: WrittenPolicy;
+
+  constructor(fileName: string, written: WrittenPolicy) {
+    this.fileName = fileName;
+    this.written = written;
+  }
+
+  async optionalList<T>(key: PolicyKey, parse: Parse<T>): Promise<readonly T[] | undefined> {
+    const value = this.written[key];
+    if (value === undefined) return undefined;
+    try {
+      return await Promise.all(value.items.map(parse));
+    } catch (error) {
+      if (error instanceof InputError || error instanceof ClientError)
+        error.message = `${value.source}: ${error.message}`;
+      throw error;
+    }
+  }
+
+  async list<T>(key: PolicyKey, parse: Parse<T>): Promise<readonly T[]> {
+    return (await this.optionalList(key, parse)) ?? this.missing(key);
+  }
+
+  async one<T>(key: PolicyKey, parse: Parse<T>, byDefault?: T): Promise<T> {
+    return (await this.optionalList(key, parse))?.[0] ?? byDefault ?? this.missing(key);
+  }
+
+  hasSection(name: string): boolean {
+    return Object.keys(this.written).some((it) => it.startsWith(`${name}.`));
+  }
+
+  private missing(key: PolicyKey): never {
+    throw new InputError(`${this.fileName}: ${key} is required`, exampleOf(key));
+  }
+}
+
+async function readSourcing(client: WorkflowClient, values: Values): Promise<Sourcing> {
+  const bidding = await values.one("sourcing.bidding", durationOf);
+  const delivery = await values.one("sourcing.delivery", (text) => {
+    if (durationOf(text) > bidding) return durationOf(text);
+    const message = `${text} is not longer than the ${durationToText(bidding)} of bidding`;
+    throw new InputError(message, "Allow time for bidding, and for the supplier's own lead time.");
+  });
+  return {
+    suppliers: await values.list("sourcing.suppliers", (it) => resolveParticipant(client, it)),
+    premiumBps: await values.one("sourcing.premium", parsePercent, 0),
+    ...{ bidding, delivery },
+  };
+}
+
+async function readLimits(values: Values, currency: CurrencyFormat): Promise<Limits> {
+  const perDay = await values.one("limits.per-day", (it) => parseMoney(it, currency));
+  const perOrder = await values.one("limits.per-order", (text) => {
+    if (parseMoney(text, currency) <= perDay) return parseMoney(text, currency);
+    throw new InputError(`${text} is above limits.per-day`, "Lower it, or raise the daily limit.");
+  });
+  return { perOrder, perDay, openOrders: await values.one("limits.open-orders", countOf) };
+}
+
+/** Parses a policy file, and resolves its names for the client's participant. */
+export async function readPolicy(
+  client: WorkflowClient,
+  fileName: string,
+  text: string,
+): Promise<AgentPolicy> {
+  const values = new Values(fileName, parsePolicyFile(fileName, text));
+  await requireOwnRole(client, "maker");
+  const currency = await values.one("currency", (it) => client.currency(it));
+  return {
+    currency: currency.code,
+    machines: await values.list("machines", (it) => ownFabricator(client, it)),
+    simulate: await values.one("simulate", (it) => oneOf(it, ["true", "false"]) === "true", false),
+    leadTime: await values.one("lead-time", durationOf),
+    buyers: await values.optionalList("buyers", (it) => resolveParticipant(client, it)),
+    designs: await values.optionalList(
+      "designs",
+      async (it) => (await resolve(client, designVersions, it)).id,
+    ),
+    pricing: {
+      perUnit: await values.one("pricing.per-unit", (it) => parseMoney(it, currency)),
+      marginBps: await values.one("pricing.margin", parsePercent),
+      materials: await values.list("pricing.materials", (it) => materialPriceOf(it, currency)),
+    },
+    sourcing: values.hasSection("sourcing") ? await readSourcing(client, values) : undefined,
+    limits: await readLimits(values, currency),
+  };
+}

@@ -1,0 +1,216 @@
+/** Gets the parts of an order, from suppliers or from the agent's own machines. */
+
+import { shortId } from "@touchmark/client";
+import {
+  Amount,
+  bytesToHex,
+  Duration,
+  equalBytes,
+  type Id,
+  idSchema,
+  idToText,
+  integer,
+  list,
+  tuple,
+} from "@touchmark/core";
+import {
+  JOB_UNITS_MAX,
+  jobs,
+  makerShare,
+  ORDER_UNITS_MAX,
+  type Order,
+  orders,
+  publicUnits,
+  units,
+} from "@touchmark/state";
+import { openJob } from "../production/jobs.ts";
+import { type Found, participantName } from "../records/names.ts";
+import { findRelated } from "../records/related.ts";
+import { WorkflowClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { isUsablePart, type OrderPart, unorderedParts } from "../trade/bills.ts";
+import { receiveOrder } from "../trade/order-delivery.ts";
+import { publishRfq } from "../trade/rfqs.ts";
+import type { Commitment } from "./commitments.ts";
+import { type AgentContext, purchaseOnce } from "./context.ts";
+import type { Sourcing } from "./policy.ts";
+import { Declined, estimate, type PartPlan, partCostsOf, rfqAmounts } from "./pricing.ts";
+import { chooseLots, freeMachine, logBooking, runJob } from "./workshop.ts";
+
+/** The RFQs for a part that the agent cannot make. For other parts it publishes one. */
+const RFQ_ATTEMPTS_MAX = 3;
+const PLAN_IDS_MAX = 256;
+
+const rfqPlan = tuple({
+  qty: integer(1, ORDER_UNITS_MAX),
+  maxUnitPrice: Amount.schema,
+  suppliers: list(idSchema("acct"), 1, PLAN_IDS_MAX),
+  bidding: Duration.schema,
+  delivery: Duration.schema,
+});
+
+const jobPlan = tuple({
+  qty: integer(1, JOB_UNITS_MAX),
+  machine: idSchema("mach"),
+  lots: list(idSchema("lot"), 0, PLAN_IDS_MAX),
+});
+
+/** Accepts and pays the sub-orders that the policy's suppliers have shipped. */
+export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[]): Promise<void> {
+  const { client, policy } = ctx;
+  for (const { title, subOrders } of parts)
+    for (const { order, details } of subOrders) {
+      if (order === undefined || (details?.status !== "SHIPPED" && details?.status !== "DELIVERED")) continue;
+      const { terms, units: shipped } = await client.require(orders, order);
+      const name = `sub-order ${shortId("ordr", order)}`;
+      if (!policy.sourcing?.suppliers.some((it) => equalBytes(it, terms.maker)))
+        throw new Declined(`a person must receive ${name}, because its maker is not one of the suppliers`);
+      for (const unit of shipped)
+        if ((await client.get(publicUnits, unit))?.quality === "FAIL")
+          throw new Declined(`a person must dispute ${name}, because a part has failed its inspection`);
+      await receiveOrder(client, { order, chips: [] });
+      const paid = await client.money(terms.qty * terms.unitPrice, terms.currency);
+      ctx.log(
+        "receive",
+        `Received ${terms.qty} × ${title} from ${await participantName(client, terms.maker)} for ${paid}`,
+      );
+    }
+}
+
+async function requestQuotes(
+  ctx: AgentContext,
+  parent: Id<"ordr">,
+  part: OrderPart,
+  wanted: Sourcing & { readonly maxUnitPrice: Amount },
+): Promise<void> {
+  const { version, title, subOrders } = part;
+  const { currency } = ctx.policy;
+  await purchaseOnce(ctx, {
+    key: `rfq ${bytesToHex(parent)} ${bytesToHex(version)} ${subOrders.length}`,
+    schema: rfqPlan,
+    plan: () => ({ ...wanted, qty: unorderedParts(part) }),
+    async perform(client, { qty, maxUnitPrice, suppliers, bidding, delivery }) {
+      const { bond, arbiterFee } = rfqAmounts(maxUnitPrice, qty);
+      const { rfq } = await publishRfq(client, {
+        ...{ parent, version, qty, currency, maxUnitPrice, closesIn: bidding, dueIn: delivery },
+        bidding: { kind: "open" },
+        eligibility: { invited: suppliers },
+        // Without a grace period, a supplier that fails leaves the lead time for making the part.
+        terms: { bond, arbiterFee, lateMax: Duration.of(0n) },
+      });
+      const price = await client.money(maxUnitPrice, currency);
+      ctx.log(
+        "source",
+        `Requested quotes for ${qty} × ${title} at up to ${price} each as ${shortId("rfq", rfq)}`,
+      );
+    },
+  });
+}
+
+/** The designer can raise the royalty after the agent has checked its limits. */
+function withRoyaltyLimit({ options }: WorkflowClient, max: Amount): WorkflowClient {
+  return new WorkflowClient({
+    ...options,
+    review({ ops }) {
+      for (const it of ops)
+        if (
+          it.kind === "job.open" &&
+          it.purpose.kind === "stock" &&
+          (it.purpose.maxPerUnit ?? Number.POSITIVE_INFINITY) > max
+        )
+          throw new Declined("the royalty of a part has just changed");
+      return Promise.resolve(undefined);
+    },
+  });
+}
+
+async function makePart(ctx: AgentContext, own: Commitment, part: OrderPart, { record }: PartPlan) {
+  const { version, title } = part;
+  const machine = await freeMachine(ctx);
+  const qty = unorderedParts(part);
+  const opened = await purchaseOnce(ctx, {
+    key: `job ${own.order && bytesToHex(own.order)} ${bytesToHex(version)}`,
+    schema: jobPlan,
+    async plan() {
+      if (machine === undefined) throw new Declined("all machines are busy");
+      return { qty, machine, lots: await chooseLots(ctx, [{ record, qty }]) };
+    },
+    perform: async (client, plan) => ({
+      ...plan,
+      ...(await openJob(withRoyaltyLimit(client, record.price), {
+        ...plan,
+        purpose: { kind: "stock", version },
+      })),
+    }),
+  });
+  await ctx.commitments.change(own, { jobs: [...own.jobs, { version, job: opened.job }] });
+  await logBooking(ctx, opened.job, opened.machine, `${opened.qty} × ${title}`);
+}
+
+/** Runs the jobs that make parts, and orders or starts to make each part that nothing covers. Returns whether there was one. */
+export async function sourceParts(
+  ctx: AgentContext,
+  { id, record: { terms } }: Found<"ordr", Order>,
+  own: Commitment,
+  parts: readonly OrderPart[],
+): Promise<boolean> {
+  const { client, policy, commitments } = ctx;
+  for (const { job } of own.jobs) await runJob(ctx, { id: job, record: await client.require(jobs, job) });
+  // A node that hides a sub-order must not make the agent buy its parts again.
+  if (parts.some((part) => part.subOrders.some((it) => it.details === undefined)))
+    throw new Declined("the node does not show one of the sub-orders");
+  const uncovered = parts.filter(
+    (part) => unorderedParts(part) > 0 && !own.jobs.some((it) => equalBytes(it.version, part.version)),
+  );
+  if (uncovered.length === 0) return false;
+  // The royalties of the parts can have risen since the bid.
+  const plan = await estimate(client, policy, terms.version);
+  const costs = partCostsOf(policy, plan, terms.qty);
+  await commitments.reserveParts(own, { costs, bond: terms.bond, earned: makerShare(terms) }, client.now());
+  for (const wanted of plan.parts) {
+    const part = uncovered.find((it) => equalBytes(it.version, wanted.version));
+    if (part === undefined) continue;
+    if (policy.sourcing !== undefined && part.subOrders.length < (wanted.isAssembly ? RFQ_ATTEMPTS_MAX : 1))
+      await requestQuotes(ctx, id, part, { ...policy.sourcing, maxUnitPrice: wanted.budget });
+    else if (wanted.isAssembly) throw new Declined(`a person must find a supplier for ${part.title}`);
+    else {
+      await makePart(ctx, own, part, wanted);
+      // The next part needs the updated commitment, and usually the same machine.
+      break;
+    }
+  }
+  return true;
+}
+
+/** The parts that were bought or made for the order. Undefined until they cover all that is not installed. */
+export async function partsInHand(
+  { client, me }: AgentContext,
+  own: Commitment,
+  parts: readonly OrderPart[],
+): Promise<readonly Id<"unit">[] | undefined> {
+  if (parts.some((part) => part.subOrders.some((it) => it.details?.isOpen))) return undefined;
+  const found: Id<"unit">[] = [];
+  for (const { version, title, needed, installed, subOrders } of parts) {
+    const usable: Id<"unit">[] = [];
+    for (const { order } of subOrders)
+      for (const unit of order === undefined ? [] : (await client.require(orders, order)).units) {
+        const record = await getIfReadable(client, units, unit);
+        if (record !== undefined && isUsablePart(record, me)) usable.push(unit);
+      }
+    for (const { job } of own.jobs.filter((it) => equalBytes(it.version, version))) {
+      const { status } = await client.require(jobs, job);
+      if (status === "OPEN" || status === "RUNNING") return undefined;
+      const made = await findRelated(
+        client,
+        units,
+        idToText("job", job),
+        (it) => equalBytes(it.job, job) && isUsablePart(it, me),
+      );
+      usable.push(...made.map((it) => it.id));
+    }
+    if (installed + usable.length < needed)
+      throw new Declined(`a person must replace ${needed - installed - usable.length} × ${title}`);
+    found.push(...usable);
+  }
+  return found;
+}

@@ -1,0 +1,3 @@
+export * from "./certificates.ts";
+export * from "./programmes.ts";
+export * from "./standards.ts";

@@ -1,0 +1,153 @@
+/**
+ * N-462: an invitation holds a channel's genesis, and for each invited node the ledger secret and the peers,
+ * encrypted to that node. It needs no signature: the main chain records the genesis digest, and the genesis
+ * records the secret's digest.
+ */
+
+import type { EncryptionKeyPair } from "@touchmark/client";
+import { decryptBytes, encryptBytes, InputError, trustGenesis } from "@touchmark/client";
+import {
+  binary,
+  decode,
+  encode,
+  equalBytes,
+  fromJson,
+  type Id,
+  isRejection,
+  type Json,
+  list,
+  portableHasher,
+  toJson,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import {
+  type ChannelRegistration,
+  chainIdOf,
+  channelIdOf,
+  encryptionKeySchema,
+  type GenesisBody,
+  type GenesisChannel,
+  genesisDigest,
+  genesisSchema,
+  isSecretOf,
+  LEDGER_SECRET_BYTES,
+  type LedgerSecret,
+  registrationOf,
+  toLedgerSecret,
+} from "@touchmark/state";
+import { peerAddress } from "./request.ts";
+
+const KEY_BYTES = 32;
+/** L-19: validators and joiners. */
+const NODES_MAX = 64;
+const ADDRESSES_MAX = 8;
+const ENVELOPE_BYTES_MAX = 256 * 1024;
+
+export const channelPeers = list(
+  tuple({ key: binary(KEY_BYTES), addresses: list(peerAddress, 1, ADDRESSES_MAX) }),
+  0,
+  NODES_MAX,
+);
+export type ChannelPeers = ValueOf<typeof channelPeers>;
+
+const envelopeContent = tuple({ secret: binary(LEDGER_SECRET_BYTES), peers: channelPeers });
+const envelopeList = list(
+  tuple({ recipient: encryptionKeySchema, ciphertext: binary(1, ENVELOPE_BYTES_MAX) }),
+  1,
+  NODES_MAX,
+);
+const invitationFile = tuple({ genesis: genesisSchema, envelopes: envelopeList });
+
+/** What a node needs, besides the genesis and its own keys. */
+export interface ChannelAccess {
+  readonly secret: LedgerSecret;
+  readonly peers: ChannelPeers;
+}
+
+/** A valid channel genesis, and the values derived from it. It has not been compared with the main chain. */
+export interface ChannelGenesis {
+  /** The contents of genesis.json. */
+  readonly json: Json;
+  readonly body: GenesisBody;
+  readonly terms: GenesisChannel;
+  readonly mainChainId: string;
+  readonly id: Id<"chan">;
+  readonly registration: ChannelRegistration;
+}
+
+export interface ChannelInvitation {
+  readonly genesis: ChannelGenesis;
+  readonly envelopes: ValueOf<typeof envelopeList>;
+}
+
+const ASK_AGAIN =
+  "Ask a member for the file that `touchmark channel create` or `touchmark channel add` wrote.";
+
+/** Undefined unless the file is the genesis of a channel. Its signatures are not checked. */
+export function channelGenesisOf(json: Json): ChannelGenesis | undefined {
+  const genesis = fromJson(genesisSchema, json);
+  if (isRejection(genesis) || genesis.body.channel === undefined) return undefined;
+  const { body } = genesis;
+  const terms = genesis.body.channel;
+  const mainChainId = chainIdOf(terms.main.name, terms.main.genesis);
+  const registration = registrationOf(body, terms, genesisDigest({ hasher: portableHasher }, body));
+  const id = channelIdOf({ hasher: portableHasher, chainId: mainChainId }, registration);
+  return { json, body, terms, mainChainId, id, registration };
+}
+
+/** Returns the contents of an invitation file for the nodes with these encryption keys. */
+export async function sealInvitation(
+  genesis: Json,
+  access: ChannelAccess,
+  recipients: readonly Uint8Array[],
+): Promise<Json> {
+  const plaintext = encode(envelopeContent, access);
+  const envelopes = await Promise.all(
+    recipients.map(async (recipient) => ({
+      recipient,
+      ciphertext: await encryptBytes(plaintext, recipient),
+    })),
+  );
+  return { genesis, envelopes: toJson(envelopeList, envelopes) };
+}
+
+export function parseInvitation(json: unknown): ChannelInvitation {
+  const file = fromJson(invitationFile, json);
+  if (isRejection(file)) throw new InputError(`this is not a channel invitation (${file})`, ASK_AGAIN);
+  const genesis = channelGenesisOf(toJson(genesisSchema, file.genesis));
+  if (genesis === undefined) throw new InputError("the invitation's genesis is not a channel's", ASK_AGAIN);
+  trustGenesis(genesis.json);
+  return { genesis, envelopes: file.envelopes };
+}
+
+/** Decrypts the ledger secret and the peers with one of a node's encryption keys. */
+export async function openInvitation(
+  { genesis, envelopes }: ChannelInvitation,
+  keys: readonly EncryptionKeyPair[],
+): Promise<ChannelAccess> {
+  for (const key of keys) {
+    const envelope = envelopes.find((it) => equalBytes(it.recipient, key.publicKey));
+    if (envelope === undefined) continue;
+    const plaintext = await decryptBytes(envelope.ciphertext, key);
+    const content = plaintext && decode(envelopeContent, plaintext);
+    if (content === undefined || isRejection(content))
+      throw new InputError(
+        "the encrypted part of the invitation is damaged",
+        ASK_AGAIN,
+        "INVITATION_INVALID",
+      );
+    const secret = toLedgerSecret(content.secret);
+    if (isSecretOf(portableHasher, genesis.body, secret)) return { secret, peers: content.peers };
+    throw new InputError(
+      "the invitation's ledger secret does not match its genesis",
+      ASK_AGAIN,
+      "INVITATION_INVALID",
+    );
+  }
+  throw new InputError(
+    "the invitation is not addressed to your node's keys",
+    `Use the home in which you made your request, or send a new one from \`touchmark channel join ${genesis.body.name}\`.`,
+    "INVITATION_INVALID",
+  );
+}

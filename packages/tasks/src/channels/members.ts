@@ -1,0 +1,174 @@
+/** Adds and removes a channel's members. Every member makes the same call, in the channel. */
+
+import { InputError } from "@touchmark/client";
+import { bytesToHex, encode, equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  type Action,
+  actionSchema,
+  type ChannelLink,
+  channelLink,
+  keys,
+  openProposalKey,
+  openProposals,
+  participants,
+  proposals,
+  SINGLETON_KEY,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
+import {
+  openProposal,
+  type Tally,
+  tallyProposal,
+  voteOnProposal,
+  waitForProposal,
+} from "../governance/proposals.ts";
+import { participantName } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { FAULT_TOLERANT_MEMBERS_MIN } from "./join.ts";
+import { type ChannelRequest, memberRequestOf } from "./request.ts";
+
+export type MembershipChange =
+  | { readonly kind: "done" }
+  | { readonly kind: "voting"; readonly proposal: Id<"prop">; readonly tally: Tally };
+
+/** The request is from a member that has a new node, which is to replace the validator with this key. */
+export interface NodeReplacement {
+  readonly kind: "replacement";
+  readonly replaces: Uint8Array;
+}
+
+async function membersOf(channel: WorkflowClient): Promise<ChannelLink["members"]> {
+  const link = await channel.get(channelLink, SINGLETON_KEY);
+  if (link !== undefined) return link.members;
+  throw new InputError(
+    `${channel.chainId} is not a channel`,
+    "See `touchmark channel list`.",
+    "CHANNEL_ONLY",
+  );
+}
+
+/** `request` is from `verifyChannelRequest`. Invite the organisation only if the result is not `voting`. */
+export async function addChannelMember(
+  channel: WorkflowClient,
+  request: ChannelRequest,
+): Promise<MembershipChange | NodeReplacement> {
+  const { node, account } = request;
+  if (node === undefined)
+    throw new InputError(
+      "this is a guest's request, and guests can be added only when a channel is created",
+      "A registrar of the channel can register the guest with `touchmark participant approve`.",
+    );
+  const member = (await membersOf(channel)).find((it) => equalBytes(it.account, account) && !it.isRemoved);
+  const validator = await channel.get(validators, node.key);
+  const isAdmitted = member && validator && equalBytes(validator.participant, member.participant);
+  if (isAdmitted && validator.status !== "LEAVING") return { kind: "done" };
+  if ((await channel.get(keys, node.key)) !== undefined)
+    throw new InputError(
+      "the node key in this request has been used in the channel before",
+      `The organisation must run \`touchmark recover key --channel ${request.channel}\`, and send a new request.`,
+      "KEY_USED",
+    );
+  if (member !== undefined) {
+    await requireChannelKey(channel, member.participant, request);
+    return await confirmReplacement(channel, member.participant, node.key);
+  }
+  const { memberProof: proof, validatorProof } = node;
+  return await support(channel, {
+    kind: "member.add",
+    request: memberRequestOf(request, node),
+    proof,
+    validatorProof,
+  });
+}
+
+/** No vote follows, so control of the main-chain account alone must not give access to the ledger. */
+async function requireChannelKey(
+  channel: WorkflowClient,
+  participant: Id<"acct">,
+  request: ChannelRequest,
+): Promise<void> {
+  const { key, status } = await channel.require(participants, participant);
+  const name = await participantName(channel, participant);
+  if (!equalBytes(key, request.participant.key))
+    throw new InputError(
+      `the request is not signed with the key that ${name} has in the channel`,
+      `If ${name} has replaced its key on the main chain, it must first run \`touchmark participant rotate --channel ${request.channel}\`.`,
+      "KEY_MISMATCH",
+    );
+  if (status !== "VERIFIED")
+    throw new InputError(
+      `${name} is ${status} in the channel`,
+      "Repeat the command after it has been reinstated.",
+      "WRONG_STATUS",
+    );
+}
+
+async function confirmReplacement(
+  channel: WorkflowClient,
+  participant: Id<"acct">,
+  newKey: Uint8Array,
+): Promise<NodeReplacement> {
+  const name = await participantName(channel, participant);
+  for (const key of (await channel.get(validatorSet, SINGLETON_KEY))?.current ?? []) {
+    const record = await channel.get(validators, key);
+    if (record?.status !== "ACTIVE" || !equalBytes(record.participant, participant)) continue;
+    await channel.confirm({
+      title: `Let a new node of the member ${name} connect to yours`,
+      lines: [{ label: "New key", value: bytesToHex(newKey) }],
+      notes: ["The new node receives the whole ledger. No vote is needed."],
+    });
+    return { kind: "replacement", replaces: key };
+  }
+  throw new InputError(
+    `${name} is a member, but has no active validator to replace`,
+    "Remove the member with `touchmark channel remove`, and add it again.",
+    "WRONG_STATUS",
+  );
+}
+
+/** `id` is the member's participant in the channel, or its main-chain account. */
+export async function removeChannelMember(
+  channel: WorkflowClient,
+  id: Id<"acct">,
+): Promise<MembershipChange> {
+  const members = await membersOf(channel);
+  const member = members.find((it) => equalBytes(it.participant, id) || equalBytes(it.account, id));
+  if (member === undefined) {
+    const message = `${await participantName(channel, id)} is not a member of the channel`;
+    throw new InputError(message, "`touchmark channel show` lists the members.", "NOT_A_MEMBER");
+  }
+  if (member.isRemoved) return { kind: "done" };
+  if (members.filter((it) => !it.isRemoved).length === FAULT_TOLERANT_MEMBERS_MIN)
+    channel.warn(
+      "With three members, the channel stops while any node is down, and for good if one loses its disk.",
+    );
+  return await support(channel, { kind: "member.remove", participant: member.participant });
+}
+
+/** Opens the proposal, or votes for it if it is open. Waits for its execution if it has passed. */
+async function support(channel: WorkflowClient, action: Action): Promise<MembershipChange> {
+  const pending = await channel.get(openProposals, openProposalKey(action));
+  if (pending !== undefined) await voteFor(channel, pending, action);
+  const proposal = pending ?? (await openProposal(channel, { action })).proposal;
+  const record = await waitForProposal(channel, proposal);
+  if (record.status === "EXECUTED") return { kind: "done" };
+  if (record.status === "OPEN")
+    return { kind: "voting", proposal, tally: await tallyProposal(channel, record) };
+  const message = `the proposal ${idToText("prop", proposal)} is ${record.status}`;
+  throw new InputError(message, "Repeat the command to open a new proposal.", "WRONG_STATUS");
+}
+
+async function voteFor(channel: WorkflowClient, proposal: Id<"prop">, action: Action): Promise<void> {
+  const record = await channel.require(proposals, proposal);
+  // Proposals are keyed by account, so another member could have opened one with other keys for that account.
+  if (!equalBytes(encode(actionSchema, record.action), encode(actionSchema, action)))
+    throw new InputError(
+      "the members are voting on a different request for this account",
+      `See \`touchmark proposal show ${idToText("prop", proposal)}\`. Vote against it if it is not the right one.`,
+      "DUPLICATE",
+    );
+  const me = await channel.me();
+  const hasVoted = record.votes.some((it) => it.approves && equalBytes(it.participant, me));
+  if (record.status === "OPEN" && !hasVoted) await voteOnProposal(channel, { proposal, approves: true });
+}

@@ -1,0 +1,148 @@
+/** Dividing the pool of a closed channel (H-13). */
+
+import { formatMoney, InputError, ignoreDenial, op, timeToText } from "@touchmark/client";
+import { equalBytes, type Id } from "@touchmark/core";
+import {
+  type Channel,
+  type ChannelPayouts,
+  channels,
+  payoutProposals,
+  payoutsByDeposits,
+} from "@touchmark/state";
+import { requireActingAs } from "../records/checks.ts";
+import { participantName } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { requireChannelStatus } from "./closing.ts";
+import { channelRole } from "./lookup.ts";
+import { lastStateOf, readPoolClaims } from "./pool-claims.ts";
+import { type ChannelPoolSummary, readChannelPools } from "./summary.ts";
+
+export type PoolDivision =
+  | { readonly by: "amounts"; readonly payouts: ChannelPayouts }
+  /** The same as this member's proposal. */
+  | { readonly by: "proposal"; readonly member: Id<"acct"> }
+  /** In proportion to net deposits. */
+  | { readonly by: "deposits" }
+  /** In proportion to the money that each member has in the channel. */
+  | { readonly by: "balances"; readonly client: WorkflowClient };
+
+interface Subject {
+  readonly main: WorkflowClient;
+  readonly id: Id<"chan">;
+  readonly record: Channel;
+  readonly pools: readonly ChannelPoolSummary[];
+}
+
+/** A member proposes a division, and the arbiter rules on one. Returns the channel's record afterwards. */
+export async function settleChannel(
+  main: WorkflowClient,
+  { channel: id, division }: { readonly channel: Id<"chan">; readonly division: PoolDivision },
+): Promise<Channel> {
+  const input = { id, division: division.by === "balances" ? division.by : division };
+  await main.submit("channel.settle", input, async () => {
+    const record = await main.require(channels, id);
+    requireChannelStatus(record, "CLOSED");
+    const isRuling = await isArbiter(main, record);
+    const subject = { main, id, record, pools: await readChannelPools(main, id, record) };
+    const payouts = (await payoutsOf(subject, division)).filter((it) => it.amount > 0);
+    await requireWholePool(subject, payouts);
+    const lines = payouts.map(async ({ account, amount, currency }) =>
+      moneyLine(main, await participantName(main, account), amount, currency),
+    );
+    await main.confirm({
+      title: `${isRuling ? "Rule on" : "Agree to"} this division of the pool of channel ${record.name}`,
+      lines: await Promise.all(lines),
+      notes: [
+        `The pool is paid out ${isRuling ? "at once" : "when every member agrees"}. This cannot be undone.`,
+      ],
+    });
+    return op(isRuling ? "channel.rule" : "channel.settle", { channel: id, payouts });
+  });
+  return await main.require(channels, id);
+}
+
+/** Throws unless the caller may divide the pool now. */
+async function isArbiter(main: WorkflowClient, record: Channel): Promise<boolean> {
+  const parties = [...record.members.map((it) => it.account), record.arbiter];
+  await requireActingAs(main, parties, `divide the pool of channel ${record.name}`);
+  if (channelRole(record, await main.me()) === "member") return false;
+  const agreeBy = record.closure?.agreeBy;
+  if (agreeBy === undefined || main.now() > agreeBy) return true;
+  throw new InputError(
+    "the members still have time to agree",
+    `As the arbiter, you can rule after ${formatDeadline(agreeBy)}.`,
+    "STILL_WAITING",
+  );
+}
+
+async function payoutsOf(subject: Subject, division: PoolDivision): Promise<ChannelPayouts> {
+  const { main, id, record, pools } = subject;
+  if (division.by === "amounts") return division.payouts;
+  if (division.by === "deposits") return pools.flatMap((it) => payoutsByDeposits(it.currency.code, it));
+  if (division.by === "balances") return await payoutsByBalances(subject, division.client);
+  const proposal = await main.get(payoutProposals, { channel: id, account: division.member });
+  if (proposal !== undefined) return proposal;
+  throw new InputError(
+    `${await participantName(main, division.member)} has not proposed a division`,
+    `\`touchmark channel show ${record.name}\` lists the proposals.`,
+    "NOT_FOUND",
+  );
+}
+
+async function payoutsByBalances({ main, id, record, pools }: Subject, client: WorkflowClient) {
+  const channel = await lastStateOf(client);
+  if (!client.light.isFresh(channel.time))
+    main.warn(
+      `The balances are from a block of ${timeToText(channel.time)}. Check with another member that the channel has no later block.`,
+    );
+  const denied = (error: unknown) => {
+    ignoreDenial(error);
+    throw new InputError(
+      "the channel's node shows other members' balances only to its operator",
+      `Run \`touchmark admin api-key issue NAME --channel ${record.name}\`, save the key in a file, and pass it with --channel-api-key-file.`,
+      "ACCESS_DENIED",
+    );
+  };
+  const payouts: ChannelPayouts[number][] = [];
+  for (const { currency, amount } of pools.filter((it) => it.amount > 0)) {
+    const all = await readPoolClaims({ main, channel }, id, { currency: currency.code, amount }).catch(
+      denied,
+    );
+    const claims = all.filter((it) => it.net > 0 && channelRole(record, it.account)?.endsWith("member"));
+    const total = claims.reduce((sum, it) => sum + it.net, 0);
+    const [owned, pool] = [total, amount].map((it) => formatMoney(it, currency));
+    if (total === 0)
+      throw new InputError(`no member has ${currency.code} in the channel`, `Divide the ${pool} with --pay.`);
+    if (total !== amount)
+      main.warn(
+        `The members have ${owned} in the channel, but the pool is ${pool}. It is divided in proportion. Other participants of the channel cannot be paid from the pool.`,
+      );
+    payouts.push(...payoutsByDeposits(currency.code, { amount, deposits: claims }));
+  }
+  return payouts;
+}
+
+async function requireWholePool({ main, record, pools }: Subject, payouts: ChannelPayouts): Promise<void> {
+  const invalid = (message: string, advice: string) => new InputError(message, advice, "PAYOUTS_INVALID");
+  for (const [at, { account, currency }] of payouts.entries()) {
+    const name = await participantName(main, account);
+    if (!record.accounts.some((it) => equalBytes(it, account)))
+      throw invalid(`${name} has never been a member of the channel`, "Pay only current and former members.");
+    if (!pools.some((it) => it.currency.code === currency))
+      throw invalid(`the channel has no ${currency} pool`, "Use the channel's currencies.");
+    if (payouts.slice(0, at).some((it) => it.currency === currency && equalBytes(it.account, account)))
+      throw invalid(
+        `${name} is listed twice for ${currency}`,
+        "Give one amount for each member and currency.",
+      );
+  }
+  for (const { currency, amount } of pools) {
+    const total = payouts.reduce((sum, it) => (it.currency === currency.code ? sum + it.amount : sum), 0);
+    if (total !== amount)
+      throw invalid(
+        `the amounts add up to ${formatMoney(total, currency)}, but the pool is ${formatMoney(amount, currency)}`,
+        "Divide the whole pool of each currency.",
+      );
+  }
+}

@@ -1,0 +1,181 @@
+/** Challenges the chips of seals, to check them, to activate them or to prove receipt. */
+
+import {
+  type Authenticity,
+  type ChipChallenge,
+  InputError,
+  proveSeal,
+  type SealChip,
+  TransactionError,
+  verifyAuthenticity,
+} from "@touchmark/client";
+import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  type Op,
+  type ProofPurpose,
+  type PublicSeal,
+  publicSeals,
+  publicUnits,
+  sealSlots,
+  seals,
+} from "@touchmark/state";
+import { batchesOf } from "../runtime/batches.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { StepReceipt } from "../runtime/receipt.ts";
+import type { Run } from "../runtime/run.ts";
+
+/** SE-4: the response came too late, or another scan overtook it. A new challenge decides. */
+const LATE_CODES: readonly string[] = ["CHALLENGE_EXPIRED", "CHALLENGE_USED", "COUNTER_STALE"];
+const WRONG_CHIP_CODES: readonly string[] = [
+  "PROOF_INVALID",
+  "PROFILE_MISMATCH",
+  "PURPOSE_MISMATCH",
+  "RESPONSE_REPLAYED",
+  "RESPONSE_MALLEATED",
+];
+const NONCE_BYTES = 16;
+
+/** Whether a refusal of `seal.prove` is about the chip's response, and not about the sender or the seal. */
+export function isChipRefusal(code: string): boolean {
+  return LATE_CODES.includes(code) || WRONG_CHIP_CODES.includes(code);
+}
+
+export interface UnitSeal {
+  readonly seal: Id<"seal">;
+  readonly record: PublicSeal;
+  /** The serial number of the seal's unit. */
+  readonly serial: string;
+}
+
+/** The seals that are attached to these units. */
+export async function sealsOnUnits(
+  client: Pick<WorkflowClient, "get">,
+  units: readonly Id<"unit">[],
+): Promise<readonly UnitSeal[]> {
+  const found: UnitSeal[] = [];
+  for (const unit of units) {
+    const slots = (await client.get(sealSlots, unit)) ?? [];
+    const serial = slots.length === 0 ? "" : ((await client.get(publicUnits, unit))?.serial ?? "");
+    for (const { seal } of slots) {
+      const record = await client.get(publicSeals, seal);
+      if (record !== undefined) found.push({ seal, record, serial });
+    }
+  }
+  return found;
+}
+
+/** Picks a seal's chip by its UID. Only the chip's response shows that it is genuine. */
+export function chipOf({ record, serial }: UnitSeal, chips: readonly SealChip[]): SealChip {
+  const chip = chips.find((it) => equalBytes(it.uid, record.uid));
+  if (chip !== undefined) return chip;
+  throw new InputError(
+    `no chip was found for the seal of ${serial} (UID ${bytesToHex(record.uid)})`,
+    record.profile === "attested"
+      ? "This chip is checked by its verifiers. Tap it with a phone, or run `touchmark ntag check URL`."
+      : "Copy its file to the `chips` directory in your home, or pass --chip FILE.",
+    "NOT_FOUND",
+  );
+}
+
+interface Scan {
+  readonly seal: Id<"seal">;
+  readonly chip: SealChip;
+}
+
+async function submitScans(
+  client: WorkflowClient,
+  run: Run,
+  scans: readonly Scan[],
+  purpose: ProofPurpose,
+): Promise<StepReceipt> {
+  const build = async () => {
+    const by = await client.me();
+    // Unlock the key first, because a challenge expires while a passphrase prompt waits.
+    await client.signer();
+    const { height, blockHash: block } = (await client.light.readHead()).header;
+    const ops: Op[] = [];
+    for (const { seal, chip } of scans)
+      ops.push(await proveSeal(client.chainId, chip, { seal, height, block, by, purpose }));
+    return ops;
+  };
+  const step = `scan ${purpose.kind} ${scans.map((it) => bytesToHex(it.seal))}`;
+  return await run.submit(step, build).catch((error: unknown) => {
+    if (error instanceof TransactionError && LATE_CODES.includes(error.code)) return run.submit(step, build);
+    throw error;
+  });
+}
+
+function requireSound(found: readonly UnitSeal[]): void {
+  const bad = found.find(({ record }) => record.status === "SUSPECT" || record.status === "TAMPERED");
+  if (bad?.record.unit === undefined) return;
+  const problem = bad.record.status === "SUSPECT" ? "is a suspected clone" : "was tampered with";
+  throw new InputError(
+    `the seal of ${bad.serial} ${problem}`,
+    `Do not accept the item as genuine. Its passport and \`touchmark unit verify ${idToText("unit", bad.record.unit)}\` have the details.`,
+    "NOT_GENUINE",
+  );
+}
+
+async function isScanDue(client: WorkflowClient, { seal, record }: UnitSeal, purpose: ProofPurpose) {
+  if (record.profile === "attested") return false;
+  if (record.status !== (purpose.kind === "activate" ? "BOUND" : "ACTIVE")) return false;
+  if (purpose.kind !== "receive") return true;
+  const { receivedFor } = await client.require(seals, seal);
+  return receivedFor === undefined || !equalBytes(receivedFor, purpose.order);
+}
+
+export interface ScanSealsInput {
+  readonly units: readonly Id<"unit">[];
+  readonly purpose: ProofPurpose;
+  /** The chips within reach. Those of other seals are ignored. */
+  readonly chips: readonly SealChip[];
+}
+
+/**
+ * Scans every seal of the units that still needs this proof, as steps of `run`, and returns those seals. For
+ * a receipt, it first activates the seals that wait for the buyer. Throws NOT_GENUINE if a seal is cloned or
+ * tampered with, because the ledger records such a response as a successful transaction.
+ */
+export async function scanSeals(
+  client: WorkflowClient,
+  run: Run,
+  { units, purpose, chips }: ScanSealsInput,
+): Promise<readonly Id<"seal">[]> {
+  if (purpose.kind === "receive")
+    await scanSeals(client, run, { units, purpose: { kind: "activate" }, chips });
+  const found = await sealsOnUnits(client, units);
+  requireSound(found);
+  const scans: Scan[] = [];
+  for (const it of found)
+    if (await isScanDue(client, it, purpose)) scans.push({ seal: it.seal, chip: chipOf(it, chips) });
+  if (scans.length === 0) return [];
+  client.progress({ message: "Scanning the seals" });
+  for (const batch of batchesOf(scans)) await submitScans(client, run, batch, purpose);
+  requireSound(await sealsOnUnits(client, units));
+  return scans.map((it) => it.seal);
+}
+
+async function challengeSeal(client: WorkflowClient, scan: Scan): Promise<ChipChallenge> {
+  // N-162: a scan is never resumed, because the earlier attempt may have scanned another item.
+  const nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
+  try {
+    const { height } = await client.run("seal.scan", nonce, (run) =>
+      submitScans(client, run, [scan], { kind: "check" }),
+    );
+    return { kind: "executed", height };
+  } catch (error) {
+    if (!(error instanceof TransactionError) || !isChipRefusal(error.code)) throw error;
+    return { kind: "failed", detail: `${error.code}: ${error.message}` };
+  }
+}
+
+/** N-162: challenges one chip and checks its unit. Accept the item only if the result has `isPresent`. */
+export async function checkSeal(client: WorkflowClient, scan: Scan): Promise<Authenticity> {
+  // Only an active seal can be challenged. The result then gives the seal's status as its reason.
+  if ((await client.get(publicSeals, scan.seal))?.status !== "ACTIVE") {
+    const authenticity = await verifyAuthenticity(client.light, { seal: scan.seal });
+    if (authenticity.result !== "genuine") return authenticity;
+  }
+  const challenge = await challengeSeal(client, scan);
+  return await verifyAuthenticity(client.light, { seal: scan.seal, challenge });
+}

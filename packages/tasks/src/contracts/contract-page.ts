@@ -1,0 +1,204 @@
+/** A service contract, its statements and its next step, from proven records. */
+import {
+  type ContractStep,
+  durationInWords,
+  FAULT_TEXT,
+  isUnrepaired,
+  nextContractStep,
+  shortId,
+  verifyAuthenticity,
+} from "@touchmark/client";
+import { equalBytes, type Id, type Nanos, ZERO_DIGEST } from "@touchmark/core";
+import {
+  type Contract,
+  type ContractAccount,
+  type ContractOutcome,
+  type ContractStatement,
+  type ContractTerms,
+  contractReadingOf,
+  contractStatements,
+  contracts,
+  fileDigests,
+  periodEnd,
+  publicUnits,
+  rightsOfUse,
+  spreadUsage,
+  unreadReserve,
+} from "@touchmark/state";
+import { participantName } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import { readUnitUsage } from "../service/meters.ts";
+import type { ListedDocument } from "../trade/listed-documents.ts";
+
+/** Each statement needs a proof. */
+export const STATEMENTS_PAGE = 24;
+
+export const CLOSING_TEXTS: Readonly<Record<ContractOutcome["reason"], string>> = {
+  accepted: "The provider accepted the return.",
+  unanswered: "The provider did not dispute the return in time.",
+  ruled: "The arbiter ruled.",
+  undecided: "The arbiter did not rule in time.",
+  refunded: "A fault in the ledger blocked the contract, and the validators voted to refund it.",
+};
+
+/** One sentence for each term that affects who gets the money. */
+export async function describeContractTerms(
+  client: WorkflowClient,
+  terms: ContractTerms,
+): Promise<readonly string[]> {
+  const { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit, periods } = terms;
+  const money = (amount: number) => client.money(amount, terms.currency);
+  const fixed = periodPrice === 0 ? "" : `${await money(periodPrice)} plus `;
+  const fee = terms.arbiterFee === 0 ? "" : ` The losing party pays ${await money(terms.arbiterFee)}.`;
+  const sentences = [
+    `The term is ${periods} × ${durationInWords(terms.period)}.`,
+    meter === undefined
+      ? `Each period costs ${await money(minimum)}.`
+      : `Each period costs ${fixed}${await money(usagePrice)} per ${meter.slice(0, -1)}, at least ${await money(minimum)} and at most ${await money(cap)}.`,
+    meter !== undefined && "A period without readings costs the minimum until its usage is reported.",
+    availabilityCredit > 0 && `Downtime is credited at ${await money(availabilityCredit)} per period.`,
+    deposit > 0 && `The deposit of ${await money(deposit)} returns after the unit does.`,
+    `Disputes go to ${await participantName(client, terms.arbiter)}.${fee}`,
+    !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",
+  ];
+  return sentences.filter((it) => it !== false);
+}
+
+/** The proven faults and open recalls of a unit and its parts. The ledger allows a contract despite them. */
+export async function unitWarnings(client: WorkflowClient, id: Id<"unit">): Promise<readonly string[]> {
+  const [{ unit, faults }, { recalls, reasons }] = await Promise.all([
+    readUnitUsage(client, id),
+    verifyAuthenticity(client.light, { unit: id }),
+  ]);
+  const recalled = recalls.filter(isUnrepaired).map((it) => {
+    const subject = equalBytes(it.unit, id) ? it.serial : `The part ${it.serial} of ${unit.serial}`;
+    return `${subject} is recalled: ${it.record.reason}`;
+  });
+  return [
+    ...faults.map((it) => `${unit.serial} is not serviceable: ${FAULT_TEXT[it].toLowerCase()}.`),
+    ...recalled,
+    ...(reasons.some((it) => it.code === "NOT_PROVEN")
+      ? [`The node did not prove whether ${unit.serial} is recalled. Check it with another node.`]
+      : []),
+  ];
+}
+
+export interface ContractPage {
+  readonly id: Id<"ctrt">;
+  readonly contract: Contract;
+  readonly serial: string;
+  readonly version: Id<"vers"> | undefined;
+  readonly termNotes: readonly string[];
+  /** The unit's faults and recalls, while the contract is open. */
+  readonly warnings: readonly string[];
+  /** The end of the right of use. Undefined unless the contract is ACTIVE. */
+  readonly usableUntil: Nanos | undefined;
+  /** The meter's latest total, while the contract is open. */
+  readonly reading: { readonly at: Nanos; readonly total: number } | undefined;
+  /** SC-6: the part of the funds that is set aside for usage that has not been reported. */
+  readonly reserved: number;
+  readonly documents: readonly ListedDocument[];
+  readonly next: ContractStep | undefined;
+}
+
+async function documentsOf(client: WorkflowClient, { terms, dispute, outcome }: Contract) {
+  const documents: ListedDocument[] = [];
+  for (const [purpose, by, digest] of [
+    ["contract", terms.provider, terms.termsDigest],
+    ["dispute", dispute?.by, dispute?.digest],
+    ["ruling", terms.arbiter, outcome?.ruling],
+  ] as const)
+    if (by !== undefined && digest !== undefined && !equalBytes(digest, ZERO_DIGEST))
+      documents.push({
+        purpose,
+        by,
+        file: await getIfReadable(client, fileDigests, { registrant: by, digest }),
+      });
+  return documents;
+}
+
+export async function readContractPage(client: WorkflowClient, id: Id<"ctrt">): Promise<ContractPage> {
+  const contract = await client.require(contracts, id);
+  const { terms, status, account, until } = contract;
+  const [unit, termNotes, right, reading, documents, warnings] = await Promise.all([
+    client.get(publicUnits, terms.unit),
+    describeContractTerms(client, terms),
+    status === "ACTIVE" ? getIfReadable(client, rightsOfUse, terms.unit) : undefined,
+    until === undefined ? undefined : withProvenState(client, (state) => contractReadingOf(state, terms)),
+    documentsOf(client, contract),
+    until === undefined ? [] : unitWarnings(client, terms.unit),
+  ]);
+  const reserved = account && until ? Math.min(account.funds, unreadReserve(terms, account)) : 0;
+  const names = { serial: unit?.serial ?? shortId("unit", terms.unit), version: unit?.version };
+  const next = nextContractStep(contract);
+  return {
+    id,
+    contract,
+    ...names,
+    termNotes,
+    warnings,
+    usableUntil: right?.until,
+    reading,
+    reserved,
+    documents,
+    next,
+  };
+}
+
+export interface NumberedStatement extends ContractStatement {
+  readonly number: number;
+  /** True for the statement after the last period. */
+  readonly isFinal: boolean;
+}
+
+/** The newest `count` statements, oldest first. The contract proves how many there are, so none can be hidden. */
+export async function readContractStatements(
+  client: WorkflowClient,
+  id: Id<"ctrt">,
+  { account }: Contract,
+  count = STATEMENTS_PAGE,
+): Promise<readonly NumberedStatement[]> {
+  const { statements: last = 0, periods = 0 } = account ?? {};
+  const statements: NumberedStatement[] = [];
+  for (let number = Math.max(1, last - count + 1); number <= last; number++) {
+    const statement = await client.get(contractStatements, { contract: id, number });
+    if (statement === undefined)
+      throw client.light.unproven(`statement ${number} of the contract is missing`);
+    statements.push({ ...statement, number, isFinal: number > periods });
+  }
+  return statements;
+}
+
+export interface PeriodUsage {
+  readonly number: number;
+  readonly end: Nanos;
+  /** Undefined if no reading covers any of the period yet. */
+  readonly usage: number | undefined;
+}
+
+/** SC-4: the usage of each period of these statements, including what later ones added to it or took back. */
+export function usageByPeriod(
+  terms: ContractTerms,
+  account: ContractAccount,
+  statements: readonly NumberedStatement[],
+): readonly PeriodUsage[] {
+  const usage = new Map<number, number>();
+  const add = (number: number, amount: number) => usage.set(number, (usage.get(number) ?? 0) + amount);
+  for (const { before, after } of statements) {
+    const drop = Math.max(0, before.total - after.total);
+    const runs = spreadUsage(terms, account, { at: before.at, total: before.total - drop }, after);
+    for (const [index, { first, count, usage: each }] of runs.entries()) {
+      if (index === 0) add(first, -Math.min(drop, before.inPeriod));
+      for (let at = 0; at < count; at++) add(first + at, each);
+    }
+  }
+  return statements
+    .filter((it) => !it.isFinal)
+    .map(({ number, from }) => ({
+      number,
+      end: periodEnd(terms, account, number),
+      usage: account.billed.at > from ? (usage.get(number) ?? 0) : undefined,
+    }));
+}

@@ -1,0 +1,3 @@
+export * from "./contract-closing.ts";
+export * from "./contract-page.ts";
+export * from "./contracts.ts";

@@ -1,0 +1,261 @@
+/** Turns what a designer asks for into the files and the ledger fields of a version. It signs nothing. */
+
+import type { FileInput } from "@touchmark/client";
+import {
+  bytesSource,
+  characteristicOf,
+  type DesignImage,
+  type DesignMetadata,
+  digestOfSource,
+  encodeMetadata,
+  formatShare,
+  type Geometry,
+  InputError,
+  imageMediaType,
+  type Material,
+  METADATA_MEDIA_TYPE,
+  mediaTypeOf,
+  readModel,
+  type Tolerance,
+} from "@touchmark/client";
+import {
+  Amount,
+  bytesToKey,
+  type Digest,
+  equalBytes,
+  type Id,
+  isRejection,
+  portableHasher,
+  utf8Length,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import {
+  type Attachment,
+  AUTHORS_MAX,
+  BILL_PARTS_MAX,
+  type BillLines,
+  BPS,
+  CHARACTERISTICS_MAX,
+  type FileRecord,
+  REQUIRED_STEPS_MAX,
+  VERSION_MATERIALS_MAX,
+  VERSION_PARENTS_MAX,
+  type Version,
+} from "@touchmark/state";
+import type { ClaimedFile } from "./design-claim.ts";
+import type { RemixParent } from "./design-royalties.ts";
+
+/** A version's catalogue entry and terms. Each has a default, which for a revision is the previous version's. */
+export interface DesignOptions {
+  /** The default is the file's name. */
+  readonly title?: string | undefined;
+  readonly description?: string | undefined;
+  readonly tags?: readonly string[] | undefined;
+  /** A name such as `CC-BY-4.0`. */
+  readonly licence?: string | undefined;
+  /** The licence's text. It is public. */
+  readonly licenceFile?: FileInput | undefined;
+  readonly images?: readonly FileInput[] | undefined;
+  /** The default is `licensed`. The design file is encrypted unless the policy is `open`. */
+  readonly policy?: Version["policy"] | undefined;
+  /** The royalty per unit. Only an open design may leave it out, and is then free. */
+  readonly price?: Amount | undefined;
+  /** What each licence holder pays once for the design file. */
+  readonly accessFee?: Amount | undefined;
+  /** Shares in basis points. The publisher gets the rest. */
+  readonly coAuthors?: readonly { readonly payee: Id<"acct">; readonly bps: number }[] | undefined;
+  readonly parents?: readonly RemixParent[] | undefined;
+  /** Who may remix this version. The default is `open`, or `none` for a private design. */
+  readonly remix?: Version["remix"] | undefined;
+  /** The least share of a remix's price, and the least amount per unit, that this version receives. */
+  readonly remixBps?: number | undefined;
+  readonly remixFloor?: Amount | undefined;
+  readonly materials?: readonly Material[] | undefined;
+  /** The bill of materials: the versions that are installed in each unit. Bought-in parts are materials. */
+  readonly parts?: BillLines | undefined;
+  readonly tolerances?: readonly Tolerance[] | undefined;
+  /** The names of the production steps that every job must report. */
+  readonly steps?: readonly string[] | undefined;
+}
+
+export interface DraftInput extends DesignOptions {
+  readonly file: FileInput;
+  readonly currency: string;
+  /** Carried over from the previous version's design file. */
+  readonly restriction?: FileRecord["restriction"];
+}
+
+export const REMIX_BPS_DEFAULT = 1_000;
+/** The limit of the ledger's schemas for the names of materials, characteristics and steps. */
+const NAME_BYTES_MAX = 32;
+
+interface DraftFile extends ClaimedFile {
+  readonly role: Attachment["role"];
+}
+
+export interface Draft {
+  readonly content: DraftFile;
+  /** The metadata, the images and the licence's text. */
+  readonly publicFiles: readonly DraftFile[];
+  readonly metadata: DesignMetadata;
+  readonly fields: ReturnType<typeof fieldsOf>;
+}
+
+export async function draftVersion(input: DraftInput, publisher: Id<"acct">): Promise<Draft> {
+  const { file, licenceFile, policy = "licensed" } = input;
+  const { format, geometry } = await readModel(file.name, file.source);
+  const content = { ...(await withDigest(file, "content")), isPublic: policy === "open" };
+  const images = new Map<string, DraftFile & DesignImage>();
+  for (const image of input.images ?? []) {
+    const mediaType = await imageMediaType(image.name, image.source);
+    const draft = { ...(await withDigest(image, "image")), mediaType };
+    images.set(bytesToKey(draft.digest), draft);
+  }
+  const terms = licenceFile === undefined ? [] : [await withDigest(licenceFile, "terms")];
+  // Storing a public copy would also reveal the digest before the claim can be used.
+  const copy = [...images.values(), ...terms].find((it) => equalBytes(it.digest, content.digest));
+  if (copy !== undefined)
+    throw new InputError(
+      `${copy.name} is the design file itself`,
+      "Images and licences are public. Use another file.",
+    );
+  const name = (file.name.split(/[/\\]/).at(-1) ?? "")
+    .replaceAll(":", "_")
+    .replace(/^[.\s]+/, "")
+    .trimEnd();
+  const metadata: DesignMetadata = {
+    title: (input.title ?? name.replace(/\.[^.]*$/, "")).trim(),
+    description: (input.description ?? "").replaceAll("\r\n", "\n").trim(),
+    tags: [...new Set(input.tags?.map((it) => it.trim().toLowerCase()))],
+    licence: input.licence ?? (policy === "open" ? "unspecified" : "proprietary"),
+    images: [...images.values()].map(({ digest, mediaType }) => ({ digest, mediaType })),
+    file: { name, format },
+    ...(geometry === undefined ? {} : { geometry }),
+  };
+  const metadataFile = metadataFileOf(metadata);
+  const digests = {
+    contentDigest: content.digest,
+    metaDigest: metadataFile.digest,
+    termsDigest: terms[0]?.digest,
+  };
+  const fields = fieldsOf({ ...input, licence: metadata.licence, policy }, publisher, digests, geometry);
+  return { content, publicFiles: [metadataFile, ...images.values(), ...terms], metadata, fields };
+}
+
+async function withDigest(file: FileInput, role: DraftFile["role"]): Promise<DraftFile> {
+  return { ...file, role, isPublic: true, digest: file.digest ?? (await digestOfSource(file.source)) };
+}
+
+function metadataFileOf(metadata: DesignMetadata): DraftFile {
+  const bytes = encodeMetadata(metadata);
+  if (isRejection(bytes)) throw new InputError(`${bytes.data["reason"]}`, "Correct it and publish again.");
+  const file = { source: bytesSource(bytes), name: "the catalogue entry", mediaType: METADATA_MEDIA_TYPE };
+  return { ...file, role: "metadata", isPublic: true, digest: portableHasher.sha256(bytes) };
+}
+
+interface Digests {
+  readonly contentDigest: Digest;
+  readonly metaDigest: Digest;
+  readonly termsDigest: Digest | undefined;
+}
+
+function fieldsOf(
+  input: DraftInput & { readonly licence: string; readonly policy: Version["policy"] },
+  publisher: Id<"acct">,
+  digests: Digests,
+  geometry: Geometry | undefined,
+) {
+  const { file, policy, currency, materials = [], steps = [], parents = [] } = input;
+  const price = input.price ?? (policy === "open" ? Amount.of(0) : undefined);
+  if (price === undefined)
+    throw new InputError(
+      "the design has no price",
+      "Give the royalty per unit, as in `--price 2.50` or `--price 0`.",
+    );
+  if (policy === "open" && (input.accessFee ?? 0) > 0)
+    throw new InputError(
+      "an open design's file is public, so it cannot have an access fee",
+      "Use `--policy licensed`.",
+    );
+  const characteristics = (input.tolerances ?? []).map((it) => characteristicOf(it, geometry?.dimensions));
+  checkNames(
+    "material",
+    materials.map((it) => it.class),
+    VERSION_MATERIALS_MAX,
+  );
+  checkNames(
+    "tolerance",
+    characteristics.map((it) => it.code),
+    CHARACTERISTICS_MAX,
+  );
+  checkNames("step", steps, REQUIRED_STEPS_MAX);
+  checkIds(
+    "remixed design",
+    parents.map((it) => it.version),
+    VERSION_PARENTS_MAX,
+  );
+  return {
+    ...digests,
+    bill: billOf(input.parts ?? []),
+    mediaType: file.mediaType ?? mediaTypeOf(file.name),
+    processDigest: undefined,
+    termsDigest: digests.termsDigest ?? ZERO_DIGEST,
+    termsCode: input.licence,
+    authors: authorsOf(input.coAuthors ?? [], publisher),
+    remix: input.remix ?? (policy === "private" ? "none" : "open"),
+    remixBps: input.remixBps ?? (price === 0 ? 0 : REMIX_BPS_DEFAULT),
+    remixFloor: input.remixFloor ?? Amount.of(0),
+    ...{ policy, currency, price, materials, characteristics, requiredSteps: steps },
+  };
+}
+
+function billOf(parts: BillLines): BillLines | undefined {
+  checkCount(
+    "part",
+    parts.reduce((sum, it) => sum + it.qty, 0),
+    BILL_PARTS_MAX,
+  );
+  checkIds(
+    "part",
+    parts.map((it) => it.version),
+    BILL_PARTS_MAX,
+  );
+  return parts.length === 0 ? undefined : parts;
+}
+
+function checkIds(noun: string, ids: readonly Uint8Array[], max: number): void {
+  checkCount(noun, ids.length, max);
+  if (new Set(ids.map(bytesToKey)).size < ids.length)
+    throw new InputError(`the same ${noun} is given twice`, "Give each one once.");
+}
+
+function checkCount(noun: string, count: number, max: number): void {
+  if (count > max) throw new InputError(`there are ${count} ${noun}s`, `A version can have at most ${max}.`);
+}
+
+function checkNames(noun: string, names: readonly string[], max: number): void {
+  checkCount(noun, names.length, max);
+  for (const [at, name] of names.entries()) {
+    const subject = `the ${noun} ${JSON.stringify(name)}`;
+    if (names.indexOf(name) < at) throw new InputError(`${subject} is given twice`, "Give each one once.");
+    if (name === "" || utf8Length(name) > NAME_BYTES_MAX)
+      throw new InputError(`${subject} has an invalid name`, `Use 1 to ${NAME_BYTES_MAX} bytes.`);
+  }
+}
+
+function authorsOf(named: Version["authors"], publisher: Id<"acct">): Version["authors"] {
+  const total = named.reduce((sum, it) => sum + it.bps, 0);
+  const isNamed = named.some((it) => equalBytes(it.payee, publisher));
+  if (total > BPS || (isNamed && total < BPS) || named.some((it) => it.bps === 0))
+    throw new InputError(
+      `the authors' shares are ${named.map((it) => formatShare(it.bps)).join(", ")}`,
+      "Give each co-author a share above 0%, and at most 100% in total. You get the rest.",
+    );
+  const authors = total < BPS ? [...named, { payee: publisher, bps: BPS - total }] : named;
+  checkIds(
+    "author",
+    authors.map((it) => it.payee),
+    AUTHORS_MAX,
+  );
+  return authors;
+}

@@ -1,0 +1,217 @@
+/** The kinds of field. Each function takes the field's label and a hint without a full stop. */
+import {
+  digestOfSource,
+  durationInWords,
+  type FileInput,
+  formatMoney,
+  formatShare,
+  InputError,
+  parseMoney,
+  parseShare,
+  readAllBytes,
+} from "@touchmark/client";
+import {
+  type Amount,
+  DAY,
+  Duration,
+  durationFromText,
+  durationToText,
+  SECOND,
+  utf8Length,
+} from "@touchmark/core";
+import { type Entry, Field, type FieldContext } from "../runtime/field.ts";
+import { splitAmount } from "../runtime/input.ts";
+import { parsed } from "./parsed.ts";
+import { participant, record } from "./records.ts";
+
+const DURATION_MAX = 3_650n * DAY;
+const FILE_TEXT_BYTES_MAX = 1_048_576;
+
+function invalid(label: string, text: string, advice: string): InputError {
+  return new InputError(`invalid ${label.toLowerCase()} ${JSON.stringify(text)}`, advice);
+}
+
+interface TextOptions {
+  /** Shows a text area. */
+  readonly isLong?: boolean;
+  readonly bytesMax?: number;
+}
+
+function text(label: string, hint?: string, { isLong, bytesMax }: TextOptions = {}): Field<string> {
+  return parsed(label, hint, {
+    control: { kind: isLong ? "paragraph" : "text" },
+    parse(it) {
+      if (bytesMax === undefined || utf8Length(it) <= bytesMax) return it;
+      throw new InputError(`"${label}" is too long`, `Write at most ${bytesMax} bytes.`);
+    },
+    display: (it) => it,
+  });
+}
+
+function integer(label: string, hint: string | undefined, min: number, max: number): Field<number> {
+  return parsed(label, hint, {
+    control: { kind: "number" },
+    argument: "number",
+    parse(it) {
+      const value = /^\d{1,15}$/.test(it) ? Number(it) : Number.NaN;
+      if (value >= min && value <= max) return value;
+      throw invalid(label, it, `Expected an integer from ${min} to ${max}.`);
+    },
+    display: String,
+  });
+}
+
+/** Parses "2.50" or "2.50 EUR" in the task's currency. */
+export async function parseAmount(text: string, context: FieldContext): Promise<Amount> {
+  const [{ number, code }, currency] = [splitAmount(text), await context.currency()];
+  if (code === undefined || code.toUpperCase() === currency.code) return parseMoney(number, currency);
+  throw new InputError(
+    `${text} is not an amount in ${currency.code}`,
+    `Write the amount in ${currency.code}.`,
+  );
+}
+
+/** All amounts of a task have one currency. */
+function money(label: string, hint?: string, { mayBeZero = false } = {}): Field<Amount> {
+  return parsed(label, hint, {
+    control: { kind: "money" },
+    argument: "amount",
+    async parse(it, context) {
+      const amount = await parseAmount(it, context);
+      if (amount > 0 || mayBeZero) return amount;
+      throw new InputError(`the ${label.toLowerCase()} is zero`, "Use a positive amount.");
+    },
+    display: async (it, context) => formatMoney(it, await context.currency()),
+  });
+}
+
+/** The code of the task's currency. The default is the code in an amount, the record's, or the network's only one. */
+function currency(hint = "Needed only if the network has several"): Field<string, false> {
+  const { kind, options } = parsed<string>("Currency", hint, {
+    control: { kind: "currency" },
+    argument: "code",
+    parse: async (_, context) => (await context.currency()).code,
+    display: (it) => it,
+  });
+  return new Field<string, false>(kind, { ...options, isRequired: false });
+}
+
+/** A length of time, such as "14d". A deadline is also a duration, so that a retry is the same request. */
+function duration(label: string, hint?: string, { min = SECOND, max = DURATION_MAX }: DurationRange = {}) {
+  return parsed<Duration>(label, hint, {
+    control: { kind: "duration" },
+    argument: "duration",
+    parse(it) {
+      const value = durationFromText(it);
+      if (value !== undefined && value >= min && value <= max) return value;
+      const [from, to] = [min, max].map((limit) => durationToText(Duration.of(limit)));
+      throw invalid(label, it, `Expected a duration with a unit, from ${from} to ${to}.`);
+    },
+    display: (it) => durationInWords(it),
+  });
+}
+
+interface DurationRange {
+  readonly min?: bigint;
+  readonly max?: bigint;
+}
+
+/** A percentage, whose value is in basis points. */
+function percent(label: string, hint?: string): Field<number> {
+  return parsed(label, hint, {
+    argument: "percent",
+    parse: (it) => parseShare(it.endsWith("%") ? it : `${it}%`),
+    display: formatShare,
+  });
+}
+
+/** One of a few words. With `isFlags`, the command has a flag for each word, such as --uphold and --dismiss. */
+function choice<const Word extends string>(
+  label: string,
+  hint: string | undefined,
+  choices: readonly Word[],
+  { isFlags = false } = {},
+): Field<Word> {
+  return parsed(label, hint, {
+    control: { kind: "choice", choices, isFlags },
+    argument: "choice",
+    parse(it) {
+      const word = choices.find((choice) => choice === it);
+      if (word !== undefined) return word;
+      throw invalid(label, it, `Choose one of: ${choices.join(", ")}.`);
+    },
+    display: (it) => it,
+  });
+}
+
+function flag(label: string, hint?: string): Field<boolean, false> {
+  return parsed(label, hint, { control: { kind: "flag" }, parse: (it) => it === "true" }).default("false");
+}
+
+/** A document or a model, which is read as a stream. `accept` lists file extensions for a browser. */
+function file(label: string, hint?: string, accept?: string): Field<FileInput> {
+  return new Field<FileInput>(
+    {
+      control: { kind: "file", accept },
+      argument: "file",
+      parse([it]) {
+        if (typeof it === "object") return it;
+        throw new InputError(`"${label}" is not a file`, "Choose a file.");
+      },
+      prepare: async (it, { client }) => ({
+        ...it,
+        digest: it.digest ?? (await digestOfSource(it.source, client.hasher)),
+      }),
+      identify: (it) => it.digest,
+      display: (it) => it.name,
+    },
+    { label, hint, isRequired: true },
+  );
+}
+
+/** A small text file, such as YAML or JSON, whose value is what `parse` makes of it. */
+function textFile<V extends object | string>(
+  label: string,
+  hint: string | undefined,
+  parse: (text: string, name: string, context: FieldContext) => V | Promise<V>,
+): Field<V> {
+  const { kind, options } = file(label, hint);
+  const read = async (entries: readonly Entry[], context: FieldContext) => {
+    const { source, name } = await kind.parse(entries, context);
+    if (source.size > FILE_TEXT_BYTES_MAX)
+      throw new InputError(`${name} is larger than 1 MiB`, "Check that it is the right file.");
+    return await parse(new TextDecoder().decode(await readAllBytes(source.stream(0))), name, context);
+  };
+  return new Field<V>({ control: kind.control, argument: kind.argument, parse: read }, options);
+}
+
+/** A value that the caller supplies, such as a new key. `identify` returns the part that a retry also has. */
+function provided<V extends object | string | number | bigint | boolean>(
+  label: string,
+  identify: (value: V) => unknown,
+): Field<V> {
+  const parse = (): never => {
+    throw new InputError(`"${label}" cannot be entered`, "Leave it out.");
+  };
+  return new Field<V>(
+    { control: { kind: "provided" }, argument: "", parse, identify },
+    { label, isRequired: true },
+  );
+}
+
+export const field = {
+  choice,
+  currency,
+  duration,
+  file,
+  flag,
+  integer,
+  money,
+  parsed,
+  participant,
+  percent,
+  provided,
+  record,
+  text,
+  textFile,
+};

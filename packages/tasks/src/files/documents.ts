@@ -1,0 +1,68 @@
+/** Operations that refer to a document, such as a report, by its digest. */
+
+import { bytesSource, digestOfSource, type FileInput, requireValidOps } from "@touchmark/client";
+import { type Digest, type Id, portableHasher, toId } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { StepReceipt } from "../runtime/receipt.ts";
+import type { Run } from "../runtime/run.ts";
+import { storeFile } from "./store-file.ts";
+
+/** A document that consists of a sentence, such as the reason for a suspension. */
+export function textDocument(text: string): FileInput {
+  return { source: bytesSource(new TextEncoder().encode(text)), name: "note.txt", mediaType: "text/plain" };
+}
+
+/** The digest that the ledger records. Without a document, it is the digest of no bytes. */
+export async function documentDigest(document: FileInput | undefined): Promise<Digest> {
+  return document === undefined
+    ? portableHasher.sha256(new Uint8Array())
+    : await digestOfSource(document.source);
+}
+
+export interface DocumentResult {
+  /** The stored document, if there is one. */
+  readonly file: Id<"file"> | undefined;
+}
+
+export interface DocumentPlan {
+  /** Who may read the document besides the caller. */
+  readonly readers: "public" | readonly (Id<"acct"> | undefined)[];
+  readonly ops: Op | readonly Op[];
+}
+
+/** Stores a run's document once. Later calls return the same file. */
+export async function storeDocument(
+  client: WorkflowClient,
+  run: Run,
+  document: FileInput | undefined,
+  readers: DocumentPlan["readers"],
+): Promise<Id<"file"> | undefined> {
+  if (document === undefined) return undefined;
+  const id = await run.remember("document", async () => {
+    const access =
+      readers === "public" ? { isPublic: true } : { readers: readers.filter((it) => it !== undefined) };
+    return (await storeFile(client, { ...document, ...access }, run)).id;
+  });
+  return toId("file", id);
+}
+
+/** Runs `plan`, which checks the request, then stores the document, and then submits the operations. */
+export async function submitWithDocument(
+  client: WorkflowClient,
+  name: string,
+  input: { readonly document?: FileInput | undefined },
+  plan: (digest: Digest) => Promise<DocumentPlan>,
+): Promise<DocumentResult & { readonly receipt: StepReceipt }> {
+  const { document } = input;
+  const digest = await documentDigest(document);
+  return await client.run(name, { ...input, document: digest }, async (run) => {
+    const receipt = await run.submit(name, async () => {
+      const { readers, ops } = await plan(digest);
+      requireValidOps([ops].flat());
+      await storeDocument(client, run, document, readers);
+      return ops;
+    });
+    return { receipt, file: await storeDocument(client, run, document, []) };
+  });
+}

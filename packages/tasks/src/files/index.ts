@@ -1,0 +1,19 @@
+export { describeCustodyImpact } from "./custodians.ts";
+export * from "./documents.ts";
+export { type FetchFileInput, type FetchFileResult, fetchFile } from "./fetch-file.ts";
+export { type FileRef, fileOwnerOf, mayReadFile } from "./file-access.ts";
+export * from "./file-challenges.ts";
+export * from "./file-details.ts";
+export * from "./file-names.ts";
+export * from "./manage-file.ts";
+export { type HashedFile, hashFile, messageOf } from "./order-documents.ts";
+export {
+  type RekeyAllResult,
+  type RekeyInput,
+  type RekeyResult,
+  reencryptAllFiles,
+  reencryptFile,
+  rekeyAllFiles,
+  rekeyFile,
+} from "./rekey.ts";
+export * from "./store-file.ts";

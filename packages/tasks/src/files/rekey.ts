@@ -1,0 +1,303 @@
+/** N-199: the owner shares a file's key again (F-8), passes it to a buyer (F-10), or changes it (F-11). */
+
+import type { EncryptionKeyPair } from "@touchmark/client";
+import { InputError, op, shortId, TransactionError } from "@touchmark/client";
+import { bytesToKey, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import {
+  attachments,
+  designs,
+  designVersions,
+  disputedOrderCounts,
+  fileCustody,
+  files,
+  participants,
+  type Version,
+} from "@touchmark/state";
+import { pendingDesignOffer } from "../records/design-lookup.ts";
+import type { Found } from "../records/names.ts";
+import { findMine, linkedRecords } from "../records/related.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+import { type Custodians, currentCustodians, shareKey } from "./custodians.ts";
+import { verifyKey, withPlaintext } from "./fetch-file.ts";
+import { type FileRef, fileOwnerOf } from "./file-access.ts";
+import { bindingOf, isFileFault, keyFromOwnCopy, recoverKey, requestKey } from "./file-key.ts";
+import { ownEncryptedFile } from "./manage-file.ts";
+import { storeFile } from "./store-file.ts";
+
+interface AboutFile {
+  readonly file: Id<"file">;
+}
+
+/** An idempotency key covers one run of each name, and one command can change many files. */
+function runName(action: string, file: Id<"file">): string {
+  return `${action} ${idToText("file", file)}`;
+}
+
+/** The key from the caller's own copy, if that copy decrypts the stored file. */
+async function verifiedOwnKey(client: WorkflowClient, file: FileRef): Promise<EncryptionKeyPair | undefined> {
+  const key = await keyFromOwnCopy(client, file);
+  try {
+    if (key !== undefined) await verifyKey(client, file, key);
+    return key;
+  } catch (error) {
+    if (error instanceof InputError && error.code === "FILE_MISMATCH") return undefined;
+    throw error;
+  }
+}
+
+/** New shares and copies replace the only record of the key, so a wrong key would lose the file. */
+async function verifiedKey(client: WorkflowClient, run: Run, file: FileRef): Promise<EncryptionKeyPair> {
+  const own = await verifiedOwnKey(client, file);
+  if (own !== undefined) return own;
+  const key = await recoverKey(client, file, await requestKey(client, run, file, {}));
+  await verifyKey(client, file, key);
+  return key;
+}
+
+export interface RekeyInput extends AboutFile {
+  /** A buyer of the file's design, who also gets a copy of the key and can read the file from then on. */
+  readonly buyer?: Id<"acct"> | undefined;
+}
+
+export interface RekeyResult {
+  readonly threshold: number;
+  readonly custodians: readonly Id<"acct">[];
+}
+
+/**
+ * Shares the file's key among the current validators, and encrypts it to the owner's current key. The shares stay
+ * bound to the registrant, so the buyer of a design can rekey a file that the seller registered.
+ */
+export async function rekeyFile(
+  client: WorkflowClient,
+  { file: id, buyer }: RekeyInput,
+): Promise<RekeyResult> {
+  const file = await ownEncryptedFile(client, id);
+  const custodians = await currentCustodians(client);
+  const owners = [await client.me(), ...(buyer === undefined ? [] : [buyer])];
+  await client.run(runName("file.rekey", id), { buyer }, (run) =>
+    run.submit("rekey", async () => {
+      await requireNotOnOffer(client, file);
+      const key = await verifiedKey(client, run, file);
+      const custody = await shareKey(client, key, bindingOf(client, file), { ...custodians, owners });
+      return op("file.rekey", { file: id, ...custody });
+    }),
+  );
+  return { threshold: custodians.threshold, custodians: custodians.members.map((it) => it.custodian) };
+}
+
+/** Whether the file's shares are not those of the current custodians, or the caller's current key has no copy. */
+export async function needsRekey(
+  client: WorkflowClient,
+  { file }: AboutFile,
+  current?: Custodians,
+): Promise<boolean> {
+  const custody = await client.get(fileCustody, file);
+  if (custody === undefined) return false;
+  const { threshold, members } = current ?? (await currentCustodians(client));
+  const { key } = await client.require(participants, await client.me());
+  const holdersOf = (all: Custodians["members"]) =>
+    all
+      .map((it) => bytesToKey(it.custodian) + bytesToKey(it.key))
+      .sort()
+      .join();
+  return (
+    custody.threshold !== threshold ||
+    holdersOf(custody.shares) !== holdersOf(members) ||
+    !custody.ownerCopies.some((it) => equalBytes(it.key, key))
+  );
+}
+
+/** All versions of a design, newest first. The list is proven to be complete. */
+export async function versionsOf(
+  client: WorkflowClient,
+  design: Id<"dsgn">,
+): Promise<readonly Found<"vers", Version>[]> {
+  const found: Found<"vers", Version>[] = [];
+  let id: Id<"vers"> | undefined = (await client.require(designs, design)).head;
+  while (id !== undefined) {
+    const record: Version = await client.require(designVersions, id);
+    found.push({ id, record });
+    id = record.previous;
+  }
+  return found;
+}
+
+async function encryptedFilesOf(client: WorkflowClient, design: Id<"dsgn">): Promise<readonly FileRef[]> {
+  const found: FileRef[] = [];
+  for (const version of await versionsOf(client, design))
+    for (const { file: id } of (await client.get(attachments, { kind: "version", id: version.id })) ?? []) {
+      const record = await client.require(files, id);
+      if (record.plainDigest !== undefined) found.push({ id, record });
+    }
+  return found;
+}
+
+/** Oldest first. Includes the files of designs that the caller bought. A node can omit some. */
+async function ownEncryptedFiles(client: WorkflowClient): Promise<readonly FileRef[]> {
+  const me = await client.me();
+  const own = new Map<string, FileRef>();
+  const linked = linkedRecords(client, files, idToText("acct", me), (it) => {
+    return it.status === "LIVE" && it.plainDigest !== undefined;
+  });
+  for await (const file of linked)
+    if (equalBytes(await fileOwnerOf(client, file.record), me)) own.set(bytesToKey(file.id), file);
+  for (const design of await findMine(client, designs, (it) => equalBytes(it.owner, me)))
+    for (const file of await encryptedFilesOf(client, design.id)) own.set(bytesToKey(file.id), file);
+  return [...own.values()].sort((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
+}
+
+/** Refusals that concern one file, such as a file that is on offer or too large for the remaining quota. */
+const FILE_REFUSALS: readonly string[] = ["WRONG_STATUS", "STORAGE_QUOTA"];
+
+/** One file that cannot be changed must not stop the others. Returns a line for each such file. */
+async function changeEach(
+  client: WorkflowClient,
+  all: readonly FileRef[],
+  change: (file: Id<"file">) => Promise<unknown>,
+): Promise<readonly string[]> {
+  const failures: string[] = [];
+  for (const [done, { id }] of all.entries()) {
+    client.progress({ message: "Updating file keys", done, total: all.length });
+    try {
+      await change(id);
+    } catch (error) {
+      const isRefused =
+        (error instanceof TransactionError && FILE_REFUSALS.includes(error.outcome.code ?? "")) ||
+        (error instanceof InputError && FILE_REFUSALS.includes(error.code));
+      if (!isRefused && !isFileFault(error)) throw error;
+      failures.push(`${shortId("file", id)}: ${error.message}`);
+    }
+  }
+  return failures;
+}
+
+function requireNoFailures(failures: readonly string[], total: number, command: string): void {
+  if (failures.length === 0) return;
+  throw new InputError(
+    `${failures.length} of ${total} files could not be changed`,
+    [...failures, `The others are done. Run \`touchmark ${command} FILE\` for each of these later.`].join(
+      "\n",
+    ),
+    "KEY_UNAVAILABLE",
+  );
+}
+
+export interface RekeyAllResult {
+  /** The caller's encrypted files, and how many of them needed new shares. */
+  readonly files: number;
+  readonly rekeyed: number;
+}
+
+/** Rekeys every file of the caller that needs it. Throws at the end if some of them failed. */
+export async function rekeyAllFiles(client: WorkflowClient): Promise<RekeyAllResult> {
+  const [own, custodians] = await Promise.all([ownEncryptedFiles(client), currentCustodians(client)]);
+  const stale: FileRef[] = [];
+  for (const it of own) if (await needsRekey(client, { file: it.id }, custodians)) stale.push(it);
+  requireNoFailures(
+    await changeEach(client, stale, (file) => rekeyFile(client, { file })),
+    stale.length,
+    "file rekey",
+  );
+  return { files: own.length, rekeyed: stale.length };
+}
+
+/** Gives every encrypted file of the caller a new key. Throws at the end if some of them failed. */
+export async function reencryptAllFiles(client: WorkflowClient): Promise<{ readonly files: number }> {
+  const own = await ownEncryptedFiles(client);
+  const failures = await changeEach(client, own, async (file) => {
+    // The list can include the temporary copy of an interrupted run, which resuming that run has removed.
+    if ((await client.require(files, file)).status === "LIVE") await reencryptFile(client, { file });
+  });
+  requireNoFailures(failures, own.length, "file reencrypt");
+  return { files: own.length };
+}
+
+/** Gives `buyer` a copy of each key. Without one, renews stale shares, because a buyer then needs the custodians. */
+export async function prepareKeysForSale(
+  client: WorkflowClient,
+  design: Id<"dsgn">,
+  buyer: Id<"acct"> | undefined,
+): Promise<void> {
+  const failures = await changeEach(client, await encryptedFilesOf(client, design), async (file) => {
+    if (buyer !== undefined || (await needsRekey(client, { file }))) await rekeyFile(client, { file, buyer });
+  });
+  for (const it of failures) client.warn(`The buyer may get no key for ${it}.`);
+}
+
+/** Rekeys even the files that look current, because the seller may have made useless shares or copies. */
+export async function rekeyBoughtFiles(client: WorkflowClient, design: Id<"dsgn">): Promise<void> {
+  const bought = await encryptedFilesOf(client, design);
+  for (const it of await changeEach(client, bought, (file) => rekeyFile(client, { file })))
+    client.warn(
+      `You own the design, but could not take over the key of ${it}. Try \`touchmark file rekey FILE\` later, or ask the seller for the file.`,
+    );
+}
+
+/** The ledger cannot check a seller's copies, so the buyer decrypts each file before it pays. */
+export async function requireReadableFiles(client: WorkflowClient, design: Id<"dsgn">): Promise<void> {
+  const problems: string[] = [];
+  for (const { id, record } of await versionsOf(client, design)) {
+    const attached = (await client.get(attachments, { kind: "version", id })) ?? [];
+    if (!attached.some((it) => it.role === "content"))
+      problems.push(`Version ${record.seq} has no stored design file.`);
+  }
+  for (const file of await encryptedFilesOf(client, design))
+    if ((await verifiedOwnKey(client, file)) === undefined)
+      problems.push(`The offer gives you no key that decrypts ${shortId("file", file.id)}.`);
+  if (problems.length === 0) return;
+  throw new InputError(
+    "you cannot check the design's files before you pay",
+    [
+      ...problems,
+      "Ask the seller for a new offer with --share-keys, and accept it with your participant key. If you trust the seller, pass --unchecked: you then get no refund if a file is unusable.",
+    ].join("\n"),
+    "KEY_UNAVAILABLE",
+  );
+}
+
+/** Encrypts the file again under a new key. Its id, grants, fee and access log stay, and nodes delete the old bytes. */
+export async function reencryptFile(client: WorkflowClient, { file: id }: AboutFile): Promise<void> {
+  await client.run(runName("file.reencrypt", id), {}, (run) =>
+    run.submit("replace", async () => {
+      const file = await ownEncryptedFile(client, id);
+      const name = shortId("file", id);
+      await requireReplaceable(client, file);
+      const { plainDigest: digest, mediaType } = file.record;
+      let replacement: Id<"file"> | undefined;
+      await withPlaintext(client, file, await verifiedKey(client, run, file), async (source) => {
+        replacement = (await storeFile(client, { source, name, digest, mediaType }, run)).id;
+      });
+      return op("file.replace", { file: id, replacement: must(replacement, "the new copy") });
+    }),
+  );
+}
+
+async function versionOfFile(client: WorkflowClient, { record: { attachedTo } }: FileRef) {
+  return attachedTo?.kind === "version" ? await client.require(designVersions, attachedTo.id) : undefined;
+}
+
+async function requireNotOnOffer(client: WorkflowClient, file: FileRef): Promise<void> {
+  const version = await versionOfFile(client, file);
+  if (version === undefined || (await pendingDesignOffer(client, version.design)) === undefined) return;
+  throw new InputError(
+    "the file cannot change while its design is on offer",
+    `End the offer first: \`touchmark design rescind ${shortId("dsgn", version.design)}\`.`,
+    "WRONG_STATUS",
+  );
+}
+
+async function requireReplaceable(client: WorkflowClient, file: FileRef): Promise<void> {
+  await requireNotOnOffer(client, file);
+  const { attachedTo, challenged } = file.record;
+  const isContested = (await versionOfFile(client, file))?.status === "CONTESTED";
+  const disputes = attachedTo && (await client.get(disputedOrderCounts, attachedTo));
+  if (challenged === 0 && !isContested && disputes === undefined) return;
+  const openCase = challenged > 0 ? "a challenge" : isContested ? "a contest" : "the dispute of an order";
+  throw new InputError(
+    `the file is evidence in ${openCase}, so it keeps its bytes`,
+    "Repeat this when the case has ended.",
+    "WRONG_STATUS",
+  );
+}

@@ -1,0 +1,264 @@
+/** Borrowing against an order that is in escrow. */
+
+import { formatShare, InputError, op, shortId } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
+import {
+  ADVANCE_ORDER_STATUSES,
+  type Advance,
+  advances,
+  makerShare,
+  orderProposals,
+  orders,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { requireFunds } from "../payments/payments.ts";
+import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { participantName } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { type Viewer } from "../runtime/field.ts";
+import { Run } from "../runtime/run.ts";
+import { moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { requireOrderFor } from "../trade/order-checks.ts";
+import { describeProposal } from "../trade/order-disputes.ts";
+import {
+  describeCredit,
+  describeDueDate,
+  describeGoods,
+  describeLateInterest,
+} from "../trade/order-summary.ts";
+import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
+import { requireFinancier, requireNoDefault } from "./debts.ts";
+
+const ADVANCE_REQUEST = { by: ["maker"], in: ADVANCE_ORDER_STATUSES } as const;
+
+export const createAdvance = task({
+  name: "finance.advance.create",
+  title: "Request an advance",
+  summary: "Ask a financier for money now, against your share of an accepted order",
+  details: "Settlement repays the financier first. If the order fails, you still owe the repayment.",
+  examples: ['"Wheel hub" --from financier --amount 40.00 --repayment 41.00 --as mia'],
+  input: {
+    order: field
+      .record(orders, {
+        where: ({ terms, status, advance }, { isMe }) =>
+          isMe(terms.maker) &&
+          !terms.paymentTerms &&
+          !advance &&
+          ADVANCE_REQUEST.in.some((it) => it === status),
+      })
+      .positional(),
+    financier: field.participant("Financier", undefined, "financier").flag("from"),
+    amount: field.money("Amount", "What the financier pays you now"),
+    repayment: field.money(
+      "Repayment",
+      "What the financier receives in return, at most your share of the order",
+    ),
+    lateInterest: field
+      .percent("Late interest", "The yearly interest if you pay a shortfall late")
+      .default(formatShare(DEFAULT_LATE_INTEREST.bpsPerYear)),
+  },
+  async execute(client, { order: id, financier, amount, repayment, lateInterest: bpsPerYear }, run) {
+    const lateInterest = { ...DEFAULT_LATE_INTEREST, bpsPerYear };
+    const receipt = await run.submitOnly(async () => {
+      const { terms, advance } = await requireOrderFor(client, id, ADVANCE_REQUEST);
+      const { currency } = terms;
+      if (terms.paymentTerms !== undefined)
+        throw new InputError(
+          "the order has payment terms, so your share is not in escrow",
+          "Once it settles, you can sell its receivable.",
+          "NOT_IN_ESCROW",
+        );
+      if (advance !== undefined)
+        throw new InputError("an order can have only one advance", "", "DUPLICATE", {
+          fix: suggest("finance.advance.show", idToText("advn", advance)),
+        });
+      const share = makerShare(terms);
+      if (amount > repayment || repayment > share)
+        throw new InputError(
+          `a repayment of ${await client.money(repayment, currency)} is out of range`,
+          `It must be at least the amount, and at most your share of ${await client.money(share, currency)}.`,
+          "AMOUNT_NOT_COVERED",
+        );
+      await Promise.all([requireFinancier(client, financier), requireNoDefault(client)]);
+      const name = await participantName(client, financier);
+      await client.confirm({
+        title: `Ask ${name} for an advance on the order for ${await describeGoods(client, terms)}`,
+        lines: [
+          await moneyLine(client, "You receive now", amount, currency),
+          await moneyLine(client, "Repaid from your share", repayment, currency),
+          await moneyLine(client, "Left for you at settlement", share - repayment, currency),
+        ],
+        notes: [
+          `${name} can read the order. Once it has paid, you need its consent to change or cancel the order.`,
+          `If the order repays too little, you are invoiced for the rest. ${describeLateInterest(lateInterest)}`,
+        ],
+      });
+      return op("advance.request", { order: id, financier, amount, repayment, lateInterest });
+    });
+    return { advance: receipt.id("advn", "advance.requested", "advance") };
+  },
+  report({ shown, result }) {
+    const advance = idToText("advn", result.advance);
+    return {
+      message: `Asked ${shown.financier} for an advance.`,
+      fields: { advance },
+      next: [{ ...suggest("finance.advance.accept", advance), by: shown.financier }],
+    };
+  },
+});
+
+type Party = "maker" | "financier";
+
+function advanceField(party: Party, status: Advance["status"]) {
+  return field
+    .record(advances, { where: (it, { isMe }) => isMe(it[party]) && it.status === status })
+    .positional();
+}
+
+async function requireAdvance(
+  client: WorkflowClient,
+  id: Id<"advn">,
+  party: Party,
+  status: Advance["status"],
+) {
+  const advance = await client.require(advances, id);
+  await requireActingAs(client, [advance[party]], "do this");
+  requireStatus(`advance ${shortId("advn", id)}`, advance.status, [status], "");
+  return advance;
+}
+
+export const acceptAdvance = task({
+  name: "finance.advance.accept",
+  title: "Pay the advance",
+  summary: "Pay a requested advance, as its financier",
+  examples: ['"Wheel hub" --as financier'],
+  input: { advance: advanceField("financier", "REQUESTED") },
+  inbox: ["advance.fund"],
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const advance = await requireAdvance(client, input.advance, "financier", "REQUESTED");
+      const { order, maker, amount, repayment, currency } = advance;
+      const { terms, status } = await client.require(orders, order);
+      requireStatus("the order", status, ADVANCE_ORDER_STATUSES, "A disputed order cannot be financed.");
+      await requireFunds(client, amount, currency);
+      const name = await participantName(client, maker);
+      await client.confirm({
+        title: `Advance money to ${name} on the order for ${await describeGoods(client, terms)}`,
+        lines: [
+          await moneyLine(client, "You pay", amount, currency),
+          await moneyLine(client, "You are repaid at settlement", repayment, currency),
+          await moneyLine(client, "The maker's share in escrow", makerShare(terms), currency),
+        ],
+        notes: [
+          `The order is ${status}. ${describeDueDate(terms)}`,
+          `If it fails or pays too little, you get an invoice against ${name}. ${await describeCredit(client, maker)}`,
+        ],
+      });
+      return op("advance.fund", input);
+    }),
+  report: "Paid the advance. The order repays you when it settles.",
+});
+
+function endRequest(party: Party) {
+  return (client: WorkflowClient, input: { readonly advance: Id<"advn"> }, run: Run) =>
+    run.submitOnly(async () => {
+      await requireAdvance(client, input.advance, party, "REQUESTED");
+      return op("advance.cancel", input);
+    });
+}
+
+export const cancelAdvance = task({
+  name: "finance.advance.cancel",
+  title: "Cancel the request",
+  summary: "Cancel your request for an advance",
+  examples: ['"Wheel hub" --as mia'],
+  input: { advance: advanceField("maker", "REQUESTED") },
+  execute: endRequest("maker"),
+  report: "Cancelled the request.",
+});
+
+export const rejectAdvance = task({
+  name: "finance.advance.reject",
+  title: "Reject the request",
+  summary: "Reject a request for an advance, as its financier",
+  examples: ['"Wheel hub" --as financier'],
+  input: { advance: advanceField("financier", "REQUESTED") },
+  inbox: ["advance.fund"],
+  execute: endRequest("financier"),
+  report: "Rejected the request.",
+});
+
+async function awaitsConsent(
+  { financier, status, order }: Advance,
+  { client, isMe }: Viewer,
+): Promise<boolean> {
+  const proposal =
+    isMe(financier) && status === "FUNDED" ? (await client.get(orders, order))?.proposal : undefined;
+  return proposal !== undefined && proposal.hasConsent !== true;
+}
+
+/** FI-13: lets buyer and maker agree on the order's pending proposal. */
+export const consentToChange = task({
+  name: "finance.advance.consent",
+  title: "Consent to the proposal",
+  summary: "Allow the pending proposal to change, cancel or settle an order that you financed",
+  examples: ['"Wheel hub" --as financier'],
+  input: { advance: field.record(advances, { where: awaitsConsent }).positional() },
+  inbox: ["advance.consent"],
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const {
+        order: id,
+        repayment,
+        currency,
+      } = await requireAdvance(client, input.advance, "financier", "FUNDED");
+      const [order, proposal] = await Promise.all([
+        client.require(orders, id),
+        client.get(orderProposals, id),
+      ]);
+      if (proposal === undefined)
+        throw new InputError(
+          "the order has no pending proposal",
+          "Its buyer or maker must first propose a change.",
+          "WRONG_STATUS",
+        );
+      const { lines, notes = [] } = await describeProposal(client, order, proposal);
+      await client.confirm({
+        title: `Consent to ${proposal.kind} the order for ${await describeGoods(client, order.terms)}`,
+        lines,
+        notes: [
+          ...notes,
+          `You are owed ${await client.money(repayment, currency)}. What the order does not repay becomes an unsecured invoice against the maker.`,
+        ],
+      });
+      return op("advance.consent", { ...input, proposal });
+    }),
+  report: "Consented to the proposal. It takes effect when the other party approves it.",
+});
+
+export const repayAdvance = task({
+  name: "finance.advance.repay",
+  title: "Repay the advance",
+  summary: "Repay an advance before its order ends, as the maker",
+  examples: ['"Wheel hub" --as mia'],
+  input: { advance: advanceField("maker", "FUNDED") },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { financier, repayment, currency } = await requireAdvance(
+        client,
+        input.advance,
+        "maker",
+        "FUNDED",
+      );
+      await requireFunds(client, repayment, currency);
+      await client.confirm({
+        title: `Repay the advance from ${await participantName(client, financier)}`,
+        lines: [await moneyLine(client, "You pay", repayment, currency)],
+        notes: ["Your share of the order then goes to you in full."],
+      });
+      return op("advance.repay", input);
+    }),
+  report: "Repaid the advance.",
+});

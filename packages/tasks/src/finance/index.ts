@@ -1,0 +1,4 @@
+export * from "./advances.ts";
+export * from "./invoice-page.ts";
+export * from "./invoices.ts";
+export * from "./receivables.ts";

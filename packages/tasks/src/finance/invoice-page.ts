@@ -1,0 +1,138 @@
+/** Everything that a party needs to know about an invoice, or about an order's finance. All of it is proven. */
+
+import { shortId } from "@touchmark/client";
+import type { Amount, Id, Nanos } from "@touchmark/core";
+import {
+  type Advance,
+  advances,
+  amountDue,
+  earnedUnder,
+  type Invoice,
+  invoices,
+  needsConsent,
+  type Order,
+  type OrderProposal,
+  type Receivable,
+  receivables,
+} from "@touchmark/state";
+import { versionTitle } from "../records/design-metadata.ts";
+import { type Found, participantName } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import { formatDeadline } from "../runtime/summary.ts";
+import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
+
+export interface InvoicePart extends Found<"rcv", Receivable> {
+  /** One sentence each for an offer, a pledge and recourse. */
+  readonly notes: readonly string[];
+}
+
+export interface InvoicePage {
+  readonly invoice: Invoice;
+  /** The title of the design. */
+  readonly title: string;
+  /** The payment that would close the invoice now. */
+  readonly due: Amount;
+  /** The receivables that the caller may read, and the face value of the others. */
+  readonly parts: readonly InvoicePart[];
+  readonly hiddenAmount: number;
+  readonly notes: readonly string[];
+}
+
+const ORIGINS: Readonly<Record<Invoice["origin"], string>> = {
+  order: "The invoice is the maker's share of a settled order, and can no longer be disputed.",
+  advance: "The invoice is the part of an advance that its order did not repay.",
+  recourse: "The invoice is a claim of recourse against the seller of an invoice in default.",
+};
+
+async function describePart(client: WorkflowClient, part: Receivable, isTradable: (until: Nanos) => boolean) {
+  const { offer, pledge, recourse, currency } = part;
+  const name = (id: Id<"acct">) => participantName(client, id);
+  const withRecourse = (it: { readonly hasRecourse: boolean }) => (it.hasRecourse ? ", with recourse" : "");
+  const notes: string[] = [];
+  if (offer !== undefined && isTradable(offer.until)) {
+    const price = await client.money(offer.price, currency);
+    const terms =
+      offer.repayment === undefined
+        ? `for ${price}`
+        : `as a pledge for a loan of ${price} and a repayment of ${await client.money(offer.repayment, currency)}`;
+    notes.push(
+      `Offered to ${await name(offer.to)} ${terms}${withRecourse(offer)}, until ${formatDeadline(offer.until)}.`,
+    );
+  }
+  if (pledge !== undefined)
+    notes.push(
+      `Pledged to ${await name(pledge.financier)} for ${await client.money(pledge.owed, currency)}${withRecourse(pledge)}.`,
+    );
+  if (recourse !== undefined) notes.push(`Bought from ${await name(recourse)} with recourse.`);
+  return notes;
+}
+
+export async function readInvoicePage(client: WorkflowClient, id: Id<"inv">): Promise<InvoicePage> {
+  const invoice = await client.require(invoices, id);
+  const { status, debtor, recourseUntil } = invoice;
+  const now = client.now();
+  const found = await Promise.all(
+    invoice.receivables.map(async (part) => {
+      const record = await getIfReadable(client, receivables, part);
+      const isTradable = (until: Nanos) => status === "OPEN" && now <= until;
+      return record && { id: part, record, notes: await describePart(client, record, isTradable) };
+    }),
+  );
+  const parts = found.filter((it) => it !== undefined);
+  const isOwed = status === "OPEN" || status === "DEFAULTED";
+  const notes = [
+    ORIGINS[invoice.origin],
+    status === "OPEN" && "What is still unpaid on the due date is debited from the debtor's balance.",
+    isOwed && describeLateInterest(invoice.lateInterest),
+    recourseUntil !== undefined &&
+      `Holders with recourse can claim it until ${formatDeadline(recourseUntil)}.`,
+    isOwed && (await describeCredit(client, debtor)),
+  ];
+  return {
+    invoice,
+    title: await versionTitle(client, invoice.version),
+    due: amountDue(invoice, await client.businessTime()),
+    parts,
+    hiddenAmount: parts.reduce<number>((rest, it) => rest - it.record.amount, invoice.amount),
+    notes: notes.filter((it) => it !== false),
+  };
+}
+
+/** Only the maker and the financier can read an advance. The order's other parties learn that there is one. */
+export async function readAdvanceOf(
+  client: WorkflowClient,
+  { advance: id }: Order,
+): Promise<Found<"advn", Advance> | undefined> {
+  const record = id && (await getIfReadable(client, advances, id));
+  return id && record && { id, record };
+}
+
+export async function describeAdvance(client: WorkflowClient, advance: Advance): Promise<string> {
+  const { status, currency, shortfall } = advance;
+  const financier = await participantName(client, advance.financier);
+  const amount = await client.money(advance.amount, currency);
+  const repayment = await client.money(advance.repayment, currency);
+  if (status === "REQUESTED" || status === "CANCELLED")
+    return `The maker asked ${financier} for ${amount}, against ${repayment} of its share.`;
+  const lent = `${financier} advanced ${amount}`;
+  if (status === "FUNDED") return `${lent}, and receives the first ${repayment} of the maker's share.`;
+  if (shortfall === undefined) return `${lent}, and was repaid ${repayment}.`;
+  return `${lent}. What the order did not repay is owed under invoice ${shortId("inv", shortfall)}.`;
+}
+
+/** FI-13: says so if the pending proposal waits for the financier, or may do so as far as the caller can tell. */
+export async function consentNotes(
+  client: WorkflowClient,
+  order: Order,
+  proposal: OrderProposal,
+): Promise<readonly string[]> {
+  if (order.advance === undefined) return [];
+  if (order.proposal?.hasConsent === true) return ["The maker's financier has consented."];
+  if ((await readAdvanceOf(client, order)) === undefined)
+    return ["The maker has asked for an advance, so this may need its financier's consent."];
+  const earned = earnedUnder(order, proposal, client.now());
+  const isNeeded = await withProvenState(client, (state) => needsConsent(state, order, earned));
+  return isNeeded ? ["This needs the consent of the maker's financier."] : [];
+}

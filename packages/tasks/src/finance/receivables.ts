@@ -1,0 +1,391 @@
+/** Selling, pledging and passing on a part of an invoice. */
+
+import { durationInWords, firstClaim, InputError, op, shortId } from "@touchmark/client";
+import { Amount, equalBytes, type Id, idToText, Nanos } from "@touchmark/core";
+import { type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { requireFunds } from "../payments/payments.ts";
+import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { participantName } from "../records/names.ts";
+import { type SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import { type Values, type Viewer } from "../runtime/field.ts";
+import { Run } from "../runtime/run.ts";
+import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
+import { describeInvoice, requireFinancier, requireNoDefault } from "./debts.ts";
+
+/** Nobody else can accept or has lent against the receivable. */
+function isUnencumbered({ status, offer, pledge }: Receivable, now: Nanos): boolean {
+  return status === "OPEN" && pledge === undefined && (offer === undefined || now > offer.until);
+}
+
+async function readTradable(client: WorkflowClient, id: Id<"rcv">) {
+  const receivable = await client.require(receivables, id);
+  const invoice = await client.require(invoices, receivable.invoice);
+  const advice = "Only an invoice that has not matured can be sold or pledged.";
+  requireStatus(`invoice ${shortId("inv", receivable.invoice)}`, invoice.status, ["OPEN"], advice);
+  return { receivable, invoice };
+}
+
+/** A field for a receivable that fits while its invoice has this status. */
+function receivableField(
+  status: Invoice["status"],
+  fits: (receivable: Receivable, viewer: Viewer) => boolean,
+) {
+  const where = async (it: Receivable, viewer: Viewer) =>
+    it.status === "OPEN" &&
+    fits(it, viewer) &&
+    (await viewer.client.get(invoices, it.invoice))?.status === status;
+  return field.record(receivables, { where }).positional();
+}
+
+function isOfferedToMe({ offer }: Receivable, { isMe, now }: Viewer): boolean {
+  return offer !== undefined && now <= offer.until && isMe(offer.to);
+}
+
+/** Reports a message with the receivable's invoice. */
+function withInvoice(message: string) {
+  return async ({ client, input }: { client: WorkflowClient; input: { receivable: Id<"rcv"> } }) => {
+    const invoice = idToText("inv", (await client.require(receivables, input.receivable)).invoice);
+    return { message, fields: { invoice }, next: [suggest("finance.invoice.show", invoice)] };
+  };
+}
+
+type Deal = Pick<NonNullable<Receivable["offer"]>, "price" | "repayment" | "hasRecourse"> &
+  Pick<Receivable, "amount" | "currency">;
+
+async function dealLines(client: WorkflowClient, deal: Deal, priceLabel: string): Promise<SummaryLine[]> {
+  const { amount, price, repayment, currency } = deal;
+  return [
+    await moneyLine(client, "Face value", amount, currency),
+    await moneyLine(client, priceLabel, price, currency),
+    ...(repayment === undefined ? [] : [await moneyLine(client, "Repayment", repayment, currency)]),
+  ];
+}
+
+async function checkOffer(client: WorkflowClient, id: Id<"rcv">, receivable: Receivable, deal: Deal) {
+  const { amount, price, repayment, currency } = deal;
+  const short = shortId("rcv", id);
+  if (receivable.pledge !== undefined)
+    throw new InputError(
+      `receivable ${short} is pledged to ${await participantName(client, receivable.pledge.financier)}`,
+      "Repay the loan first.",
+      "RECEIVABLE_PLEDGED",
+    );
+  if (!isUnencumbered(receivable, client.now()))
+    throw new InputError(
+      `receivable ${short} is already on offer`,
+      "Cancel that offer first.",
+      "RECEIVABLE_OFFERED",
+    );
+  const limits = [
+    ["amount", amount, "receivable", receivable.amount],
+    ["repayment", repayment ?? 0, "face value", amount],
+    ["price", price, repayment === undefined ? "face value" : "repayment", repayment ?? amount],
+  ] as const;
+  for (const [name, value, limit, max] of limits)
+    if (value > max)
+      throw new InputError(
+        `the ${name} of ${await client.money(value, currency)} is more than the ${limit}`,
+        `Choose at most ${await client.money(max, currency)}.`,
+        "AMOUNT_NOT_COVERED",
+      );
+}
+
+const OFFER_FIELDS = {
+  receivable: receivableField("OPEN", (it, { isMe, now }) => isMe(it.holder) && isUnencumbered(it, now)),
+  to: field.participant("Recipient", "Who may accept"),
+};
+
+const OFFER_OPTIONS = {
+  amount: field
+    .money("Face value", "The part to offer, which is split off. Leave it out to offer all")
+    .optional(),
+  recourse: field.flag("With recourse", "Promise to pay what the debtor does not"),
+  expires: field.duration("Expires", "How long the offer stays open").default("7d"),
+};
+
+interface Offer extends Values<typeof OFFER_FIELDS & typeof OFFER_OPTIONS> {
+  /** The sale price, or the loan. Without one, the receivable is passed on as a payment. */
+  readonly price?: Amount;
+  /** Makes the offer a pledge. */
+  readonly repayment?: Amount;
+}
+
+/** Returns the receivable that is on offer, which is a new one if only a part is offered. */
+async function makeOffer(client: WorkflowClient, offer: Offer, run: Run) {
+  const { receivable: id, to, price = Amount.of(0), repayment, recourse: hasRecourse } = offer;
+  const receipt = await run.submitOnly(async () => {
+    const { receivable, invoice } = await readTradable(client, id);
+    await requireActingAs(client, [receivable.holder], "offer this receivable");
+    const terms = { amount: offer.amount ?? receivable.amount, price, repayment, hasRecourse };
+    const deal = { ...terms, currency: invoice.currency };
+    await checkOffer(client, id, receivable, deal);
+    if (repayment !== undefined) await requireFinancier(client, to);
+    if (hasRecourse) await requireNoDefault(client);
+    const [name, expiry] = [await participantName(client, to), client.after(offer.expires)];
+    const until = expiry < invoice.dueAt ? expiry : invoice.dueAt;
+    const kept = await moneyLine(
+      client,
+      "Face value that you keep",
+      receivable.amount - terms.amount,
+      deal.currency,
+    );
+    await client.confirm({
+      title: `Offer ${name} ${repayment === undefined ? "" : "a pledge of "}your part of ${await describeInvoice(client, invoice)}`,
+      lines: [
+        ...(await dealLines(client, deal, "You receive")),
+        ...(terms.amount < receivable.amount ? [kept] : []),
+      ],
+      notes: [
+        `${name} can accept until ${formatDeadline(until)}.`,
+        hasRecourse
+          ? `With recourse: if the debtor defaults, ${name} can invoice you for what is missing.`
+          : `Without recourse: ${name} bears the risk that the debtor defaults.`,
+      ],
+    });
+    return op("receivable.offer", { receivable: id, to, ...terms, until });
+  });
+  return { receivable: receipt.id("rcv", "receivable.offered", "receivable") };
+}
+
+const OFFER_OUTCOME = {
+  fixes: {
+    RECEIVABLE_PLEDGED: "finance.receivable.redeem",
+    RECEIVABLE_OFFERED: "finance.receivable.cancel-offer",
+  },
+  report({ shown, result }: { shown: { to: string }; result: { receivable: Id<"rcv"> } }): TaskReport {
+    const receivable = idToText("rcv", result.receivable);
+    return {
+      message: `Offered the receivable to ${shown.to}.`,
+      fields: { receivable },
+      next: [{ ...suggest("finance.receivable.accept", receivable), by: shown.to }],
+    };
+  },
+};
+
+export const transferReceivable = task({
+  name: "finance.receivable.transfer",
+  title: "Pay a supplier",
+  summary: "Pay a supplier with all or part of your receivable",
+  details: "Once it accepts, the supplier is paid by the invoice's debtor, and can pass on parts in turn.",
+  examples: ['"Wheel hub" --to ben --amount 10.00 --as mia'],
+  input: { ...OFFER_FIELDS, ...OFFER_OPTIONS },
+  execute: makeOffer,
+  ...OFFER_OUTCOME,
+});
+
+export const sellReceivable = task({
+  name: "finance.receivable.sell",
+  title: "Sell the receivable",
+  summary: "Offer to sell all or part of your receivable",
+  details: "The buyer pays the price and becomes the holder in one step.",
+  examples: ['"Wheel hub" --to financier --price 48.00 --as mia'],
+  input: { ...OFFER_FIELDS, price: field.money("Price", "What the buyer pays you"), ...OFFER_OPTIONS },
+  execute: makeOffer,
+  ...OFFER_OUTCOME,
+});
+
+export const pledgeReceivable = task({
+  name: "finance.receivable.pledge",
+  title: "Pledge the receivable",
+  summary: "Offer all or part of your receivable to a financier as security for a loan",
+  details: "The financier receives the repayment out of the debtor's payments, and you receive the rest.",
+  examples: ['"Wheel hub" --to financier --loan 40.00 --repayment 41.00 --as mia'],
+  input: {
+    ...OFFER_FIELDS,
+    to: field.participant("Financier", "Who may accept", "financier"),
+    loan: field.money("Loan", "What the financier pays you"),
+    repayment: field.money("Repayment", "What the financier receives in return"),
+    ...OFFER_OPTIONS,
+  },
+  execute: (client, input, run) => makeOffer(client, { ...input, price: input.loan }, run),
+  ...OFFER_OUTCOME,
+});
+
+/** The ledger refuses the acceptance if the holder or a term differs from the proven offer that was confirmed. */
+export const acceptReceivable = task({
+  name: "finance.receivable.accept",
+  title: "Accept the offer",
+  summary: "Accept a receivable that is offered to you, and pay its price",
+  details: "The summary shows the terms and the debtor's record of defaults, both verified.",
+  examples: ['"Wheel hub" --max-price 48.00 --as financier'],
+  input: {
+    receivable: receivableField("OPEN", isOfferedToMe),
+    maxPrice: field.money("Price limit", "Fail if the price is higher", { mayBeZero: true }).optional(),
+  },
+  inbox: ["receivable.accept"],
+  execute: (client, { receivable: id, maxPrice }, run) =>
+    run.submitOnly(async () => {
+      const { receivable, invoice } = await readTradable(client, id);
+      const { holder: from, amount, currency, offer } = receivable;
+      if (offer === undefined || client.now() > offer.until)
+        throw new InputError(
+          `receivable ${shortId("rcv", id)} is not on offer`,
+          "Ask its holder for a new offer.",
+          "WRONG_STATUS",
+        );
+      await requireActingAs(client, [offer.to], "accept this offer");
+      const { price, repayment, hasRecourse } = offer;
+      if (maxPrice !== undefined && price > maxPrice)
+        throw new InputError(
+          `the price is ${await client.money(price, currency)}, which is above your limit`,
+          "Raise the limit, or ask the holder for another offer.",
+          "TERMS_CHANGED",
+        );
+      await requireFunds(client, price, currency);
+      const [terms, seller] = [
+        { amount, price, repayment, hasRecourse },
+        await participantName(client, from),
+      ];
+      await client.confirm({
+        title: `${repayment === undefined ? "Take over" : "Lend against"} ${seller}'s part of ${await describeInvoice(client, invoice)}`,
+        lines: await dealLines(client, { ...terms, currency }, "You pay"),
+        notes: [
+          `Due ${formatDeadline(invoice.dueAt)}. ${describeLateInterest(invoice.lateInterest)}`,
+          await describeCredit(client, invoice.debtor),
+          hasRecourse
+            ? `With recourse: after a default you can invoice ${seller}. ${await describeCredit(client, from)}`
+            : "Without recourse: you bear the risk that the debtor defaults.",
+        ],
+      });
+      return op("receivable.accept", { receivable: id, from, ...terms });
+    }),
+  report: withInvoice("Accepted the offer."),
+});
+
+function endOffer(client: WorkflowClient, input: { readonly receivable: Id<"rcv"> }, run: Run) {
+  return run.submitOnly(async () => {
+    const { holder, offer } = await client.require(receivables, input.receivable);
+    if (offer === undefined) throw new InputError("the receivable is not on offer", "", "WRONG_STATUS");
+    await requireActingAs(client, [holder, offer.to], "end this offer");
+    return op("receivable.rescind", input);
+  });
+}
+
+export const cancelReceivableOffer = task({
+  name: "finance.receivable.cancel-offer",
+  title: "Cancel the offer",
+  summary: "Cancel your offer of a receivable",
+  examples: ['"Wheel hub" --as mia'],
+  input: { receivable: receivableField("OPEN", (it, { isMe }) => it.offer !== undefined && isMe(it.holder)) },
+  execute: endOffer,
+  report: withInvoice("Cancelled the offer."),
+});
+
+export const rejectReceivable = task({
+  name: "finance.receivable.reject",
+  title: "Reject the offer",
+  summary: "Reject a receivable that is offered to you",
+  examples: ['"Wheel hub" --as financier'],
+  input: { receivable: receivableField("OPEN", isOfferedToMe) },
+  inbox: ["receivable.accept"],
+  execute: endOffer,
+  report: withInvoice("Rejected the offer."),
+});
+
+export const redeemReceivable = task({
+  name: "finance.receivable.redeem",
+  title: "Repay the loan",
+  summary: "Repay the loan on a pledged receivable early",
+  examples: ['"Wheel hub" --as mia'],
+  input: {
+    receivable: field
+      .record(receivables, { where: (it, { isMe }) => !!it.pledge && isMe(it.holder) })
+      .positional(),
+  },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { holder, pledge, currency } = await client.require(receivables, input.receivable);
+      if (pledge === undefined) throw new InputError("the receivable is not pledged", "", "WRONG_STATUS");
+      await requireActingAs(client, [holder], "redeem this pledge");
+      await requireFunds(client, pledge.owed, currency);
+      await client.confirm({
+        title: `Repay ${await participantName(client, pledge.financier)} and end the pledge`,
+        lines: [await moneyLine(client, "You pay", pledge.owed, currency)],
+      });
+      return op("receivable.redeem", input);
+    }),
+  report: withInvoice("Repaid the loan. The receivable is no longer pledged."),
+});
+
+async function readDefaulted(client: WorkflowClient, id: Id<"rcv">, action: string) {
+  const receivable = await client.require(receivables, id);
+  const invoice = await client.require(invoices, receivable.invoice);
+  const claim = firstClaim(receivable);
+  await requireActingAs(client, [claim.claimant], action);
+  const advice = `You can ${action} only after a default.`;
+  requireStatus(`invoice ${shortId("inv", receivable.invoice)}`, invoice.status, ["DEFAULTED"], advice);
+  return { ...claim, invoice, holder: receivable.holder };
+}
+
+export const claimRecourse = task({
+  name: "finance.receivable.claim",
+  title: "Claim recourse",
+  summary: "After a default, claim recourse from the participant that sold or pledged you a receivable",
+  details: "The receivable returns to that participant, and you get an invoice against it.",
+  examples: ['"Wheel hub" --as financier'],
+  input: {
+    receivable: receivableField(
+      "DEFAULTED",
+      (it, { isMe }) => isMe(firstClaim(it).claimant) && !!firstClaim(it).seller,
+    ),
+  },
+  inbox: ["receivable.claim"],
+  async execute(client, input, run) {
+    const receipt = await run.submitOnly(async () => {
+      const { seller, amount, invoice } = await readDefaulted(client, input.receivable, "claim recourse");
+      if (seller === undefined)
+        throw new InputError(
+          "you have no recourse for this receivable",
+          "It was not agreed, or its time has run out. The debtor still owes you the money.",
+          "NO_RECOURSE",
+        );
+      const name = await participantName(client, seller);
+      const term = durationInWords(await client.parameter("repaymentTerm"));
+      await client.confirm({
+        title: `Claim recourse from ${name} for ${await describeInvoice(client, invoice)}`,
+        lines: [await moneyLine(client, `${name} owes you in ${term}`, amount, invoice.currency)],
+        notes: [
+          `Whatever the debtor pays from now on goes to ${name}.`,
+          await describeCredit(client, seller),
+        ],
+      });
+      return op("receivable.claimRecourse", input);
+    });
+    return { invoice: receipt.id("inv", "invoice.issued", "invoice") };
+  },
+  report({ result }) {
+    const invoice = idToText("inv", result.invoice);
+    const message = "Claimed recourse. The seller now owes you a new invoice.";
+    return { message, fields: { invoice }, next: [suggest("finance.invoice.show", invoice)] };
+  },
+});
+
+export const waiveReceivable = task({
+  name: "finance.receivable.waive",
+  title: "Waive the claim",
+  summary: "Give up your claim on an invoice in default",
+  details: "Use it to write the debt off, or after the debtor has paid you in another way.",
+  examples: ['"Wheel hub" --as financier'],
+  input: { receivable: receivableField("DEFAULTED", (it, { isMe }) => isMe(firstClaim(it).claimant)) },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { claimant, holder, amount, invoice } = await readDefaulted(
+        client,
+        input.receivable,
+        "waive the claim",
+      );
+      await client.confirm({
+        title: `Waive your claim on ${await describeInvoice(client, invoice)}`,
+        lines: [await moneyLine(client, "You give up", amount, invoice.currency)],
+        notes: [
+          equalBytes(claimant, holder) ? "You also give up interest and recourse." : "The pledge ends.",
+          "This cannot be undone.",
+        ],
+      });
+      return op("receivable.waive", input);
+    }),
+  report: withInvoice("Waived the claim."),
+});

@@ -1,0 +1,59 @@
+/** The governance parameters (L-17) as text. */
+
+import { formatParameter, InputError, parseParameter } from "@touchmark/client";
+import {
+  type Action,
+  PARAMETER_NAMES,
+  type ParameterName,
+  parameterMin,
+  parameterOf,
+} from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+
+export interface ParameterRow {
+  readonly name: ParameterName;
+  readonly value: string;
+  readonly default: string;
+  readonly min: string;
+  readonly max: string;
+}
+
+export async function listParameters(client: WorkflowClient): Promise<readonly ParameterRow[]> {
+  const isFast = (await client.parameter("fastPeriods")) === 1;
+  return await Promise.all(PARAMETER_NAMES.map((name) => parameterRow(client, name, isFast)));
+}
+
+export async function readParameter(client: WorkflowClient, name: ParameterName): Promise<ParameterRow> {
+  return await parameterRow(client, name, (await client.parameter("fastPeriods")) === 1);
+}
+
+async function parameterRow(
+  client: WorkflowClient,
+  name: ParameterName,
+  isFast: boolean,
+): Promise<ParameterRow> {
+  const { defaultValue, max } = parameterOf(name);
+  return {
+    name,
+    value: formatParameter(await client.parameter(name)),
+    default: formatParameter(defaultValue),
+    min: formatParameter(parameterMin(name, isFast)),
+    max: formatParameter(max),
+  };
+}
+
+/** The action that sets a parameter to a value such as `72h` or `150`. */
+export async function parameterAction(
+  client: WorkflowClient,
+  text: { readonly name: string; readonly value: string },
+): Promise<Action> {
+  const parsed = parseParameter(text.name, text.value, (await client.parameter("fastPeriods")) === 1);
+  const advice = "The list of parameters shows each name and its bounds.";
+  if (typeof parsed === "string") throw new InputError(parsed, advice);
+  const { number, by } = parameterOf(parsed.name);
+  if (by === "genesis")
+    throw new InputError(`${parsed.name} is fixed by the genesis`, advice, "PARAMETER_NOT_SETTABLE");
+  return by === "fundBps"
+    ? { kind: "fundBps", bps: Number(parsed.value.value) }
+    : { kind: "params.set", parameter: number, value: parsed.value };
+}

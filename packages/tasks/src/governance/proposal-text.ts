@@ -1,0 +1,124 @@
+/** Describes the action of a governance proposal in words. */
+
+import { formatParameter, timeToText } from "@touchmark/client";
+import { bytesToHex, idToText } from "@touchmark/core";
+import {
+  type Action,
+  PARAMETER_NAMES,
+  type ParameterName,
+  parameterOf,
+  parkedTimers,
+} from "@touchmark/state";
+import { operationName } from "../identity/scopes.ts";
+import { participantName } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { parkedSubjects } from "./parked-timers.ts";
+
+/** Undefined unless the action sets a known parameter. */
+export function parameterChangeOf(
+  action: Action,
+): { readonly name: ParameterName; readonly value: string } | undefined {
+  if (action.kind === "fundBps") return { name: "fundBps", value: `${action.bps}` };
+  if (action.kind !== "params.set") return undefined;
+  const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === action.parameter);
+  return name && { name, value: formatParameter(action.value.value) };
+}
+
+/** The name of the participant, parameter, currency, operation or version that the action affects. */
+export async function subjectOf(client: WorkflowClient, action: Action): Promise<string> {
+  if ("participant" in action) return await participantName(client, action.participant);
+  if ("operation" in action) return operationName(action.operation);
+  switch (action.kind) {
+    case "params.set":
+      return parameterChangeOf(action)?.name ?? `${action.parameter}`;
+    case "member.add":
+      return action.request.name ?? idToText("acct", action.request.account);
+    case "fundBps":
+      return "fundBps";
+    case "fund.spend":
+      return await participantName(client, action.to);
+    case "recall.withdraw":
+      return idToText("rcll", action.recall);
+    case "version.activate":
+      return `${action.version}`;
+    case "timer.retry":
+      return "timers";
+    case "timer.pause":
+      return "deadlines";
+    case "timer.refund":
+      return `timer-${action.parked}`;
+    default:
+      return action.currency;
+  }
+}
+
+function limitText(name: string, mebibytes: number): string {
+  return mebibytes === 0 ? `the standard ${name}` : `a ${name} of ${mebibytes} MiB`;
+}
+
+/** Includes every field that changes the effect, because voters decide on this text. */
+export async function describeAction(client: WorkflowClient, action: Action): Promise<string> {
+  const subject = await subjectOf(client, action);
+  switch (action.kind) {
+    case "validator.add":
+      return `Add a validator operated by ${subject}, with the key ${bytesToHex(action.key)}`;
+    case "validator.remove":
+      return `Remove the validator of ${subject}`;
+    case "member.add": {
+      const { account, key, roles, validatorKey } = action.request;
+      const keys = `the key ${bytesToHex(key)} and the validator key ${bytesToHex(validatorKey)}`;
+      return `Add ${subject} (main-chain account ${idToText("acct", account)}) to the channel, with the roles ${roles.join(", ") || "none"}, ${keys}`;
+    }
+    case "member.remove":
+      return `Remove ${subject} from the channel, and withdraw its balances to the main chain`;
+    case "params.set":
+      return `Set ${subject} to ${formatParameter(action.value.value)}`;
+    case "fundBps":
+      return `Set ${subject} to ${action.bps}`;
+    case "storage.set":
+      return `Give ${subject} ${limitText("daily budget", action.dailyBudgetMiB)} and ${limitText("state quota", action.stateQuotaMiB)}`;
+    case "role.grant":
+      return `Grant ${subject} the role ${action.role}${action.until === undefined ? "" : ` until ${timeToText(action.until)}`}`;
+    case "role.withdraw":
+      return `Withdraw the role ${action.role} from ${subject}`;
+    case "currency.license": {
+      const [issuer, attestor] = await Promise.all(
+        [action.issuer, action.attestor].map((it) => participantName(client, it)),
+      );
+      return `Create the currency ${subject} with ${action.decimals} decimals, issued by ${issuer} and attested by ${attestor}`;
+    }
+    case "currency.pause":
+      return `Pause the currency ${subject}`;
+    case "currency.resume":
+      return `Resume the currency ${subject}`;
+    case "participant.suspend":
+      return `Suspend ${subject} indefinitely`;
+    case "participant.reinstate":
+      return `Reinstate ${subject}`;
+    case "recovery.stop":
+      return `Stop the recovery of ${subject}`;
+    case "recall.withdraw":
+      return `Withdraw the recall ${subject}`;
+    case "version.activate":
+      return `Activate ledger version ${subject} at height ${action.height}`;
+    case "kind.withdraw":
+      return `Disable the operation ${subject}`;
+    case "kind.restore":
+      return `Enable the operation ${subject}`;
+    case "fund.spend":
+      return `Pay ${subject} ${await client.money(action.amount, action.currency)} from the community fund`;
+    case "arbiter.add":
+      return `Add ${subject} to the list of arbiters`;
+    case "arbiter.remove":
+      return `Remove ${subject} from the list of arbiters`;
+    case "timer.retry":
+      return "Run every parked timer again";
+    case "timer.pause":
+      return `Pause every period for a response for ${formatParameter(action.duration)}`;
+    case "timer.refund": {
+      const timer = await client.get(parkedTimers, action.parked);
+      const details = timer === undefined ? "" : ` (${timer.name} of ${parkedSubjects(timer)})`;
+      return `Remove parked timer ${action.parked}${details}, and return its money to the payers`;
+    }
+  }
+}

@@ -1,0 +1,98 @@
+/** The session that a browser uses for daily work, and the steps that it may sign. */
+import { equalBytes, type Id, idToText, MINUTE } from "@touchmark/core";
+import { keys, type Op, participants, type Session, sessions } from "@touchmark/state";
+import { findRelated } from "../records/related.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { operationNamed } from "./scopes.ts";
+
+/**
+ * No spending limit bounds an operation that gives away or destroys a design, unit, lot or file, that grants a
+ * licence, changes a royalty, chooses a bid, rules on a dispute or certifies. Those are left out, so they need the
+ * participant's key. `file.grant` stays, because an order shares its documents with it.
+ */
+const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
+  design: ["claim", "register", "revise", "addRepresentation", "approveRemix", "accept"],
+  kit: ["publish"],
+  licence: ["take"],
+  file: ["register", "attach", "grant", "revoke", "restrict", "setFee", "request", "challenge"],
+  offer: ["publish", "withdraw", "take"],
+  order: [
+    "place",
+    "accept",
+    "decline",
+    "withdraw",
+    "ship",
+    "deliver",
+    "confirm",
+    "dispute",
+    "note",
+    "useLicence",
+  ],
+  rfq: ["publish", "bid", "commit", "reveal", "cancel"],
+  reward: ["claim"],
+  invoice: ["pay"],
+  receivable: ["accept", "rescind", "redeem"],
+  advance: ["fund", "cancel", "repay"],
+  job: ["open", "produce", "inspect", "close"],
+  lot: ["register", "split", "merge", "accept"],
+  unit: ["accept", "install", "note"],
+  meter: ["submit"],
+  seal: ["provision", "bind", "prove", "attest", "reportClone"],
+  contract: ["fund", "reportOutage", "restore"],
+  recall: ["extend", "updateAssemblies"],
+  code: ["use"],
+  pay: ["transfer"],
+  warranty: ["claim", "answer", "dispute"],
+};
+
+export const DAILY_OPERATION_NAMES: readonly string[] = Object.entries(DAILY_OPERATIONS).flatMap(
+  ([noun, verbs]) => verbs.map((verb) => `${noun}.${verb}`),
+);
+
+/** A transaction must reach a block before the session ends, because nodes reject the key after that. */
+const SIGNING_MARGIN_MINUTES = 2n;
+
+/** An ending session is still valid on the ledger, but is too close to its expiry to sign with. */
+type SessionStatus = "active" | "ending" | "ended";
+
+export interface SessionState {
+  readonly id: Id<"sess">;
+  readonly record: Session;
+  readonly status: SessionStatus;
+}
+
+/** I-8: a key rotation or a suspension revokes a session without changing its record. */
+async function sessionState(client: WorkflowClient, id: Id<"sess">, record: Session): Promise<SessionState> {
+  const { sessionGeneration } = await client.require(participants, record.grantor);
+  const left = record.until - client.now();
+  if (record.revoked || record.generation !== sessionGeneration || left < 0n)
+    return { id, record, status: "ended" };
+  return { id, record, status: left < SIGNING_MARGIN_MINUTES * MINUTE ? "ending" : "active" };
+}
+
+/** The proven state of the session that has this key. */
+export async function sessionOfKey(
+  client: WorkflowClient,
+  key: Uint8Array,
+): Promise<SessionState | undefined> {
+  const holder = await client.get(keys, key);
+  if (holder?.kind !== "session") return undefined;
+  return await sessionState(client, holder.id, await client.require(sessions, holder.id));
+}
+
+/** The caller's sessions that have not ended, each proven. A node can still omit some. */
+export async function activeSessions(client: WorkflowClient): Promise<readonly SessionState[]> {
+  const me = await client.me();
+  const isOpen = (it: Session) => equalBytes(it.grantor, me) && !it.revoked;
+  const found = await findRelated(client, sessions, idToText("acct", me), isOpen);
+  const states = await Promise.all(found.map(({ id, record }) => sessionState(client, id, record)));
+  return states.filter((it) => it.status === "active" || it.status === "ending");
+}
+
+/** Whether the scope lists every operation. The ledger alone knows what they spend. */
+export function sessionCovers({ id, record, status }: SessionState, ops: readonly Op[]): boolean {
+  // L-8: a session can always revoke itself.
+  const isCovered = (it: Op) =>
+    it.kind === "session.revoke" ? equalBytes(it.session, id) : record.ops.includes(operationNamed(it.kind));
+  return status === "active" && ops.every(isCovered);
+}

@@ -1,0 +1,84 @@
+/**
+ * N-233: a request that someone else submits for the holder of a new key. It holds no secret. Its proof of
+ * possession (I-2) covers the chain and every field that the ledger stores, so it is useless for anything else.
+ */
+
+import { InputError } from "@touchmark/client";
+import {
+  binary,
+  digestSchema,
+  fromJson,
+  idSchema,
+  isRejection,
+  type Json,
+  optional,
+  portableVerifier,
+  SIGNATURE_BYTES,
+  text,
+  toJson,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { firstKeyBinding, possessionDigest } from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+
+const KEY_BYTES = 32;
+
+function keyRequestSchema() {
+  const common = { chainId: text(1, 64), key: binary(KEY_BYTES), proof: binary(SIGNATURE_BYTES) };
+  const applicant = {
+    name: text(1, 64),
+    country: text(2, 2),
+    legalId: optional(text(1, 128)),
+    legalDigest: digestSchema,
+  };
+  return variant({
+    registration: [1, { ...applicant, registrar: idSchema("acct"), ...common }],
+    recovery: [2, { participant: idSchema("acct"), ...common }],
+    validator: [3, { participant: idSchema("acct"), ...common }],
+  });
+}
+
+export type KeyRequest = ValueOf<ReturnType<typeof keyRequestSchema>>;
+export type KeyRequestOf<Kind extends KeyRequest["kind"]> = Extract<KeyRequest, { readonly kind: Kind }>;
+
+const CREATED_BY = {
+  registration: "participant request",
+  recovery: "participant request-recovery",
+  validator: "node validator request",
+} as const;
+
+export function keyRequestToJson(request: KeyRequest): Json {
+  return toJson(keyRequestSchema(), request);
+}
+
+export function parseKeyRequest<Kind extends KeyRequest["kind"]>(
+  kind: Kind,
+  json: unknown,
+): KeyRequestOf<Kind> {
+  const request = fromJson(keyRequestSchema(), json);
+  const isExpected = (it: KeyRequest): it is KeyRequestOf<Kind> => it.kind === kind;
+  if (!isRejection(request) && isExpected(request)) return request;
+  throw new InputError(
+    `this is not a ${kind} request (${isRejection(request) ? request : `it is a ${request.kind} request`})`,
+    `Pass the output of \`touchmark ${CREATED_BY[kind]}\`.`,
+  );
+}
+
+/** Checks the chain and the signature, so that nobody confirms altered fields. */
+export function verifyKeyRequest(client: WorkflowClient, request: KeyRequest): void {
+  const { kind, chainId, key, proof } = request;
+  const advice = `Ask for a new request from \`touchmark ${CREATED_BY[kind]}\`.`;
+  if (chainId !== client.chainId)
+    throw new InputError(`the request is for chain ${chainId}, not ${client.chainId}`, advice, "WRONG_CHAIN");
+  const binding =
+    request.kind === "registration" ? firstKeyBinding(request, request.registrar) : request.participant;
+  const message = possessionDigest(
+    client.light.chain,
+    kind === "validator" ? kind : "participant",
+    key,
+    binding,
+  );
+  if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
+    throw new InputError("the request was changed after it was signed", advice, "POSSESSION_UNPROVEN");
+}

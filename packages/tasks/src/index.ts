@@ -1,0 +1,37 @@
+export * from "./chips/seal-scans.ts";
+export * from "./chips/submit-tap.ts";
+export { field, parseAmount } from "./fields/field.ts";
+export { requireOwnRole } from "./records/checks.ts";
+export * from "./records/design-lookup.ts";
+export * from "./records/design-metadata.ts";
+export * from "./records/names.ts";
+export * from "./records/production-names.ts";
+export * from "./records/record-names.ts";
+export * from "./records/related.ts";
+export * from "./runtime/client.ts";
+export type { AnyField, Control, Entry, Field, Fields, Input, Viewer } from "./runtime/field.ts";
+export { type RecordControl } from "./runtime/field.ts";
+export * from "./runtime/ids.ts";
+export { applies, currencyOfRecord, type Entries, viewerOf } from "./runtime/input.ts";
+export { getIfReadable } from "./runtime/ledger-reads.ts";
+export * from "./runtime/receipt.ts";
+export {
+  type BuildStep,
+  isStepKey,
+  RUN_REQUEST_KEY,
+  type Run,
+  type StepOptions,
+  storageName,
+} from "./runtime/run.ts";
+export { memoryStore, type WorkflowStore } from "./runtime/store.ts";
+export * from "./runtime/summary.ts";
+export {
+  type AnyTask,
+  performTask,
+  type TaskReport,
+  recordFieldOf,
+  suggest,
+  type Task,
+  task,
+  tasksIn,
+} from "./runtime/task.ts";

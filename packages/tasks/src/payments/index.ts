@@ -1,0 +1,4 @@
+export * from "./balances.ts";
+export * from "./currencies.ts";
+export * from "./payments.ts";
+export * from "./sales.ts";

@@ -1,0 +1,54 @@
+/** Summaries of the payments for lots and units outside an order. */
+
+import { durationInWords } from "@touchmark/client";
+import type { Duration, Id } from "@touchmark/core";
+import type { CoreCharge, Job, Price } from "@touchmark/state";
+import { versionTitle } from "../records/design-metadata.ts";
+import { participantName } from "../records/names.ts";
+import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+
+export interface TransferOffer {
+  readonly to: Id<"acct">;
+  /** Without a price, the transfer is free. */
+  readonly price?: Price;
+  /** How long the recipient has to accept. */
+  readonly expiresIn: Duration;
+}
+
+/** Asks the recipient of an offer to agree to its price and its core deposit, if it has either. */
+export async function confirmPurchase(
+  client: WorkflowClient,
+  goods: string,
+  seller: Id<"acct">,
+  price: Price,
+  charge?: CoreCharge,
+): Promise<void> {
+  if (price === undefined && charge === undefined) return;
+  const name = await participantName(client, seller);
+  const lines: SummaryLine[] = [];
+  for (const [label, it] of [
+    [`You pay ${name}`, price],
+    ["Held as a core deposit", charge],
+  ] as const)
+    if (it !== undefined) lines.push({ label, value: await client.money(it.amount, it.currency) });
+  const note =
+    charge &&
+    `${name} keeps the deposit unless you return a used unit of this design within ${durationInWords(charge.term)}.`;
+  await client.confirm({ title: `Buy ${goods} from ${name}`, lines, ...(note && { notes: [note] }) });
+}
+
+/** What a maker owes for units that no order pays for. Empty if that is nothing. */
+export async function dueLines(
+  client: WorkflowClient,
+  { table, fee, currency }: Pick<Job, "table" | "fee" | "currency">,
+  qty: number,
+): Promise<readonly SummaryLine[]> {
+  const dues: (readonly [label: string, perUnit: number])[] = [];
+  for (const { version, amount } of table)
+    dues.push([`Royalty for ${await versionTitle(client, version)}`, amount]);
+  dues.push(["Kit fee", fee], ["You pay", dues.reduce((sum: number, [, amount]) => sum + amount, fee)]);
+  const lines: SummaryLine[] = [];
+  for (const [label, amount] of dues)
+    if (amount > 0) lines.push({ label, value: await client.money(amount * qty, currency) });
+  return lines;
+}

@@ -1,0 +1,265 @@
+/** Infers the quantity, machine, settings, licence and material of a new job. */
+
+import type { FieldsOf } from "@touchmark/client";
+import { InputError, shortId } from "@touchmark/client";
+import { Amount, addNanos, DAY, type Digest, Duration, equalBytes, type Id, toDigest } from "@touchmark/core";
+import {
+  certificates,
+  designVersions,
+  jobs,
+  kitSettings,
+  kits,
+  type Licence,
+  type Lot,
+  type LotQuantities,
+  licences,
+  lots,
+  type Machine,
+  machines,
+  type Order,
+  orders,
+  standards,
+  type Version,
+} from "@touchmark/state";
+import { dueLines } from "../payments/sales.ts";
+import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { Found } from "../records/names.ts";
+import { findMine, onlyChoice } from "../records/related.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { planReservations, type Stock } from "./job-materials.ts";
+
+export type JobPurpose =
+  | { readonly kind: "order"; readonly order: Id<"ordr"> }
+  | {
+      readonly kind: "stock" | "test";
+      readonly version: Id<"vers">;
+      /** The default is one of the caller's licences. For stock, one is taken if the design allows it. */
+      readonly licence?: Id<"licn"> | undefined;
+    };
+
+export interface OpenJobInput {
+  readonly purpose: JobPurpose;
+  /** The default is what the order still needs, or 1. */
+  readonly qty?: number | undefined;
+  /** How many failed pieces to reserve material for. */
+  readonly spare?: number | undefined;
+  /** The default is the caller's only fabricator that fits. */
+  readonly machine?: Id<"mach"> | undefined;
+  /** The default for each material is the caller's only lot that fits. */
+  readonly lots?: readonly Id<"lot">[] | undefined;
+  /** The digest of the machine settings. An order's kit supplies it by default. */
+  readonly settings?: Digest | undefined;
+  /** The default is until the order fails, or 30 days. */
+  readonly due?: Duration | undefined;
+}
+
+/** The fields of `job.open`. A stock job's licence is undefined if `takesLicence` is set. */
+export type JobPlan = FieldsOf<"job.open"> & { readonly takesLicence: boolean };
+
+const DEFAULT_DUE = Duration.of(30n * DAY);
+const DIGEST_BYTES = 32;
+
+async function chooseMachine(
+  client: WorkflowClient,
+  id: Id<"mach"> | undefined,
+  { materials }: Version,
+  model: string | undefined,
+): Promise<Id<"mach">> {
+  const me = await client.me();
+  const fits = (it: Machine) =>
+    equalBytes(it.owner, me) &&
+    it.kind === "fabricator" &&
+    it.status === "ACTIVE" &&
+    it.model === (model ?? it.model);
+  const owned =
+    id === undefined
+      ? await findMine(client, machines, fits)
+      : [{ id, record: await client.require(machines, id) }];
+  const fitting = owned.filter((it) => fits(it.record));
+  const tagged = fitting.filter(({ record }) =>
+    materials.every((it) => record.tags.includes(`material:${it.class}`)),
+  );
+  const chosen = onlyChoice(
+    tagged.length > 0 ? tagged : fitting,
+    { plural: "machines", flag: "--machine" },
+    ({ record }) => `${record.serial}  ${record.model}`,
+  );
+  if (chosen !== undefined) return chosen.id;
+  const wanted = `active fabricator${model === undefined ? "" : ` of the kit's model, ${model}`}`;
+  throw new InputError(
+    id === undefined ? `you have no ${wanted}` : `that machine is not your own ${wanted}`,
+    "Register one with `touchmark machine register SERIAL --model MODEL --process fdm`.",
+    "MACHINE_UNSUITABLE",
+  );
+}
+
+/** The caller's lots that a job can draw these materials from. A design without materials can use any. */
+export async function usableLots(
+  client: WorkflowClient,
+  materials: Version["materials"],
+): Promise<readonly Found<"lot", Lot>[]> {
+  const isUsable = (it: Lot, me: Id<"acct">) =>
+    equalBytes(it.owner, me) &&
+    it.status === "OPEN" &&
+    (materials.length === 0 ||
+      materials.some((material) => material.class === it.class && material.unit === it.unit)) &&
+    (it.bestBefore === undefined || it.bestBefore > client.now());
+  return await findMine(client, lots, isUsable);
+}
+
+async function reserveMaterial(
+  client: WorkflowClient,
+  input: OpenJobInput,
+  { materials }: Version,
+  qty: number,
+) {
+  const stockOf = (lot: Id<"lot">, it: Lot): Stock => ({ ...it, lot, available: it.left - it.reserved });
+  const chosen: Stock[] = [];
+  for (const id of input.lots ?? []) {
+    const record = await client.require(lots, id);
+    await requireActingAs(client, [record.owner], `use lot ${shortId("lot", id)}`);
+    requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another --lot.");
+    chosen.push(stockOf(id, record));
+  }
+  const usable = materials.length === 0 ? [] : await usableLots(client, materials);
+  const owned = usable.map(({ id, record }) => stockOf(id, record));
+  return planReservations(materials, qty + (input.spare ?? 0), { chosen, owned });
+}
+
+/** A digest that no kit has. Anyone could publish a kit for a fixed one, and charge its fee. */
+function unpublishedSettings(): Digest {
+  return toDigest(crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)));
+}
+
+/** How many of an order's units are neither made nor covered by a job. */
+export async function unplannedUnits(
+  client: WorkflowClient,
+  { terms, units, jobs: open }: Order,
+): Promise<number> {
+  let missing = terms.qty - units.length;
+  for (const id of open) {
+    const { qty, made } = await client.require(jobs, id);
+    missing -= qty - made;
+  }
+  return missing;
+}
+
+/** Only a warning, because a lot can still be certified before the order ships. */
+async function warnOfUncertified(
+  client: WorkflowClient,
+  reserved: LotQuantities,
+  required: readonly Id<"stnd">[],
+) {
+  for (const { lot } of reserved) {
+    const issued = await Promise.all(
+      (await client.require(lots, lot)).certificates.map((it) => client.require(certificates, it)),
+    );
+    const missing = required.find((id) => !issued.some((it) => equalBytes(it.standard, id) && !it.revokedBy));
+    const code = missing && (await client.require(standards, missing)).code;
+    if (code !== undefined)
+      client.warn(`The order cannot ship until lot ${shortId("lot", lot)} has a ${code} certificate.`);
+  }
+}
+
+async function planForOrder(client: WorkflowClient, input: OpenJobInput, id: Id<"ordr">): Promise<JobPlan> {
+  const order = await client.require(orders, id);
+  const { terms, status } = order;
+  const name = shortId("ordr", id);
+  await requireActingAs(client, [terms.maker], "make this order");
+  const fix = `Run \`touchmark order ${status === "PLACED" ? "accept" : "show"} ${name}\`.`;
+  requireStatus(`order ${name}`, status, ["ACCEPTED", "MAKING"], fix);
+  const missing = await unplannedUnits(client, order);
+  const qty = input.qty ?? missing;
+  if (qty === 0 || qty > missing)
+    throw new InputError(
+      missing === 0
+        ? "a job is already making the order's units"
+        : `the order needs ${missing} more, not ${qty}`,
+      missing === 0 ? `Run \`touchmark job finish ${name}\`.` : "Leave out --qty.",
+      "QUANTITY_EXCEEDED",
+    );
+  const version = await client.require(designVersions, terms.version);
+  const kit = terms.kit && (await client.require(kits, terms.kit));
+  const licence = order.licence && (await client.require(licences, order.licence));
+  const latest = client.after(Duration.of((await client.parameter("deadlineMax")) / 2n));
+  const failsAt = addNanos(terms.dueAt, terms.lateMax);
+  const defaultDue = failsAt < latest ? failsAt : latest;
+  const reserved = await reserveMaterial(client, input, version, qty);
+  if (terms.releaseCertificates) await warnOfUncertified(client, reserved, terms.lotStandards);
+  return {
+    purpose: { kind: "order", order: id },
+    machine: await chooseMachine(client, input.machine ?? licence?.machine, version, kit?.machineModel),
+    lots: reserved,
+    qty,
+    settingsDigest: input.settings ?? kit?.settingsDigest ?? unpublishedSettings(),
+    dueBy: input.due === undefined ? defaultDue : client.after(input.due),
+    takesLicence: false,
+  };
+}
+
+/** The caller's licence that covers the job and expires first. */
+async function findLicence(
+  client: WorkflowClient,
+  version: Id<"vers">,
+  covers: (licence: Licence) => boolean,
+) {
+  const found = await findMine(
+    client,
+    licences,
+    (it, me) =>
+      equalBytes(it.grantee, me) &&
+      equalBytes(it.version, version) &&
+      it.status === "ACTIVE" &&
+      it.order === undefined &&
+      covers(it),
+  );
+  return found.toSorted((a, b) => Number(a.record.until - b.record.until))[0]?.id;
+}
+
+async function planWithoutOrder(
+  client: WorkflowClient,
+  input: OpenJobInput,
+  { kind, version: id, licence: givenLicence }: Exclude<JobPurpose, { kind: "order" }>,
+): Promise<JobPlan> {
+  await requireOwnRole(client, "maker");
+  const { qty = 1, settings: settingsDigest = unpublishedSettings(), due = DEFAULT_DUE } = input;
+  const version = await client.require(designVersions, id);
+  const published =
+    kind === "stock" ? await client.get(kitSettings, { version: id, settingsDigest }) : undefined;
+  const record = published && (await client.require(kits, published));
+  const kit = published && record?.status === "LIVE" ? { id: published, ...record } : undefined;
+  const machine = await chooseMachine(client, input.machine, version, kit?.machineModel);
+  const covers = (it: Licence) =>
+    equalBytes(it.machine ?? machine, machine) &&
+    (kind === "test" ? it.testLeft : it.quota - it.used - it.reserved) >= qty;
+  const needsLicence = version.policy !== "open";
+  const licence = needsLicence ? (givenLicence ?? (await findLicence(client, id, covers))) : undefined;
+  const takesLicence = needsLicence && licence === undefined;
+  if (takesLicence && (kind === "test" || version.policy !== "licensed"))
+    throw new InputError(
+      `you have no licence for ${qty} ${kind === "test" ? "test units" : "units"} of this design`,
+      `Its owner can grant one with \`touchmark licence grant ${shortId("vers", id)}\`.`,
+      "LICENCE_GRANT_REQUIRED",
+    );
+  const reserved = await reserveMaterial(client, input, version, qty);
+  const lines =
+    kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, qty);
+  const notes = ["The money is held now and paid as units are made. The rest is returned when the job ends."];
+  const title = `Make ${qty} × ${await versionTitle(client, id)} for stock`;
+  if (lines.length > 0) await client.confirm({ title, lines, notes });
+  const maxPerUnit = Amount.of(version.price + (kit?.fee ?? 0));
+  const purpose =
+    kind === "test"
+      ? { kind, version: id, licence }
+      : { kind, version: id, licence, kit: kit?.id, maxPerUnit };
+  return { purpose, machine, lots: reserved, qty, settingsDigest, dueBy: client.after(due), takesLicence };
+}
+
+/** Checks the request, and asks for confirmation if the job holds money. */
+export function planJob(client: WorkflowClient, input: OpenJobInput): Promise<JobPlan> {
+  const { purpose } = input;
+  return purpose.kind === "order"
+    ? planForOrder(client, input, purpose.order)
+    : planWithoutOrder(client, input, purpose);
+}

@@ -1,0 +1,144 @@
+/** An order's jobs, units and seals, and who must do what next to make and deliver it. All of it is proven. */
+import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
+import {
+  bills,
+  designVersions,
+  type Job,
+  jobs,
+  type Order,
+  orders,
+  type PublicUnit,
+  publicUnits,
+  type Version,
+} from "@touchmark/state";
+import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
+import type { Found } from "../records/names.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { readAssemblies } from "../trade/bills.ts";
+
+type Reader = Pick<WorkflowClient, "get" | "require">;
+
+export interface SealedUnit extends Found<"unit", PublicUnit> {
+  readonly seals: readonly UnitSeal[];
+}
+
+export interface OrderProduction {
+  readonly order: Order;
+  readonly version: Version;
+  /** The open jobs, and the ended jobs that made one of the units. */
+  readonly jobs: readonly Found<"job", Job>[];
+  readonly units: readonly SealedUnit[];
+  /** The units whose parts do not match the bill of materials. */
+  readonly incomplete: readonly SealedUnit[];
+}
+
+export async function readSealedUnit(client: Reader, id: Id<"unit">): Promise<SealedUnit> {
+  const entity = { ...publicUnits, noun: "unit", path: "units", idKind: "unit" } as const;
+  const [record, seals] = await Promise.all([client.require(entity, id), sealsOnUnits(client, [id])]);
+  return { id, record, seals };
+}
+
+export async function readOrderProduction(client: Reader, id: Id<"ordr">): Promise<OrderProduction> {
+  const order = await client.require(orders, id);
+  const units: SealedUnit[] = [];
+  for (const batch of batchesOf(order.units))
+    units.push(...(await Promise.all(batch.map((unit) => readSealedUnit(client, unit)))));
+  const ids = new Map([...units.map((it) => it.record.job), ...order.jobs].map((it) => [bytesToKey(it), it]));
+  const [version, found] = await Promise.all([
+    client.require(designVersions, order.terms.version),
+    Promise.all([...ids.values()].map(async (job) => ({ id: job, record: await client.require(jobs, job) }))),
+  ]);
+  const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
+  const assemblies = lines ? await readAssemblies(client, lines, order.units) : [];
+  const incomplete = units.filter((_, at) => assemblies[at]?.isComplete === false);
+  return { order, version, units, incomplete, jobs: found };
+}
+
+export type ProductionStep = {
+  readonly by: Id<"acct">;
+  /** The order can continue without this step. */
+  readonly isOptional?: boolean;
+} & (
+  | { readonly kind: "openJob"; readonly qty: number }
+  | { readonly kind: "startJob" | "finishJob"; readonly job: Found<"job", Job> }
+  | {
+      /** `replace` is for units that failed a required inspection, and `unblock` for those with a bad seal. */
+      readonly kind: "assemble" | "inspect" | "replace" | "attachSeals" | "activateSeals" | "unblock";
+      readonly units: readonly SealedUnit[];
+    }
+  | { readonly kind: "ship" | "deliver" | "receive" | "takeCustody" }
+);
+
+function jobSteps({ order: { terms }, jobs: all, units }: OrderProduction): readonly ProductionStep[] {
+  const by = terms.maker;
+  const open = all.filter(({ record }) => record.status === "OPEN" || record.status === "RUNNING");
+  const qty = open.reduce((left, { record }) => left - (record.qty - record.made), terms.qty - units.length);
+  return [
+    ...open.map(
+      (job) => ({ kind: job.record.status === "OPEN" ? "startJob" : "finishJob", by, job }) as const,
+    ),
+    ...(qty > 0 ? [{ kind: "openJob", by, qty } as const] : []),
+  ];
+}
+
+function unitSteps({ order: { terms }, units, incomplete }: OrderProduction): readonly ProductionStep[] {
+  const { maker, inspector, releaseInspection, releaseSeal, activation } = terms;
+  const isRejected = (it: SealedUnit) => releaseInspection && it.record.quality === "FAIL";
+  const kept = units.filter((it) => !isRejected(it));
+  const withSeal = (fits: (status: UnitSeal["record"]["status"]) => boolean) =>
+    kept.filter((it) => it.seals.some((seal) => fits(seal.record.status)));
+  const steps = [
+    { kind: "replace", by: maker, units: units.filter(isRejected) },
+    { kind: "assemble", by: maker, units: incomplete },
+    { kind: "unblock", by: maker, units: withSeal((it) => it !== "BOUND" && it !== "ACTIVE") },
+    {
+      kind: "inspect",
+      by: inspector ?? maker,
+      isOptional: !releaseInspection,
+      // Installing a part resets the inspection.
+      units: units.filter((it) => it.record.quality === "NONE" && !incomplete.includes(it)),
+    },
+    {
+      kind: "attachSeals",
+      by: maker,
+      isOptional: !releaseSeal,
+      units: kept.filter((it) => it.seals.length === 0),
+    },
+    // A buyer activates seals when it receives the units.
+    {
+      kind: "activateSeals",
+      by: terms[activation] ?? maker,
+      units: activation === "buyer" ? [] : withSeal((it) => it === "BOUND"),
+    },
+  ] as const;
+  return steps.filter((it) => it.units.length > 0);
+}
+
+function deliverySteps({
+  terms,
+  status,
+  shippedAt,
+  deliveredAt,
+  units,
+  received,
+}: Order): readonly ProductionStep[] {
+  if (shippedAt === undefined) return [];
+  const isDisputed = status === "DISPUTED";
+  if (deliveredAt === undefined && terms.carrier !== undefined)
+    return [{ kind: "deliver", by: terms.carrier, isOptional: isDisputed }];
+  if (!isDisputed) return [{ kind: "receive", by: terms.buyer }];
+  const isMissing = units.some((unit) => !received.some((it) => equalBytes(it, unit)));
+  return isMissing ? [{ kind: "takeCustody", by: terms.buyer, isOptional: true }] : [];
+}
+
+/** The steps that can be taken now, in their usual order. The ledger checks certificates only on shipping. */
+export function productionSteps(production: OrderProduction): readonly ProductionStep[] {
+  const { order } = production;
+  const { status } = order;
+  if (status === "SHIPPED" || status === "DELIVERED" || status === "DISPUTED") return deliverySteps(order);
+  if (status !== "ACCEPTED" && status !== "MAKING" && status !== "READY") return [];
+  const steps = [...jobSteps(production), ...unitSteps(production)];
+  const canShip = status === "READY" && steps.every((it) => it.isOptional === true);
+  return canShip ? [...steps, { kind: "ship", by: order.terms.maker }] : steps;
+}

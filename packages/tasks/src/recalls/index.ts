@@ -1,0 +1,2 @@
+export * from "./recall-remedies.ts";
+export * from "./recalls.ts";

@@ -1,0 +1,92 @@
+/** Finds design versions by name, and checks that the caller may change them. */
+
+import { InputError, ignoreDenial, shortId } from "@touchmark/client";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { versionTitle } from "./design-metadata.ts";
+import { type Found, type Preference, participantName, resolve } from "./names.ts";
+import { findMine, findRelated } from "./related.ts";
+
+/** Finds a version by its title or id. A design's id, or the title of a retired design, gives its newest version. */
+export async function resolveVersion(
+  client: WorkflowClient,
+  text: string,
+  preference: Preference<"vers", Version> = {},
+): Promise<Found<"vers", Version>> {
+  const headOf = async ({ record: { head } }: Found<"dsgn", Design>) => ({
+    id: head,
+    record: await client.require(designVersions, head),
+  });
+  if (text.startsWith("dsgn1")) return headOf(await resolve(client, designs, text));
+  try {
+    return await resolve(client, designVersions, text, preference);
+  } catch (error) {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    const where = async ({ head }: Design) =>
+      (await preference.where?.(await client.require(designVersions, head), head)) ?? true;
+    return headOf(await resolve(client, designs, text, { where }).catch(() => Promise.reject(error)));
+  }
+}
+
+/** Like `resolveVersion`, among the caller's own designs. */
+export function resolveOwnVersion(client: WorkflowClient, text: string): Promise<Found<"vers", Version>> {
+  const where = async ({ design }: Version) =>
+    equalBytes((await client.require(designs, design)).owner, await client.me());
+  return resolveVersion(client, text, { where, that: "that you own" });
+}
+
+/** The newest version of each of the caller's designs, and the older ones that are not retired. Newest first. */
+export async function findOwnVersions(client: WorkflowClient): Promise<readonly Found<"vers", Version>[]> {
+  const own = await findMine(client, designs, (it, me) => equalBytes(it.owner, me));
+  const versions = await Promise.all(
+    own.map(({ id, record: { seq } }) => {
+      const isCurrent = (it: Version) =>
+        equalBytes(it.design, id) && (it.seq === seq || it.status !== "RETIRED");
+      return findRelated(client, designVersions, idToText("dsgn", id), isCurrent);
+    }),
+  );
+  return versions.flat().sort((a, b) => Number(b.record.claimedAt - a.record.claimedAt));
+}
+
+export async function quotedTitle(client: WorkflowClient, id: Id<"vers">): Promise<string> {
+  return JSON.stringify(await versionTitle(client, id));
+}
+
+/** Requires the caller to own the design, and the design not to be on offer (D-5). */
+export async function requireOwnDesign(client: WorkflowClient, id: Id<"dsgn">): Promise<Design> {
+  const design = await client.require(designs, id);
+  if (!equalBytes(design.owner, await client.me()))
+    throw new InputError(
+      `${await quotedTitle(client, design.head)} belongs to ${await participantName(client, design.owner)}`,
+      "Only its owner can do this.",
+      "NOT_YOURS",
+    );
+  const offer = await client.get(designOffers, id);
+  if (offer === undefined || offer.until < client.now()) return design;
+  throw new InputError(
+    `${await quotedTitle(client, design.head)} cannot change while it is offered to ${await participantName(client, offer.to)}`,
+    `End the offer first: \`touchmark design rescind ${shortId("dsgn", id)}\`.`,
+    "WRONG_STATUS",
+  );
+}
+
+/** Like `requireOwnDesign`, for a version that must also be LIVE. */
+export async function requireOwnVersion(client: WorkflowClient, id: Id<"vers">): Promise<Version> {
+  const version = await client.require(designVersions, id);
+  await requireOwnDesign(client, version.design);
+  if (version.status === "LIVE") return version;
+  throw new InputError(
+    `${await quotedTitle(client, id)} is ${version.status}`,
+    version.status === "RETIRED"
+      ? `Publish a new version with \`touchmark design revise ${shortId("dsgn", version.design)} FILE\`.`
+      : "Wait until the arbiter has decided the contest.",
+    "WRONG_STATUS",
+  );
+}
+
+/** The offer of a design that the caller made or received, unless it has expired. */
+export async function pendingDesignOffer(client: WorkflowClient, design: Id<"dsgn">) {
+  const offer = await client.get(designOffers, design).catch(ignoreDenial);
+  return offer !== undefined && client.now() <= offer.until ? offer : undefined;
+}

@@ -1,0 +1,70 @@
+/** N-215: reads a version's catalogue files and checks them against the proven digests. No sign-in is needed. */
+
+import {
+  ApiError,
+  type DesignMetadata,
+  IMAGE_BYTES_MAX,
+  imageBlob,
+  METADATA_BYTES_MAX,
+  parseMetadata,
+  readAttachment,
+  shortId,
+} from "@touchmark/client";
+import { equalBytes, type Id, isRejection } from "@touchmark/core";
+import { type Attachment, attachments } from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+
+type CatalogueReader = Pick<WorkflowClient, "api" | "get" | "signal">;
+
+/** The files that are attached to a version. */
+export async function versionFiles(client: CatalogueReader, id: Id<"vers">): Promise<readonly Attachment[]> {
+  return (await client.get(attachments, { kind: "version", id })) ?? [];
+}
+
+/**
+ * Returns undefined if the version has no metadata file, or if the file is invalid or was never uploaded. The
+ * designer controls all three, so none of them may stop a workflow. Bytes with another digest are an error.
+ */
+export async function readMetadata(
+  client: CatalogueReader,
+  id: Id<"vers">,
+): Promise<DesignMetadata | undefined> {
+  return await metadataAmong(client, await versionFiles(client, id));
+}
+
+/** Like `readMetadata`, for a caller that already has the version's files. */
+export async function metadataAmong(
+  client: CatalogueReader,
+  files: readonly Attachment[],
+): Promise<DesignMetadata | undefined> {
+  // The ledger attaches a file in this role only if it has the version's `metaDigest`.
+  const attached = files.find((it) => it.role === "metadata");
+  if (attached === undefined) return undefined;
+  const bytes = await readAttachment(client, attached, METADATA_BYTES_MAX).catch((error: unknown) => {
+    if (error instanceof ApiError) return undefined;
+    throw error;
+  });
+  const metadata = bytes && parseMetadata(bytes);
+  return isRejection(metadata) ? undefined : metadata;
+}
+
+/** The attached images that the metadata names, in its order. */
+export function imagesAmong(
+  files: readonly Attachment[],
+  metadata: DesignMetadata | undefined,
+): readonly Attachment[] {
+  return (metadata?.images ?? []).flatMap(
+    ({ digest }) => files.find((it) => it.role === "image" && equalBytes(it.digest, digest)) ?? [],
+  );
+}
+
+/** Downloads an image. Throws if it is not a raster image. */
+export async function readImage(client: CatalogueReader, image: Attachment): Promise<Blob | undefined> {
+  const bytes = await readAttachment(client, image, IMAGE_BYTES_MAX);
+  return bytes && (await imageBlob(shortId("file", image.file), bytes));
+}
+
+/** A version's verified title, or its short id if it has none. */
+export async function versionTitle(client: CatalogueReader, id: Id<"vers">): Promise<string> {
+  return (await readMetadata(client, id))?.title ?? shortId("vers", id);
+}

@@ -1,0 +1,243 @@
+/** Finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
+
+import {
+  ApiError,
+  findLotByGtin,
+  findUnitByGtin,
+  formatMeasurement,
+  InputError,
+  NAME_CHARACTERS_MAX,
+  parseGtinReference,
+  provenName,
+  shortId,
+} from "@touchmark/client";
+import {
+  fromBech32m,
+  type Id,
+  type IdKind,
+  idFromText,
+  isRejection,
+  MILLISECOND,
+  toId,
+} from "@touchmark/core";
+import {
+  designs,
+  designVersions,
+  type Entity,
+  nameKey,
+  participantNames,
+  participants,
+  receivables,
+} from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { isNamedKind, recordName } from "./record-names.ts";
+
+export interface Found<Kind extends IdKind, V> {
+  readonly id: Id<Kind>;
+  readonly record: V;
+}
+
+export interface Preference<Kind extends IdKind, V> {
+  /** Chooses among the records that match a name. It does not apply to an id or an id prefix. */
+  readonly where?: (record: V, id: Id<Kind>) => boolean | Promise<boolean>;
+  /** Describes `where` in an error, for example "that waits for your acceptance". */
+  readonly that?: string;
+}
+
+/** Shorter prefixes match too many ids for a node's claim of uniqueness to mean anything. */
+const PREFIX_CHARACTERS_MIN = 4;
+const CHOICES_SHOWN_MAX = 10;
+
+/** Finds the record that a full id, a unique id prefix or a name refers to. */
+export async function resolve<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: Entity<Id<Kind>, V>,
+  text: string,
+  { where, that }: Preference<Kind, V> = {},
+): Promise<Found<Kind, V>> {
+  const kind = kindOf(entity);
+  const exact = idFromText(kind, text);
+  if (!isRejection(exact)) return { id: exact, record: await client.require(entity, exact) };
+  if (!isRejection(fromBech32m(text)))
+    throw new InputError(
+      `${text} is not the id of a ${entity.noun}`,
+      `Expected an id that starts with ${kind}1.`,
+    );
+  const labelled = await findByGtin(client, kind, text);
+  if (labelled !== undefined) return { id: labelled, record: await client.require(entity, labelled) };
+  const isPrefix = isIdPrefix(kind, text);
+  const matches = await candidates(client, entity, text);
+  const fitting: Found<Kind, V>[] = [];
+  for (const it of matches) if (isPrefix || ((await where?.(it.record, it.id)) ?? true)) fitting.push(it);
+  const [only] = fitting;
+  if (only !== undefined && fitting.length === 1) return only;
+  const name = JSON.stringify(text);
+  if (only !== undefined)
+    throw new InputError(
+      `${name} matches ${fitting.length} ${entity.path}`,
+      `Use one of these ids instead:\n${await listChoices(client, entity, fitting)}`,
+      "AMBIGUOUS",
+    );
+  const list = kind === "rwcl" ? "finance reward show PROGRAMME" : `${entity.noun} list`;
+  const hint = kind === "vers" || kind === "dsgn" ? `search ${name}` : list;
+  throw new InputError(
+    `no ${entity.noun} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
+    matches.length === 0
+      ? `Check the spelling, or run \`touchmark ${hint}\`.`
+      : `These match the name, but do not fit this command:\n${await listChoices(client, entity, matches)}`,
+    "NOT_FOUND",
+  );
+}
+
+/** A GTIN never falls back to a name, because any maker can choose a serial number that looks like one. */
+async function findByGtin<Kind extends IdKind>(
+  client: WorkflowClient,
+  kind: Kind,
+  text: string,
+): Promise<Id<Kind> | undefined> {
+  const reference = kind === "unit" || kind === "lot" ? parseGtinReference(text) : undefined;
+  if (reference === undefined) return undefined;
+  const { gtin, number } = reference;
+  const id =
+    kind === "unit"
+      ? await findUnitByGtin(client, { gtin, serial: number })
+      : await findLotByGtin(client, { gtin, batch: number });
+  if (id !== undefined) return toId(kind, id);
+  throw new InputError(
+    `no ${kind} has the GTIN ${gtin} with the ${kind === "unit" ? "serial" : "batch"} number ${JSON.stringify(number)}`,
+    `Check the spelling and the case. \`touchmark gtin show ${gtin}\` names the brand.`,
+    "NOT_FOUND",
+  );
+}
+
+/** Finds a participant. The ledger proves that a name belongs to only one. */
+export async function resolveParticipant(client: WorkflowClient, text: string): Promise<Id<"acct">> {
+  if (isIdPrefix("acct", text) || !isRejection(fromBech32m(text)))
+    return (await resolve(client, participants, text)).id;
+  const alias = await client.options.alias?.(text);
+  if (alias !== undefined) return alias;
+  const holders = await client.get(participantNames, nameKey(client.light.chain, text));
+  if (holders?.count === 1) return holders.first;
+  const name = JSON.stringify(text);
+  if (holders === undefined)
+    throw new InputError(
+      `no verified participant is named ${name}`,
+      "Check the spelling, or ask the participant for its id.",
+      "NOT_FOUND",
+    );
+  const choices = await listChoices(client, participants, await candidates(client, participants, text));
+  throw new InputError(
+    `${holders.count} participants are named ${name}`,
+    `Ask the one that you mean for its id:\n${choices}`,
+    "AMBIGUOUS",
+  );
+}
+
+/** A participant's name for display. The short id follows a name that is shared, or that could imitate another. */
+export function participantName(client: WorkflowClient, id: Id<"acct">): Promise<string> {
+  return provenName(client.light.chain, (space, key) => client.get(space, key), id);
+}
+
+export function kindOf<Kind extends IdKind, V>(entity: Entity<Id<Kind>, V>): Kind;
+export function kindOf(entity: Entity): IdKind {
+  if (entity.idKind === undefined) throw new Error(`${entity.name} is not keyed by id`);
+  return entity.idKind;
+}
+
+function isIdPrefix(kind: IdKind, text: string): boolean {
+  return new RegExp(`^${kind}1[02-9ac-hj-np-z]{${PREFIX_CHARACTERS_MIN},}$`).test(text);
+}
+
+/** The records that match, without those that the caller may not read. */
+export async function candidates<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: Entity<Id<Kind>, V>,
+  text: string,
+): Promise<readonly Found<Kind, V>[]> {
+  const kind = kindOf(entity);
+  const found: Found<Kind, V>[] = [];
+  for (const idText of new Set(await suggestions(client, kind, text))) {
+    const id = idFromText(kind, idText);
+    if (isRejection(id) || (isIdPrefix(kind, text) && !idText.startsWith(text))) continue;
+    const record = await client.get(entity, id).catch((error: unknown) => {
+      if (error instanceof ApiError && error.status === 403) return undefined;
+      throw error;
+    });
+    if (record === undefined) continue;
+    const isNameChecked = isNamedKind(kind) && !idText.startsWith(text);
+    if (!isNameChecked || (await recordName(client, kind, id, record))?.toLowerCase() === text.toLowerCase())
+      found.push({ id, record });
+  }
+  return found;
+}
+
+async function suggestions(client: WorkflowClient, kind: IdKind, text: string): Promise<readonly string[]> {
+  if (text === "" || text.length > NAME_CHARACTERS_MAX) return [];
+  // The node returns the caller's records first. A caller without a registered key has none.
+  const party = await client.me().catch(() => undefined);
+  const { items } = await client.api.names(kind, text, { party, signal: client.signal });
+  return items.map((it) => it.id);
+}
+
+/** Fields that tell records with the same name apart. */
+const PARTY_FIELDS = ["owner", "author", "buyer", "maker", "funder", "claimant", "grantee"] as const;
+
+async function listChoices<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: Entity<Id<Kind>, V>,
+  choices: readonly Found<Kind, V>[],
+): Promise<string> {
+  const lines: string[] = [];
+  for (const { id, record } of choices.slice(0, CHOICES_SHOWN_MAX)) {
+    const fields: Readonly<Record<string, unknown>> = Object(record);
+    const parts = [shortId(kindOf(entity), id)];
+    if (typeof fields["status"] === "string") parts.push(fields["status"]);
+    const { left, unit } = fields;
+    if (typeof left === "number" && typeof unit === "string") parts.push(formatMeasurement(left, unit));
+    for (const field of PARTY_FIELDS) {
+      const party = fields[field];
+      if (party instanceof Uint8Array)
+        parts.push(`${field} ${await participantName(client, toId("acct", party))}`);
+    }
+    if (entity.idKind === "vers") parts.push(...(await describeVersion(client, toId("vers", id))));
+    if (entity.idKind === "rcv") parts.push(...(await describeReceivable(client, toId("rcv", id))));
+    lines.push(`  ${parts.join("  ")}`);
+  }
+  return lines.join("\n");
+}
+
+async function describeReceivable(client: WorkflowClient, id: Id<"rcv">): Promise<readonly string[]> {
+  const { amount, currency, holder, offer } = await client.require(receivables, id);
+  const money = (value: number) => client.money(value, currency);
+  const parts = [`face value ${await money(amount)}`, `holder ${await participantName(client, holder)}`];
+  if (offer === undefined || client.now() > offer.until) return parts;
+  if (offer.repayment !== undefined) return [...parts, `pledge for a loan of ${await money(offer.price)}`];
+  return [...parts, offer.price === 0 ? "transfer" : `sale for ${await money(offer.price)}`];
+}
+
+async function describeVersion(client: WorkflowClient, id: Id<"vers">): Promise<readonly string[]> {
+  const { design, price, currency, claimedAt } = await client.require(designVersions, id);
+  const owner = await participantName(client, (await client.require(designs, design)).owner);
+  const published = new Date(Number(claimedAt / MILLISECOND)).toISOString().replace(/\.\d+/, "");
+  return [`by ${owner}`, `royalty ${await client.money(price, currency)}`, `published ${published}`];
+}
+
+/** Uses the fallback if the first lookup finds nothing. If that fails too, the first error is thrown. */
+export async function preferring<T>(first: Promise<T>, fallback: () => Promise<T>): Promise<T> {
+  try {
+    return await first;
+  } catch (error) {
+    if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
+    return await fallback().catch(() => Promise.reject(error));
+  }
+}
+
+/** Like `resolve`. Among records with one name it prefers those that pass `where`, but it accepts any. */
+export function resolvePreferred<Kind extends IdKind, V>(
+  client: WorkflowClient,
+  entity: Entity<Id<Kind>, V>,
+  text: string,
+  where: (record: V) => boolean,
+): Promise<Found<Kind, V>> {
+  return preferring(resolve(client, entity, text, { where }), () => resolve(client, entity, text));
+}

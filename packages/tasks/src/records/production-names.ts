@@ -1,0 +1,81 @@
+/** Finds standards, units, lots and seals by their public records. */
+
+import { InputError } from "@touchmark/client";
+import { type Id, utf8Length } from "@touchmark/core";
+import {
+  type Entity,
+  type PublicLot,
+  type PublicSeal,
+  type PublicUnit,
+  publicLots,
+  publicSeals,
+  publicUnits,
+  standardCodes,
+  standards,
+  unitSerials,
+} from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { type Found, type Preference, participantName, resolve } from "./names.ts";
+
+const CODE_BYTES_MAX = 32;
+const SERIAL_BYTES_MAX = 64;
+
+/** A code refers to the standard's latest edition. */
+export async function resolveStandard(client: WorkflowClient, text: string) {
+  const isCode = text !== "" && utf8Length(text) <= CODE_BYTES_MAX;
+  const id = isCode ? await client.get(standardCodes, text) : undefined;
+  return id === undefined
+    ? await resolve(client, standards, text)
+    : { id, record: await client.require(standards, id) };
+}
+
+export interface UnitPreference extends Preference<"unit", PublicUnit> {
+  /** A serial number is unique per maker only. With the maker, the ledger proves which unit it is. */
+  readonly maker?: Id<"acct"> | undefined;
+}
+
+/** Finds a unit by id, id prefix or serial number. It reads only public records, so it needs no key. */
+export async function resolveUnit(
+  client: WorkflowClient,
+  text: string,
+  { maker, ...preference }: UnitPreference = {},
+): Promise<Found<"unit", PublicUnit>> {
+  const entity: Entity<Id<"unit">, PublicUnit> = {
+    ...publicUnits,
+    noun: "unit",
+    path: "units",
+    idKind: "unit",
+  };
+  if (maker === undefined) return await resolve(client, entity, text, preference);
+  const isSerial = text !== "" && utf8Length(text) <= SERIAL_BYTES_MAX;
+  const id = isSerial ? await client.get(unitSerials, { maker, serial: text }) : undefined;
+  if (id !== undefined) return { id, record: await client.require(entity, id) };
+  throw new InputError(
+    `${await participantName(client, maker)} has made no unit with the serial number ${JSON.stringify(text)}`,
+    "Check the spelling and the case. With a unit's id, leave out --maker.",
+    "NOT_FOUND",
+  );
+}
+
+/** Finds a lot by its public record, as a certifier must: it may not read who owns the lot. */
+export async function resolveAnyLot(
+  client: WorkflowClient,
+  text: string,
+  preference?: Preference<"lot", PublicLot>,
+): Promise<Found<"lot", PublicLot>> {
+  const entity: Entity<Id<"lot">, PublicLot> = { ...publicLots, noun: "lot", path: "lots", idKind: "lot" };
+  return await resolve(client, entity, text, preference).catch((error: unknown) => {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    const advice = `${error.advice}\nIf the node restricts reading, another participant's lot needs its full id.`;
+    throw new InputError(error.message, advice, error.code);
+  });
+}
+
+/** Finds a seal by id or id prefix, without a key. */
+export function resolveSeal(client: WorkflowClient, text: string): Promise<Found<"seal", PublicSeal>> {
+  return resolve<"seal", PublicSeal>(
+    client,
+    { ...publicSeals, noun: "seal", path: "seals", idKind: "seal" },
+    text,
+  );
+}

@@ -1,0 +1,102 @@
+/** The proven name of a record. */
+import { type Id, toId } from "@touchmark/core";
+import {
+  channels,
+  designs,
+  disclosures,
+  invoices,
+  kits,
+  publicUnits,
+  rewardClaims,
+  rfqs,
+} from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { readMetadata } from "./design-metadata.ts";
+
+/** The fields that name a record, for the kinds that have a name of their own. */
+const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
+  ["acct", "name"],
+  ["mach", "serial"],
+  ["unit", "serial"],
+  ["stnd", "code"],
+  ["lot", "class"],
+  ["rcll", "reason"],
+  ["prog", "class"],
+  ["rwrd", "name"],
+  ["chan", "name"],
+]);
+
+/** These kinds are named by the title of their design version. */
+const TITLED_KINDS: readonly string[] = [
+  "vers",
+  "dsgn",
+  "kit",
+  "licn",
+  "offr",
+  "rfq",
+  "bid",
+  "ordr",
+  "inv",
+  "rcv",
+  "advn",
+  "job",
+];
+
+export function isTitledKind(kind: string): boolean {
+  return TITLED_KINDS.includes(kind);
+}
+
+export function isNamedKind(kind: string): boolean {
+  return NAME_FIELDS.has(kind) || ["ctrt", "rwcl", "dscl"].includes(kind) || isTitledKind(kind);
+}
+
+/** A serial number, code, material or design title. Undefined if the record has none. */
+export async function recordName(
+  client: WorkflowClient,
+  kind: string,
+  id: Uint8Array,
+  record: unknown,
+): Promise<string | undefined> {
+  const name = fieldOf(record, NAME_FIELDS.get(kind) ?? "");
+  if (typeof name === "string") return name;
+  const unit = kind === "ctrt" ? fieldOf(fieldOf(record, "terms"), "unit") : undefined;
+  if (unit instanceof Uint8Array) return (await client.get(publicUnits, toId("unit", unit)))?.serial;
+  if (kind === "rwcl") return await claimName(client, toId("rwcl", id));
+  if (kind === "dscl") return await disclosureName(client, toId("dscl", id));
+  if (!isTitledKind(kind)) return undefined;
+  const version = await versionOf(client, kind, id, record);
+  return version instanceof Uint8Array
+    ? (await readMetadata(client, toId("vers", version)))?.title
+    : undefined;
+}
+
+async function disclosureName(client: WorkflowClient, id: Id<"dscl">): Promise<string> {
+  const { channel, subject } = await client.require(disclosures, id);
+  return `Disclosed ${subject.kind} of ${(await client.require(channels, channel)).name}`;
+}
+
+/** A reward claim has the name of its unit or kit. */
+async function claimName(client: WorkflowClient, id: Id<"rwcl">): Promise<string | undefined> {
+  const { work } = await client.require(rewardClaims, id);
+  if (work.kind !== "kit") return (await client.get(publicUnits, work.id))?.serial;
+  return await recordName(client, "kit", work.id, await client.require(kits, work.id));
+}
+
+async function versionOf(
+  client: WorkflowClient,
+  kind: string,
+  id: Uint8Array,
+  record: unknown,
+): Promise<unknown> {
+  if (kind === "vers") return id;
+  if (kind === "dsgn") return (await client.require(designs, toId("dsgn", id))).head;
+  const invoice = kind === "rcv" ? fieldOf(record, "invoice") : undefined;
+  if (invoice instanceof Uint8Array) return (await client.require(invoices, toId("inv", invoice))).version;
+  const rfq = kind === "bid" ? fieldOf(record, "rfq") : undefined;
+  const holder = rfq instanceof Uint8Array ? await client.require(rfqs, toId("rfq", rfq)) : record;
+  return fieldOf(fieldOf(holder, "terms") ?? fieldOf(holder, "agreement") ?? holder, "version");
+}
+
+function fieldOf(value: unknown, name: string): unknown {
+  return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
+}

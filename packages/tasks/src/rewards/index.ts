@@ -1,0 +1,2 @@
+export * from "./reward-page.ts";
+export * from "./rewards.ts";

@@ -1,0 +1,436 @@
+/** Everything that a workflow needs to act for one participant. */
+
+import type { Api, AsyncSigner, LightCrypto } from "@touchmark/client";
+import {
+  ApiError,
+  buildTransaction,
+  ClientError,
+  type CurrencyFormat,
+  failureDetails,
+  formatMoney,
+  InputError,
+  isSafeToSignAgain,
+  LightClient,
+  memorySpool,
+  ProofBuilder,
+  type Proven,
+  type ReadOptions,
+  requireValidOps,
+  type Spool,
+  Submitter,
+  submitOnce,
+  systemTimer,
+  TransactionError,
+  type TrustPoint,
+  withSharedStore,
+} from "@touchmark/client";
+import {
+  addNanos,
+  type Duration,
+  type Id,
+  MILLISECOND,
+  Nanos,
+  portableHasher,
+  type StreamHasher,
+} from "@touchmark/core";
+import {
+  type BusinessTime,
+  currencies,
+  type Entity,
+  isCurrencyCode,
+  type Keyspace,
+  keys,
+  machines,
+  type Op,
+  PARAMETERS,
+  type ParameterName,
+  type ParameterValue,
+  parameters,
+  pausedUpTo,
+  pauses,
+  SINGLETON_KEY,
+  sessions,
+  type VersionSchedule,
+  versionSchedule,
+  versions,
+} from "@touchmark/state";
+import { keyText } from "./ids.ts";
+import { StepReceipt } from "./receipt.ts";
+import {
+  type BuildStep,
+  RUN_REQUEST_KEY,
+  Run,
+  type StepOptions,
+  type StepRequest,
+  storageName,
+} from "./run.ts";
+import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
+
+/** A key that is unlocked only if something must be signed. */
+export interface LockedKey {
+  publicKey(): Promise<Uint8Array>;
+  signer(): Promise<AsyncSigner>;
+}
+
+/** What the user agrees to before money moves. */
+export interface Summary {
+  /** For example "Order 3 × Wheel hub from mia". */
+  readonly title: string;
+  readonly lines: readonly SummaryLine[];
+  readonly notes?: readonly string[];
+}
+
+export interface SummaryLine {
+  /** For example "You pay" or "ada (royalty)". */
+  readonly label: string;
+  /** For example "7.50 EUR". */
+  readonly value: string;
+}
+
+/** A transaction that is about to be signed. */
+export interface StepToSign {
+  readonly ops: readonly Op[];
+  /** Set if the workflow has chosen the key, such as a machine's. The `review` hook cannot replace that key. */
+  readonly signer: AsyncSigner | undefined;
+  /** Why the ledger refused this step under the key that `review` returned before. */
+  readonly refusal: string | undefined;
+  /** N-614: a message that lets others act in the participant's name. It needs the participant's own key. */
+  readonly isAuthorization?: boolean;
+}
+
+export interface Progress {
+  /** The current activity, for example "Uploading hub.stl". */
+  readonly message: string;
+  readonly done?: number;
+  readonly total?: number;
+}
+
+export interface WorkflowOptions {
+  /** The nodes in order of preference. The first one serves reads. */
+  readonly apis: readonly Api[];
+  /** From `trustGenesis`. */
+  readonly trusted: TrustPoint;
+  /** The default is portable. In Node, `NATIVE_CRYPTO` is much faster. */
+  readonly crypto?: (LightCrypto & { readonly hasher: StreamHasher }) | undefined;
+  /** Not needed for reading. */
+  readonly key?: AsyncSigner | LockedKey | undefined;
+  /** Unlocks a local key by its public key. A replaced participant key still opens its copies of file keys. */
+  readonly localKey?: ((publicKey: Uint8Array) => Promise<AsyncSigner | undefined>) | undefined;
+  /** The participant to act for, under a delegation. */
+  readonly for?: Id<"acct"> | undefined;
+  /** The default is in memory, so an interrupted process cannot resume and loses its bid salts. */
+  readonly store?: WorkflowStore | undefined;
+  /** The default is in memory, so it suits only small files. */
+  readonly spool?: Spool | undefined;
+  /** Resolves to false to cancel. The default accepts everything. */
+  readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
+  /**
+   * Shows a step before it is signed, and throws to cancel it. It may return another key of the same
+   * participant, such as a session's. If the step exceeds that key's scope, it is reviewed once more.
+   */
+  readonly review?: ((step: StepToSign) => Promise<AsyncSigner | undefined>) | undefined;
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /** Receives problems that do not stop the workflow. */
+  readonly onWarning?: ((message: string) => void) | undefined;
+  /** Looks up the user's own names for participants. They take precedence over names on the ledger. */
+  readonly alias?: ((name: string) => Promise<Id<"acct"> | undefined>) | undefined;
+  /** Makes a finished workflow return its earlier result when it is called again with the same key. */
+  readonly idempotencyKey?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** How long to wait for each transaction. */
+  readonly timeoutMs?: number | undefined;
+}
+
+const SECRETS = "secrets";
+const RESUMED = "This request was started earlier. The steps that were signed then are not repeated.";
+/** The node that serves reads can be a moment behind the node that executed the last step. */
+const STALE_RETRIES_MAX = 20;
+const STALE_RETRY_MS = 100;
+/** L-54: the delay doubles with each retry, to about a minute in total. */
+const RESUMING_RETRIES_MAX = 7;
+const RESUMING_RETRY_MS = 500;
+const BUSY_WAIT_MS_MAX = 2_000;
+/** L-8: the refusals that a session key can get for a step that the participant's key may sign. */
+const SCOPE_REFUSALS: readonly (string | undefined)[] = [
+  "SPENDING_LIMIT",
+  "OUT_OF_SCOPE",
+  "SESSION_OVER",
+  "NOT_PERMITTED",
+];
+
+export class WorkflowClient {
+  readonly options: WorkflowOptions;
+  readonly api: Api;
+  readonly light: LightClient;
+  readonly chainId: string;
+  readonly proofs: ProofBuilder;
+  readonly signal: AbortSignal;
+  readonly spool: Spool;
+  readonly hasher: StreamHasher;
+  readonly store: WorkflowStore;
+  private readonly submitter: Submitter;
+  private readonly formats = new Map<string, CurrencyFormat>();
+  private account: Id<"acct"> | undefined;
+  /** The height of the last step. Reads never return older state. */
+  private minHeight = 0;
+  /** Whether a step had already been signed by an earlier, interrupted call. */
+  hasResumed = false;
+
+  constructor(options: WorkflowOptions) {
+    // N-157: every client made from these options renews the trust for the others.
+    const trusted = withSharedStore(options.trusted);
+    const { apis, store = memoryStore(), signal = new AbortController().signal } = options;
+    const [api] = apis;
+    if (api === undefined) throw new ClientError("ADDRESS_INVALID", "empty node list");
+    this.options = { ...options, trusted };
+    this.api = api;
+    this.light = new LightClient(api, trusted, options.crypto);
+    this.chainId = trusted.chainId;
+    this.proofs = new ProofBuilder(trusted.chainId);
+    this.signal = signal;
+    this.spool = options.spool ?? memorySpool();
+    this.hasher = options.crypto?.hasher ?? portableHasher;
+    this.store = store;
+    this.submitter = new Submitter({ apis, trusted, light: options.crypto ?? {} });
+  }
+
+  async signer(): Promise<AsyncSigner> {
+    const key = this.requireKey();
+    return "signer" in key ? await key.signer() : key;
+  }
+
+  async publicKey(): Promise<Uint8Array> {
+    const key = this.requireKey();
+    return "signer" in key ? await key.publicKey() : key.publicKey;
+  }
+
+  /** The acting participant. For a session or a machine key, this is the participant that it belongs to. */
+  async me(): Promise<Id<"acct">> {
+    this.account ??= this.options.for ?? (await this.holderOf(await this.publicKey()));
+    if (this.account !== undefined) return this.account;
+    throw new InputError(
+      "your key is not registered on this network",
+      "Run `touchmark participant request`, and ask a registrar to approve the request.",
+      "UNKNOWN_SENDER",
+    );
+  }
+
+  /** The participant that a key belongs to. */
+  async holderOf(key: Uint8Array): Promise<Id<"acct"> | undefined> {
+    const holder = await this.get(keys, key);
+    if (holder?.kind === "machine") return (await this.require(machines, holder.id)).owner;
+    if (holder?.kind === "session") return (await this.require(sessions, holder.id)).grantor;
+    return holder?.kind === "participant" ? holder.id : undefined;
+  }
+
+  /** Reads a state entry with a proof. Undefined if it provably does not exist. */
+  async get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
+    return (await this.readFresh((options) => this.light.read(space, key, options))).value;
+  }
+
+  /** Like `get`, for an encoded key and value. */
+  async getEntry(key: Uint8Array): Promise<Uint8Array | undefined> {
+    return (await this.readFresh((options) => this.light.readEntry(key, options))).value;
+  }
+
+  private async readFresh<V>(read: (options: ReadOptions) => Promise<Proven<V>>): Promise<Proven<V>> {
+    for (let retries = 0; ; retries++) {
+      try {
+        return await read({ minHeight: this.minHeight });
+      } catch (error) {
+        const isLagging = error instanceof ClientError && error.code === "STALE" && this.minHeight > 0;
+        // A workflow for many units needs more proofs than a node's rate limit allows at once.
+        const busyMs = error instanceof ApiError && error.status === 429 ? error.retryAfterMs : undefined;
+        if ((!isLagging && busyMs === undefined) || retries === STALE_RETRIES_MAX) throw error;
+        await this.sleep(Math.min(Math.max(busyMs ?? 0, STALE_RETRY_MS), BUSY_WAIT_MS_MAX));
+      }
+    }
+  }
+
+  /** Like `get`, but the record must exist. */
+  async require<K, V>(entity: Entity<K, V>, key: K): Promise<V> {
+    const record = await this.get(entity, key);
+    if (record !== undefined) return record;
+    const message = `${entity.noun} ${keyText(entity, key)} does not exist`;
+    throw new InputError(message, "Check the id, and that you are using the right network.", "NOT_FOUND");
+  }
+
+  /** The current value of a governance parameter. */
+  parameter<Name extends ParameterName>(name: Name): Promise<ParameterValue<Name>>;
+  async parameter(name: ParameterName): Promise<number | Duration> {
+    const { number, defaultValue } = PARAMETERS[name];
+    return (await this.get(parameters, number))?.value ?? defaultValue;
+  }
+
+  /** L-18: the proven ledger versions, and the height of the state that has them. */
+  async ledgerVersions(): Promise<VersionSchedule & { readonly height: number }> {
+    const { value, height } = await this.readFresh((it) => this.light.read(versions, SINGLETON_KEY, it));
+    return { ...versionSchedule(value, height), height };
+  }
+
+  /** Looks up a currency code in any case. Without a code, returns the network's only currency. */
+  async currency(code: string | undefined): Promise<CurrencyFormat> {
+    const wanted = code?.toUpperCase();
+    const cached = this.formats.get(wanted ?? "");
+    if (cached !== undefined) return cached;
+    const record =
+      wanted !== undefined && isCurrencyCode(wanted) ? await this.get(currencies, wanted) : undefined;
+    if (wanted !== undefined && record !== undefined) {
+      const format = { code: wanted, decimals: record.decimals };
+      this.formats.set(wanted, format);
+      return format;
+    }
+    const codes = (await this.api.list(currencies, { signal: this.signal })).items.map((it) => it.id);
+    if (wanted === undefined && codes.length === 1) return await this.currency(codes[0]);
+    const advice = `Choose one of this network's currencies: ${codes.join(", ")}.`;
+    if (code === undefined) throw new InputError("no currency given", advice);
+    throw new InputError(`unknown currency ${JSON.stringify(code)}`, advice, "NOT_FOUND");
+  }
+
+  /** Formats minor units, such as "2.50 EUR". */
+  async money(minorUnits: number, currency: string): Promise<string> {
+    return formatMoney(minorUnits, await this.currency(currency));
+  }
+
+  now(): Nanos {
+    return Nanos.of(BigInt(Date.now()) * MILLISECOND);
+  }
+
+  /** L-54: the current time as late interest and warranty claims count it. */
+  async businessTime(): Promise<BusinessTime> {
+    const latest = await this.get(pauses, "business");
+    const now = this.now();
+    return { now, paused: pausedUpTo(latest, now) };
+  }
+
+  /** The time that is this long from now. */
+  after(duration: Duration): Nanos {
+    return addNanos(this.now(), duration);
+  }
+
+  async sleep(ms: number): Promise<void> {
+    await systemTimer.sleep(ms, this.signal);
+    this.checkAborted();
+  }
+
+  checkAborted(): void {
+    if (this.signal.aborted) throw new ClientError("ABORTED", "the workflow");
+  }
+
+  /** Throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
+  async confirm(summary: Summary): Promise<void> {
+    if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
+  }
+
+  progress(progress: Progress): void {
+    this.options.onProgress?.(progress);
+  }
+
+  warn(message: string): void {
+    this.options.onWarning?.(message);
+  }
+
+  /** Stores a secret that outlives a run, such as a bid's salt, or returns the one that has this name. */
+  keepSecret(name: string, make: () => Uint8Array | Promise<Uint8Array>): Promise<Uint8Array> {
+    return getOrCreate(this.store.open(SECRETS), storageName([this.chainId, name]), make);
+  }
+
+  async secret(name: string): Promise<Uint8Array | undefined> {
+    return (await this.store.open(SECRETS).get(storageName([this.chainId, name])))?.bytes;
+  }
+
+  /**
+   * Runs a workflow. A call with the same name and input as an unfinished one resumes it. The input must
+   * therefore identify the request, and must not depend on the time or on state that the workflow changes.
+   */
+  async run<T>(name: string, input: unknown, body: (run: Run) => Promise<T>): Promise<T> {
+    const { idempotencyKey } = this.options;
+    const id = await this.runId(name, input);
+    if (idempotencyKey !== undefined)
+      await this.checkKeyUse(idempotencyKey, id, await this.requestId(name, input));
+    const run = new Run(id, this.store.open(id), (step) => this.submitStep(step));
+    try {
+      const result = await body(run);
+      if (idempotencyKey === undefined) await this.store.remove(id);
+      return result;
+    } catch (error) {
+      if (!(await run.hasEffects())) await this.store.remove(id);
+      throw error;
+    }
+  }
+
+  /** The same for every attempt at a request. */
+  async runId(name: string, input: unknown): Promise<string> {
+    const { idempotencyKey } = this.options;
+    return idempotencyKey === undefined
+      ? await this.requestId(name, input)
+      : storageName([this.chainId, name, idempotencyKey]);
+  }
+
+  /** Whether a run is stored that may have changed the ledger. */
+  hasEffects(id: string): Promise<boolean> {
+    return new Run(id, this.store.open(id), (step) => this.submitStep(step)).hasEffects();
+  }
+
+  private async requestId(name: string, input: unknown): Promise<string> {
+    return storageName([this.chainId, await this.publicKey(), this.options.for, name, input]);
+  }
+
+  /** Runs a workflow that has a single transaction. */
+  submit(name: string, input: unknown, build: BuildStep, options?: StepOptions): Promise<StepReceipt> {
+    return this.run(name, input, (run) => run.submit(name, build, options));
+  }
+
+  private async checkKeyUse(key: string, id: string, request: string): Promise<void> {
+    // The same request without the key may be pending. It is not adopted, because the key may stand for a second one.
+    if (await this.hasEffects(request))
+      throw new InputError(
+        "the same request was started without an idempotency key, and has not finished",
+        "Repeat it without the key to learn its outcome. Nothing new was signed.",
+        "OUTCOME_PENDING",
+      );
+    const first = await getOrCreate(this.store.open(id), RUN_REQUEST_KEY, () =>
+      new TextEncoder().encode(request),
+    );
+    if (new TextDecoder().decode(first) !== request) throw new ClientError("IDEMPOTENCY_KEY_REUSED", key);
+  }
+
+  private async submitStep(step: StepRequest, refusal?: string, retries = 0): Promise<StepReceipt> {
+    const { chainId, signal, submitter } = this;
+    const { for: actor, timeoutMs, review } = this.options;
+    const { outbox, key, signer } = step;
+    let chosen: AsyncSigner | undefined;
+    const sign = async () => {
+      const ops = [await step.build()].flat();
+      requireValidOps(ops);
+      chosen = await review?.({ ops, signer, refusal });
+      const sender =
+        signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
+      if (signal.aborted) throw new ClientError("ABORTED", "signing");
+      await step.beforeSigning();
+      return await buildTransaction({ chainId, ...sender }, ops);
+    };
+    const limits = { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
+    const outcome = await submitOnce({ outbox, submitter }, { key, ops: [], fingerprint: key, sign }, limits);
+    if (outcome.isResent && !this.hasResumed) this.warn(RESUMED);
+    this.hasResumed ||= outcome.isResent;
+    if (outcome.code === "RESUMING" && retries < RESUMING_RETRIES_MAX && isSafeToSignAgain(outcome)) {
+      this.progress({ message: "Waiting for the chain to extend its deadlines" });
+      await this.sleep(RESUMING_RETRY_MS * 2 ** retries);
+      return await this.submitStep(step, refusal, retries + 1);
+    }
+    const mayTryOtherKey = chosen !== undefined && signer === undefined && refusal === undefined;
+    if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome))
+      return await this.submitStep(step, outcome.code);
+    if (outcome.kind !== "ok") throw new TransactionError(outcome, await failureDetails(this.api, outcome));
+    this.minHeight = Math.max(this.minHeight, outcome.height ?? 0);
+    // Waits until the node that serves reads has the block.
+    await this.get(parameters, PARAMETERS.window.number);
+    return await StepReceipt.read(this.api, this.light, outcome.txid);
+  }
+
+  private requireKey(): AsyncSigner | LockedKey {
+    if (this.options.key !== undefined) return this.options.key;
+    throw new InputError("this needs a key", "Create the client with the `key` option.");
+  }
+}

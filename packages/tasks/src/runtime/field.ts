@@ -1,0 +1,155 @@
+/** One input of a task. A field parses, resolves, validates and displays its value for every user interface. */
+import type { CurrencyFormat, FileInput } from "@touchmark/client";
+import type { Id, Nanos } from "@touchmark/core";
+import type { Entity, Role } from "@touchmark/state";
+import type { WorkflowClient } from "./client.ts";
+
+/** What a user enters for a field. A checkbox that is set has the text "true". */
+export type Entry = string | FileInput;
+
+/** The participant for whom a record is looked up, or to whom a button is shown. */
+export interface Viewer {
+  readonly client: WorkflowClient;
+  readonly now: Nanos;
+  isMe(id: Id<"acct"> | undefined): boolean;
+}
+
+export interface RecordControl {
+  readonly kind: "record";
+  readonly entity: Entity;
+  /** Whether the viewer can use this record in the field. */
+  fits(record: unknown, viewer: Viewer, id: Uint8Array): boolean | Promise<boolean>;
+}
+
+/** How the CLI and the web app ask for a value. */
+export type Control =
+  | { readonly kind: "text" | "paragraph" | "number" | "money" | "currency" | "duration" | "flag" }
+  | { readonly kind: "choice"; readonly choices: readonly string[]; readonly isFlags: boolean }
+  | { readonly kind: "participant"; readonly role: Role | undefined }
+  | { readonly kind: "file"; readonly accept: string | undefined }
+  | RecordControl
+  /** The caller passes the value. Users cannot enter it. */
+  | { readonly kind: "provided" };
+
+export interface FieldContext {
+  readonly client: WorkflowClient;
+  /** The value of another field of the same task. */
+  valueOf<V>(field: Field<V, boolean>): Promise<V>;
+  /** The currency of the task's amounts: the one that the user names, the record's, or the network's only one. */
+  currency(): Promise<CurrencyFormat>;
+  /** Looks up a name. While the task is unfinished, a retry gets the first answer, whatever the name means by then. */
+  lookUp(name: string, find: () => Promise<string>): Promise<string>;
+}
+
+export interface FieldKind<V> {
+  readonly control: Control;
+  /** Names the value in the help, such as "amount" in `--price <amount>`. */
+  readonly argument: string;
+  /** `entries` has one item unless the field is a list. Throws `InputError`. */
+  parse(entries: readonly Entry[], context: FieldContext): V | Promise<V>;
+  /** The value for a message, such as "2.50 EUR". The default is an empty string. */
+  display?(value: V, context: FieldContext): string | Promise<string>;
+  /** Completes a value before the task runs, for example with a file's digest. */
+  prepare?(value: V, context: FieldContext): Promise<V>;
+  /** What identifies the value when a task resumes. It must not depend on the time or the ledger. The default is the value. */
+  identify?(value: V): unknown;
+}
+
+export interface FieldOptions {
+  readonly label: string;
+  readonly hint?: string | undefined;
+  readonly isRequired: boolean;
+  /** Parsed if the value is left out. */
+  readonly defaultText?: string;
+  readonly isList?: boolean;
+  readonly isPositional?: boolean;
+  /** The command's flag, without dashes. The default is the field's name with hyphens. */
+  readonly flag?: string;
+  /** The heading under which the help lists the field. A form shows these sections collapsed. */
+  readonly section?: string;
+  /** The field applies only if another field has one of these texts. */
+  readonly condition?: { readonly field: string; readonly texts: readonly string[] };
+}
+
+export class Field<V, IsRequired extends boolean = true> {
+  readonly kind: FieldKind<NonNullable<V>>;
+  readonly options: FieldOptions & { readonly isRequired: IsRequired };
+
+  constructor(kind: FieldKind<NonNullable<V>>, options: FieldOptions & { readonly isRequired: IsRequired }) {
+    this.kind = kind;
+    this.options = options;
+  }
+
+  /** The value is undefined if it is left out. Say in the hint what that means. */
+  optional(): Field<V | undefined, false> {
+    return new Field<V | undefined, false>(this.kind, { ...this.options, isRequired: false });
+  }
+
+  default(defaultText: string): Field<V, false> {
+    return new Field<V, false>(this.kind, { ...this.options, isRequired: false, defaultText });
+  }
+
+  /** An argument of the command instead of a flag. */
+  positional(): Field<V, IsRequired> {
+    return this.with({ isPositional: true });
+  }
+
+  flag(flag: string): Field<V, IsRequired> {
+    return this.with({ flag });
+  }
+
+  under(section: string): Field<V, IsRequired> {
+    return this.with({ section });
+  }
+
+  /** Shows and accepts the field only if the field named `field` has one of these texts. Call it last. */
+  onlyIf(field: string, ...texts: readonly string[]): Field<V | undefined, false>;
+  onlyIf(field: string, ...texts: readonly string[]): Field<V | undefined, boolean> {
+    return this.with({ condition: { field, texts } });
+  }
+
+  /** One or more values. */
+  list(): Field<readonly NonNullable<V>[], IsRequired> {
+    const { kind } = this;
+    const each = async <T, U>(items: readonly T[], map: (item: T) => U | Promise<U>): Promise<U[]> => {
+      const results: U[] = [];
+      for (const it of items) results.push(await map(it));
+      return results;
+    };
+    return new Field<readonly NonNullable<V>[], IsRequired>(
+      {
+        control: kind.control,
+        argument: kind.argument,
+        parse: (entries, context) => each(entries, (it) => kind.parse([it], context)),
+        display: async (values, context) =>
+          (await each(values, (it) => kind.display?.(it, context) ?? "")).join(", "),
+        prepare: (values, context) => each(values, (it) => kind.prepare?.(it, context) ?? it),
+        identify: (values) => values.map((it) => (kind.identify ? kind.identify(it) : it)),
+      },
+      { ...this.options, isList: true },
+    );
+  }
+
+  private with(options: Omit<Partial<FieldOptions>, "isRequired">): Field<V, IsRequired> {
+    return new Field(this.kind, { ...this.options, ...options });
+  }
+}
+
+/** A field whose value type is not known. */
+export interface AnyField {
+  readonly kind: FieldKind<unknown>;
+  readonly options: FieldOptions;
+}
+
+export type Fields = Readonly<Record<string, AnyField>>;
+
+type ValueOfField<F> = F extends Field<infer V, boolean> ? V : never;
+type RequiredNames<F> = { [Name in keyof F]: F[Name] extends { options: { isRequired: true } } ? Name : never }[keyof F];
+
+/** The values that a task's body receives. Defaults have been applied. */
+export type Values<F> = { readonly [Name in keyof F]: ValueOfField<F[Name]> };
+
+/** The values that a caller of the SDK passes. */
+export type Input<F> = Pick<Values<F>, RequiredNames<F>> & {
+  readonly [Name in Exclude<keyof F, RequiredNames<F>>]?: ValueOfField<F[Name]> | undefined;
+};

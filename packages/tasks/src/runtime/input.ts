@@ -1,0 +1,159 @@
+/** Turns what a user entered, or what a caller passed, into the values of a task's fields. */
+
+import { type CurrencyFormat, InputError } from "@touchmark/client";
+import { assert, equalBytes, type Id } from "@touchmark/core";
+import type { WorkflowClient } from "./client.ts";
+import type { AnyField, Entry, Field, FieldContext, Fields, Viewer } from "./field.ts";
+import { getIfReadable } from "./ledger-reads.ts";
+
+/** What a user entered, by field name. Empty text counts as left out. */
+export type Entries = Readonly<Record<string, Entry | readonly Entry[] | undefined>>;
+type Untyped = Readonly<Record<string, unknown>>;
+
+/** Splits "2.50 EUR" or "2.50EUR". */
+export function splitAmount(text: string): { readonly number: string; readonly code: string | undefined } {
+  const [, number = text, code] = /^([\d.]+) ?([A-Za-z]{3,})$/.exec(text) ?? [];
+  return { number, code };
+}
+
+export async function viewerOf(client: WorkflowClient): Promise<Viewer> {
+  const me = await client.me();
+  return { client, now: client.now(), isMe: (id: Id<"acct"> | undefined) => !!id && equalBytes(id, me) };
+}
+
+function entriesOf(entries: Entries, name: string): readonly Entry[] {
+  return [entries[name] ?? []].flat().filter((it) => it !== "");
+}
+
+/** False if the field depends on another field that has a different value. */
+export function applies(fields: Fields, name: string, entries: Entries): boolean {
+  const condition = fields[name]?.options.condition;
+  if (condition === undefined) return true;
+  const [text = fields[condition.field]?.options.defaultText] = entriesOf(entries, condition.field);
+  return condition.texts.some((it) => it === text);
+}
+
+export function currencyOfRecord(record: unknown): string | undefined {
+  const { currency, terms, agreement }: Untyped = Object(record);
+  if (typeof currency === "string") return currency;
+  return terms || agreement ? currencyOfRecord(terms ?? agreement) : undefined;
+}
+
+export class TaskInput implements FieldContext {
+  readonly client: WorkflowClient;
+  /** What each name was resolved to. */
+  readonly names: Map<string, string>;
+  private readonly fields: Fields;
+  private readonly given: Untyped;
+  /** Undefined for a call of the SDK, whose types enforce the required fields. */
+  private readonly entries: Entries | undefined;
+  private readonly values = new Map<string, Promise<unknown>>();
+
+  constructor(
+    client: WorkflowClient,
+    fields: Fields,
+    source: { readonly given: object; readonly entries?: Entries; readonly names?: Map<string, string> },
+  ) {
+    this.client = client;
+    this.fields = fields;
+    this.given = { ...source.given };
+    this.entries = source.entries;
+    this.names = source.names ?? new Map();
+  }
+
+  valueOf<V>(field: Field<V, boolean>): Promise<V>;
+  valueOf(field: AnyField): Promise<unknown> {
+    const name = Object.keys(this.fields).find((it) => this.fields[it] === field);
+    assert(name !== undefined, `the task has no field "${field.options.label}"`);
+    return this.value(name, field);
+  }
+
+  async lookUp(name: string, find: () => Promise<string>): Promise<string> {
+    const found = this.names.get(name) ?? (await find());
+    this.names.set(name, found);
+    return found;
+  }
+
+  async currency(): Promise<CurrencyFormat> {
+    const find = async () => (await this.client.currency(await this.currencyCode())).code;
+    return await this.client.currency(await this.lookUp("currency", find));
+  }
+
+  /** The value of every field. They are read in order, so that the first error is that of the first field. */
+  async all(): Promise<Untyped> {
+    const values: Record<string, unknown> = {};
+    for (const [name, field] of Object.entries(this.fields)) values[name] = await this.value(name, field);
+    return values;
+  }
+
+  /** Identifies the request when it is repeated. */
+  async identity(): Promise<readonly unknown[]> {
+    const values = await this.all();
+    return Object.entries(this.fields).flatMap(([name, { kind }]) => {
+      const value = values[name];
+      return value === undefined ? [] : [[name, kind.identify ? kind.identify(value) : value]];
+    });
+  }
+
+  /** Each value as text for a message. A value that was left out is an empty string. */
+  async displayed(): Promise<Readonly<Record<string, string>>> {
+    const values = await this.all();
+    const texts = Object.entries(this.fields).map(async ([name, { kind }]) => {
+      const value = values[name];
+      return [name, value === undefined ? "" : ((await kind.display?.(value, this)) ?? "")] as const;
+    });
+    return Object.fromEntries(await Promise.all(texts));
+  }
+
+  private value(name: string, field: AnyField): Promise<unknown> {
+    const prepared = async () => {
+      const value = this.given[name] ?? (await this.parse(name, field));
+      return value !== undefined && field.kind.prepare ? await field.kind.prepare(value, this) : value;
+    };
+    const value = this.values.get(name) ?? prepared();
+    this.values.set(name, value);
+    return value;
+  }
+
+  private async parse(name: string, { kind, options }: AnyField): Promise<unknown> {
+    const { label, hint, isRequired, defaultText, condition } = options;
+    const entries = entriesOf(this.entries ?? {}, name);
+    if (this.entries !== undefined && condition !== undefined && !applies(this.fields, name, this.entries)) {
+      if (entries.length === 0) return undefined;
+      const other = this.fields[condition.field]?.options.label;
+      throw new InputError(
+        `"${label}" applies only if "${other}" is ${condition.texts.join(" or ")}`,
+        "Leave it out.",
+      );
+    }
+    if (entries.length > 0) return await kind.parse(entries, this);
+    if (defaultText !== undefined) return await kind.parse([defaultText], this);
+    if (kind.control.kind === "currency") return (await this.currency()).code;
+    if (!isRequired || (this.entries === undefined && condition !== undefined)) return undefined;
+    throw new InputError(`"${label}" is required`, hint === undefined ? "Enter a value." : `${hint}.`);
+  }
+
+  /** Without a currency field, the record's currency is the only valid one, so it takes precedence. */
+  private async currencyCode(): Promise<string | undefined> {
+    const namesOf = (kind: string) =>
+      Object.keys(this.fields).filter((it) => this.fields[it]?.kind.control.kind === kind);
+    const textsOf = (kind: string) =>
+      namesOf(kind)
+        .flatMap((it) => [this.given[it], ...entriesOf(this.entries ?? {}, it)])
+        .filter((it) => typeof it === "string");
+    const written = textsOf("money").flatMap((it) => splitAmount(it).code ?? []);
+    if (namesOf("currency").length === 0) return (await this.recordCurrency()) ?? written[0];
+    return textsOf("currency")[0] ?? written[0] ?? (await this.recordCurrency());
+  }
+
+  private async recordCurrency(): Promise<string | undefined> {
+    for (const [name, field] of Object.entries(this.fields)) {
+      const { control } = field.kind;
+      if (control.kind !== "record") continue;
+      const [id] = [await this.value(name, field)].flat();
+      const code = id ? currencyOfRecord(await getIfReadable(this.client, control.entity, id)) : undefined;
+      if (code !== undefined) return code;
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,126 @@
+/** One execution of a workflow, which can be resumed. */
+
+import type { AsyncSigner, Outbox } from "@touchmark/client";
+import { isSafeToSignAgain, TransactionError } from "@touchmark/client";
+import { assert, bytesToHex, portableHasher } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
+import type { StepReceipt } from "./receipt.ts";
+import { getOrCreate } from "./store.ts";
+
+/** Checks the preconditions, asks for confirmation and returns the operations of one transaction. */
+export type BuildStep = () => Op | readonly Op[] | Promise<Op | readonly Op[]>;
+
+export interface StepOptions {
+  /** Signs with another key than the client's, such as a machine's. */
+  readonly signer?: AsyncSigner | undefined;
+}
+
+export interface StepRequest extends StepOptions {
+  readonly outbox: Outbox;
+  readonly key: string;
+  readonly build: BuildStep;
+  /** Records that the step may take effect. It is called once the user can no longer cancel the step. */
+  readonly beforeSigning: () => Promise<void>;
+}
+
+const NAME_DIGITS = 32;
+const STEPS_KEY = "steps";
+const ONLY_STEP = "only";
+const STEP_PREFIX = "step-";
+/** The entry that binds a run's idempotency key to its request. */
+export const RUN_REQUEST_KEY = "request";
+
+function jsonOf(_: string, value: unknown): unknown {
+  if (typeof value === "bigint") return `${value}`;
+  return value instanceof Uint8Array ? bytesToHex(value) : value;
+}
+
+/** A name for a value that is safe to use as a file name. */
+export function storageName(value: unknown): string {
+  const bytes = new TextEncoder().encode(JSON.stringify(value, jsonOf));
+  return bytesToHex(portableHasher.sha256(bytes)).slice(0, NAME_DIGITS);
+}
+
+export class Run {
+  /** The same for every attempt at the same request. */
+  readonly id: string;
+  private readonly outbox: Outbox;
+  private readonly submitStep: (request: StepRequest) => Promise<StepReceipt>;
+  /** The steps that may have changed the ledger. */
+  private readonly effective = new Set<string>();
+  private readonly started = new Set<string>();
+
+  constructor(id: string, outbox: Outbox, submitStep: (request: StepRequest) => Promise<StepReceipt>) {
+    this.id = id;
+    this.outbox = outbox;
+    this.submitStep = submitStep;
+  }
+
+  /**
+   * Whether this or an earlier attempt may have changed the ledger. An attempt can fail before it reaches the
+   * steps that an earlier one signed, so the store lists them.
+   */
+  async hasEffects(): Promise<boolean> {
+    const listed = new TextDecoder().decode((await this.outbox.get(STEPS_KEY))?.bytes).split(" ");
+    return listed.some((key) => key !== "" && (this.effective.has(key) || !this.started.has(key)));
+  }
+
+  /** Stores a value, such as a salt, before it is used. A resumed run gets the same value. */
+  remember(name: string, make: () => Uint8Array | Promise<Uint8Array>): Promise<Uint8Array> {
+    return getOrCreate(this.outbox, `value-${storageName(name)}`, make);
+  }
+
+  /** Whether the step has been signed, by this attempt or an earlier one. */
+  async isSigned(step: string): Promise<boolean> {
+    return (await this.outbox.get(keyOf(step))) !== undefined;
+  }
+
+  /**
+   * Executes one transaction at most once, and throws `TransactionError` unless it succeeds. If an earlier attempt
+   * signed the step, `build` is called only after that transaction has provably failed.
+   */
+  async submit(step: string, build: BuildStep, { signer }: StepOptions = {}): Promise<StepReceipt> {
+    const key = keyOf(step);
+    this.started.add(key);
+    this.effective.add(key);
+    const buildAgain: BuildStep = () => {
+      this.effective.delete(key);
+      return build();
+    };
+    const beforeSigning = async () => {
+      await this.list(key);
+      this.effective.add(key);
+    };
+    try {
+      return await this.submitStep({ outbox: this.outbox, key, build: buildAgain, beforeSigning, signer });
+    } catch (error) {
+      if (error instanceof TransactionError && isSafeToSignAgain(error.outcome)) this.effective.delete(key);
+      throw error;
+    }
+  }
+
+  /** Like `submit`, for a task that has only one transaction. */
+  submitOnly(build: BuildStep, options?: StepOptions): Promise<StepReceipt> {
+    assert(!this.started.has(keyOf(ONLY_STEP)), "a task with several transactions must name its steps");
+    return this.submit(ONLY_STEP, build, options);
+  }
+
+  private async list(key: string): Promise<void> {
+    for (;;) {
+      const stored = await this.outbox.get(STEPS_KEY);
+      const listed = new TextDecoder().decode(stored?.bytes);
+      if (listed.includes(key)) return;
+      const bytes = new TextEncoder().encode(`${listed} ${key}`);
+      if (await this.outbox.replace(STEPS_KEY, stored, { fingerprint: STEPS_KEY, bytes })) return;
+    }
+  }
+}
+
+function keyOf(step: string): string {
+  return `${STEP_PREFIX}${storageName(step)}`;
+}
+
+/** Whether an entry of a run holds a signed transaction. */
+export function isStepKey(key: string): boolean {
+  return key.startsWith(STEP_PREFIX);
+}

@@ -1,0 +1,167 @@
+/**
+ * One declaration per user task. It yields the SDK function, the command with its help and completion, the form and
+ * the buttons in the web app, and the choices in the inbox.
+ */
+import { type InboxAction, InputError, type Suggestion, TransactionError } from "@touchmark/client";
+import { assert, type Json, toJson } from "@touchmark/core";
+import type { WorkflowClient } from "./client.ts";
+import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
+import { type Entries, TaskInput } from "./input.ts";
+import { withSavedNames } from "./saved-names.ts";
+import type { Run } from "./run.ts";
+
+/** What a user is told when a task has finished. */
+export interface TaskReport {
+  /** One or two sentences, such as "Sent 2.50 EUR to ben." */
+  readonly message: string;
+  /** New ids and other results, which are the output with --json. The id of the task's record is added. */
+  readonly fields?: Readonly<Record<string, Json | undefined>>;
+  readonly next?: readonly Suggestion[];
+}
+
+export interface TaskOutcome<F, Result> {
+  readonly client: WorkflowClient;
+  readonly input: Values<F>;
+  /** Each input as text, such as a participant's name or "2.50 EUR". */
+  readonly shown: Readonly<Record<keyof F, string>>;
+  readonly result: Result;
+}
+
+/** The parts of a declaration that user interfaces read. */
+export interface AnyTask {
+  /** The words of the command, such as "finance.receivable.sell". */
+  readonly name: string;
+  /** The label of its button and the title of its form, such as "Sell the receivable". */
+  readonly title: string;
+  /** One line of help, without a full stop. */
+  readonly summary: string;
+  readonly details?: string;
+  /** The arguments of the command. A test runs the first example. */
+  readonly examples: readonly [string, ...string[]];
+  /** The first record field is the task's record. Its page shows a button if the record fits the field. */
+  readonly input: Fields;
+  /** The inbox items that the task deals with. */
+  readonly inbox?: readonly InboxAction[];
+}
+
+interface Declaration<F extends Fields, Result> extends AnyTask {
+  readonly input: F;
+  /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
+  execute(client: WorkflowClient, input: Values<F>, run: Run): Promise<Result>;
+  readonly report: string | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
+  /** By error code, the task that fixes the error for the same record. */
+  readonly fixes?: Readonly<Record<string, string>>;
+}
+
+export interface Task<F extends Fields, Result> extends Declaration<F, Result> {
+  (client: WorkflowClient, input: Input<F>): Promise<Result>;
+}
+
+type Untyped = Declaration<Record<string, Field<unknown, boolean>>, unknown>;
+type UntypedValues = Readonly<Record<string, unknown>>;
+
+const declarations = new WeakMap<object, Untyped>();
+
+export function task<const F extends Fields, Result>(declaration: Declaration<F, Result>): Task<F, Result>;
+export function task(declaration: Untyped): object {
+  const call = (client: WorkflowClient, given: object) =>
+    runTask(declaration, new TaskInput(client, declaration.input, { given }), async (result) => result);
+  declarations.set(call, declaration);
+  // A function's name is read-only, so it cannot be assigned.
+  return Object.defineProperties(call, Object.getOwnPropertyDescriptors(declaration));
+}
+
+/** The tasks that a module exports. */
+export function tasksIn(module: object): readonly AnyTask[] {
+  return Object.values(module).filter((it) => declarations.has(it));
+}
+
+/** The field that takes the task's record or, given an id as text, the first field that takes that kind of record. */
+export function recordFieldOf(
+  { input }: AnyTask,
+  id?: string,
+): { readonly name: string; readonly control: RecordControl } | undefined {
+  for (const [name, { kind }] of Object.entries(input)) {
+    const { control } = kind;
+    if (control.kind === "record" && (id?.startsWith(`${control.entity.idKind}1`) ?? true)) return { name, control };
+  }
+  return undefined;
+}
+
+function recordOf(declaration: AnyTask, values: UntypedValues): Readonly<Record<string, string>> {
+  const field = recordFieldOf(declaration);
+  const id = field && values[field.name];
+  return field && id instanceof Uint8Array ? { [field.name]: `${toJson(field.control.entity.key, id)}` } : {};
+}
+
+/** `finish` is part of the run. If it fails, a retry resumes the run instead of repeating it. */
+async function runTask<T>(
+  declaration: Untyped,
+  input: TaskInput,
+  finish: (result: unknown, values: UntypedValues) => Promise<T>,
+): Promise<T> {
+  const { client } = input;
+  const values = await input.all();
+  try {
+    return await client.run(declaration.name, await input.identity(), async (run) =>
+      finish(await declaration.execute(client, values, run), values),
+    );
+  } catch (error) {
+    if (error instanceof InputError || error instanceof TransactionError) {
+      const fix = declaration.fixes?.[error.code];
+      if (fix !== undefined) error.fix ??= { task: fix, record: Object.values(recordOf(declaration, values))[0] };
+    }
+    throw error;
+  }
+}
+
+export interface Performed<Result> {
+  readonly result: Result;
+  readonly report: TaskReport;
+}
+
+/** Runs a task on what a user entered. `given` has the values that the caller supplies itself. */
+export function performTask<F extends Fields, Result>(
+  client: WorkflowClient,
+  task: Task<F, Result>,
+  entries: Entries,
+  given?: Partial<Input<F>>,
+): Promise<Performed<Result>>;
+export function performTask(
+  client: WorkflowClient,
+  task: AnyTask,
+  entries: Entries,
+  given?: object,
+): Promise<Performed<unknown>>;
+export async function performTask(
+  client: WorkflowClient,
+  task: AnyTask,
+  entries: Entries,
+  given: object = {},
+): Promise<Performed<unknown>> {
+  const declaration = declarations.get(task);
+  assert(declaration !== undefined, `${task.name} was not declared with task()`);
+  const inputWith = (names: Map<string, string>) => new TaskInput(client, task.input, { given, entries, names });
+  return await withSavedNames(client, { task: task.name, entries, inputWith }, (input) =>
+    runTask(declaration, input, async (result, values) => {
+      const { report: write } = declaration;
+      const written =
+        typeof write === "string"
+          ? write
+          : await write({ client, input: values, shown: await input.displayed(), result });
+      const report: TaskReport = typeof written === "string" ? { message: written } : written;
+      return { result, report: { ...report, fields: { ...recordOf(task, values), ...report.fields } } };
+    }),
+  );
+}
+
+/** Names a task or a command that the user can run next. `record` is an id as text, and `values` are by field name. */
+export function suggest(task: string, record?: string, values?: Suggestion["values"]): Suggestion {
+  return { task, record, values };
+}
+
+/** The texts that a suggestion gives to the fields of its task. */
+export function suggestedEntries(task: AnyTask, { record, values }: Suggestion): Record<string, string> {
+  const name = recordFieldOf(task, record)?.name ?? Object.keys(task.input)[0];
+  return { ...(name !== undefined && record !== undefined && { [name]: record }), ...values };
+}

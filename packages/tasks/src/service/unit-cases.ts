@@ -1,0 +1,48 @@
+/** Lookups that core deposits and warranty claims share. */
+
+import { InputError } from "@touchmark/client";
+import { type Digest, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";
+import { fileDigests, type ListedEntity } from "@touchmark/state";
+import { type Found, resolve } from "../records/names.ts";
+import { resolveUnit } from "../records/production-names.ts";
+import { findMine, onlyChoice } from "../records/related.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { keyText } from "../runtime/ids.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+
+interface UnitCase {
+  readonly status: string;
+  /** Absent once the case has ended. */
+  readonly until: Nanos | undefined;
+}
+
+/** Finds one of the caller's cases by its id, or by one of its units. An open case is preferred. */
+export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
+  client: WorkflowClient,
+  entity: ListedEntity<Id<Kind>, V>,
+  text: string,
+  unitsOf: (record: V) => readonly (Id<"unit"> | undefined)[],
+): Promise<Found<Kind, V>> {
+  if (text.startsWith(`${entity.idKind}1`)) return await resolve(client, entity, text);
+  const { id: unit, record } = await resolveUnit(client, text);
+  const all = await findMine(client, entity, (it) => unitsOf(it).some((own) => own && equalBytes(own, unit)));
+  const open = all.filter((it) => it.record.until !== undefined);
+  const plural = entity.path.replace("-", " ");
+  const describe = (it: Found<Kind, V>) => `${keyText(entity, it.id)}  ${it.record.status}`;
+  const found = onlyChoice(open.length > 0 ? open : all, { plural, flag: "its id" }, describe);
+  if (found !== undefined) return found;
+  throw new InputError(
+    `you have no ${plural} for ${record.serial}`,
+    `Run \`touchmark ${entity.noun} list\`.`,
+    "NOT_FOUND",
+  );
+}
+
+/** The file that a party stored for a digest. Undefined if there is none, or if the caller may not read it. */
+export function caseDocument(
+  client: WorkflowClient,
+  registrant: Id<"acct">,
+  digest: Digest,
+): Promise<Id<"file"> | undefined> {
+  return getIfReadable(client, fileDigests, { registrant, digest });
+}

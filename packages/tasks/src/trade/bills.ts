@@ -1,0 +1,312 @@
+/** Bills of materials, an order's sub-orders, and installing its parts. All reads are proven. */
+
+import { assembliesResponse, type FieldsOf, InputError, op, PIECES, shortId } from "@touchmark/client";
+import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  BILL_PARTS_MAX,
+  type BillLines,
+  bills,
+  designVersions,
+  matchesBill,
+  type Order,
+  orders,
+  type PublicUnit,
+  publicUnits,
+  type Rfq,
+  rfqs,
+  type SubOrder,
+  subOrders,
+  type Unit,
+  units,
+} from "@touchmark/state";
+import { resolveVersion } from "../records/design-lookup.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { Found } from "../records/names.ts";
+import { findMine } from "../records/related.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { requireOrderFor } from "./order-checks.ts";
+
+export interface BillPart {
+  readonly version: Id<"vers">;
+  readonly title: string;
+  /** For one unit of the assembly. */
+  readonly qty: number;
+}
+
+export interface BillOfMaterials {
+  readonly parts: readonly BillPart[];
+  /** BM-6: the materials that are counted in pieces. A job consumes them from lots. */
+  readonly boughtIn: readonly { readonly name: string; readonly qty: number }[];
+}
+
+/** Undefined if the version lists no parts of either kind. */
+export async function readBill(client: WorkflowClient, id: Id<"vers">): Promise<BillOfMaterials | undefined> {
+  const { materials, hasBill } = await client.require(designVersions, id);
+  const bill = hasBill ? await client.get(bills, id) : undefined;
+  const boughtIn = materials
+    .filter((it) => it.unit === PIECES && it.min === it.max)
+    .map((it) => ({ name: it.class, qty: it.max }));
+  const parts = await Promise.all(
+    (bill?.lines ?? []).map(async (it) => ({ ...it, title: await versionTitle(client, it.version) })),
+  );
+  return parts.length + boughtIn.length === 0 ? undefined : { parts, boughtIn };
+}
+
+/** Parses `Wheel hub=2`. A title may contain "=", so only a final number counts as the quantity. */
+export async function resolvePart(client: WorkflowClient, text: string): Promise<BillLines[number]> {
+  const [, name = text, count = "1"] = /^(.+)=(\d+)$/.exec(text) ?? [];
+  const qty = Number(count);
+  if (qty < 1 || qty > BILL_PARTS_MAX)
+    throw new InputError(
+      `the quantity of the part ${JSON.stringify(name)} is ${count}`,
+      `Use 1 to ${BILL_PARTS_MAX}. Group further parts into subassemblies.`,
+    );
+  return { version: (await resolveVersion(client, name)).id, qty };
+}
+
+/** Up to `limit` versions that have this one as a part. Each is proven, but a node can omit some. */
+export async function findAssemblies(
+  client: WorkflowClient,
+  part: Id<"vers">,
+  limit: number,
+): Promise<readonly Id<"vers">[]> {
+  const path = `/v1/versions/${idToText("vers", part)}/assemblies`;
+  const { items } = await client.api.json(assembliesResponse, {
+    path,
+    query: { limit },
+    signal: client.signal,
+  });
+  const found: Id<"vers">[] = [];
+  for (const { version } of items.slice(0, limit))
+    if ((await client.get(bills, version))?.lines.some((it) => equalBytes(it.version, part)))
+      found.push(version);
+  return found;
+}
+
+/** The statuses in which a maker can open sub-orders. */
+export const IN_PRODUCTION = ["ACCEPTED", "MAKING", "READY"] as const;
+
+export function isInProduction({ status }: Order): boolean {
+  return IN_PRODUCTION.some((it) => it === status);
+}
+
+export interface AssemblyState extends Found<"unit", PublicUnit> {
+  readonly parts: readonly PublicUnit[];
+  readonly isComplete: boolean;
+}
+
+/** The parts that are installed in each of these units. */
+export async function readAssemblies(
+  client: Pick<WorkflowClient, "require">,
+  lines: BillLines,
+  ids: readonly Id<"unit">[],
+): Promise<readonly AssemblyState[]> {
+  const entity = { ...publicUnits, noun: "unit", path: "units", idKind: "unit" } as const;
+  const assemblies: AssemblyState[] = [];
+  for (const id of ids) {
+    const record = await client.require(entity, id);
+    const parts = await Promise.all(record.children.map((it) => client.require(entity, it.unit)));
+    assemblies.push({ id, record, parts, isComplete: matchesBill(lines, parts) });
+  }
+  return assemblies;
+}
+
+function countOf(version: Id<"vers">, { parts }: AssemblyState): number {
+  return parts.filter((it) => equalBytes(it.version, version)).length;
+}
+
+export interface SubOrderDetails {
+  readonly qty: number;
+  readonly status: Order["status"] | Rfq["status"];
+  readonly isOpen: boolean;
+  /** Undefined until an RFQ is awarded. The price is then the RFQ's maximum. */
+  readonly maker: Id<"acct"> | undefined;
+  readonly unitPrice: Amount;
+  readonly currency: string;
+}
+
+async function detailsOf(client: WorkflowClient, entry: SubOrder): Promise<SubOrderDetails | undefined> {
+  if (entry.order !== undefined) {
+    const order = await getIfReadable(client, orders, entry.order);
+    if (order === undefined) return undefined;
+    const { qty, maker, unitPrice, currency } = order.terms;
+    return { qty, maker, unitPrice, currency, status: order.status, isOpen: order.until !== undefined };
+  }
+  const rfq = entry.rfq && (await getIfReadable(client, rfqs, entry.rfq));
+  if (rfq === undefined) return undefined;
+  const { agreement, status, maxUnitPrice: unitPrice } = rfq;
+  // The RFQ can have been awarded since the entry was read.
+  const isOpen = status !== "CANCELLED" && status !== "FAILED";
+  return { qty: agreement.qty, maker: undefined, unitPrice, currency: agreement.currency, status, isOpen };
+}
+
+export interface OrderPart extends BillPart {
+  /** For all units of the order. */
+  readonly needed: number;
+  readonly installed: number;
+  /** `details` is undefined unless the caller is a party to the sub-order. */
+  readonly subOrders: readonly (SubOrder & { readonly details: SubOrderDetails | undefined })[];
+}
+
+/** One entry for each line of the order's bill. Empty if its design has no bill. */
+export async function readOrderParts(
+  client: WorkflowClient,
+  { id, record: order }: Found<"ordr", Order>,
+): Promise<readonly OrderPart[]> {
+  const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
+  if (!lines) return [];
+  const [entries = [], assemblies] = await Promise.all([
+    client.get(subOrders, id),
+    readAssemblies(client, lines, order.units),
+  ]);
+  return await Promise.all(
+    lines.map(async ({ version, qty }) => ({
+      ...{ version, qty, title: await versionTitle(client, version), needed: qty * order.terms.qty },
+      installed: assemblies.reduce((sum, it) => sum + countOf(version, it), 0),
+      subOrders: await Promise.all(
+        entries
+          .filter((it) => equalBytes(it.version, version))
+          .map(async (it) => ({ ...it, details: await detailsOf(client, it) })),
+      ),
+    })),
+  );
+}
+
+/** The number of parts that no open or settled sub-order covers, and that are not installed. */
+export function unorderedParts({ needed, installed, subOrders: entries }: OrderPart): number {
+  const total = (counts: (details: SubOrderDetails) => boolean) =>
+    entries.reduce((sum, { details }) => sum + (details && counts(details) ? details.qty : 0), 0);
+  const inHand = Math.max(
+    installed,
+    total((it) => it.status === "SETTLED"),
+  );
+  return Math.max(0, needed - inHand - total((it) => it.isOpen));
+}
+
+/** The ledger checks the same (BM-4), but names neither the parts nor the fix. */
+export async function checkSubOrder(
+  client: WorkflowClient,
+  { parent, version, qty }: Pick<BillPart, "version" | "qty"> & { readonly parent?: Id<"ordr"> | undefined },
+): Promise<void> {
+  if (parent === undefined) return;
+  const record = await requireOrderFor(client, parent, { by: ["maker"], in: IN_PRODUCTION });
+  const parts = await readOrderParts(client, { id: parent, record });
+  const part = parts.find((it) => equalBytes(it.version, version));
+  const name = shortId("ordr", parent);
+  if (part === undefined)
+    throw new InputError(
+      `${await versionTitle(client, version)} is not in the bill of materials of order ${name}`,
+      parts.length === 0
+        ? "That order's design has no parts. Leave out --parent."
+        : `The bill lists: ${parts.map((it) => `${it.title} (${shortId("vers", it.version)})`).join(", ")}.`,
+      "NOT_IN_BILL",
+    );
+  const open = part.subOrders.reduce((sum, { details }) => sum + (details?.isOpen ? details.qty : 0), 0);
+  if (open + qty > part.needed)
+    throw new InputError(
+      `order ${name} needs ${part.needed} × ${part.title}, and open sub-orders cover ${open}`,
+      `Order at most ${Math.max(0, part.needed - open)}. \`touchmark order show ${name}\` lists the sub-orders.`,
+      "PARTS_ALREADY_ORDERED",
+    );
+}
+
+/** Whether `owner` can install the unit, and it would count towards a bill. */
+export function isUsablePart(unit: Unit, owner: Id<"acct">): boolean {
+  const isHeld = [unit.owner, unit.custodian].every((it) => it !== undefined && equalBytes(it, owner));
+  const isFree = unit.offer === undefined && unit.lien === undefined && unit.flag === "none";
+  return unit.status === "LIVE" && unit.quality !== "FAIL" && isHeld && isFree;
+}
+
+export interface AssembleInput {
+  readonly order: Id<"ordr">;
+  /** The default is the parts from the order's sub-orders, and then the caller's stock. */
+  readonly parts?: readonly Id<"unit">[] | undefined;
+}
+
+export interface AssembledOrder {
+  readonly installed: number;
+  /** The parts that the order's units still lack. */
+  readonly missing: readonly BillPart[];
+}
+
+async function availableParts(client: WorkflowClient, { order, parts }: AssembleInput, lines: BillLines) {
+  const me = await client.me();
+  const fits = (it: Unit) =>
+    isUsablePart(it, me) && lines.some((line) => equalBytes(line.version, it.version));
+  if (parts !== undefined) {
+    const given: Found<"unit", Unit>[] = [];
+    for (const id of parts) given.push({ id, record: await client.require(units, id) });
+    return given.filter((it) => fits(it.record));
+  }
+  const bought = ((await client.get(subOrders, order)) ?? []).flatMap((it) => it.order ?? []);
+  const isBought = ({ record }: Found<"unit", Unit>) =>
+    bought.some((it) => record.order !== undefined && equalBytes(it, record.order));
+  return (await findMine(client, units, fits)).toSorted((a, b) => Number(isBought(b)) - Number(isBought(a)));
+}
+
+/** For example `2.1` for the first part of the bill's second line. */
+function freeSlots({ children }: PublicUnit, line: number, count: number): readonly string[] {
+  const names = Array.from({ length: count + children.length }, (_, at) => `${line + 1}.${at + 1}`);
+  return names.filter((name) => !children.some((it) => it.slot === name)).slice(0, count);
+}
+
+/** Installs the available parts in the units that an order has so far. Repeat it when more parts arrive. */
+export function assembleOrder(client: WorkflowClient, input: AssembleInput): Promise<AssembledOrder> {
+  return client.run("order.assemble", input, async (run) => {
+    const order = await requireOrderFor(client, input.order, { by: ["maker"], in: ["MAKING", "READY"] });
+    const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
+    if (!lines)
+      throw new InputError(
+        "the order's design has no bill of materials",
+        "To install a part anyway, run `touchmark unit install`.",
+        "NOT_FOUND",
+      );
+    const assemblies = await readAssemblies(client, lines, order.units);
+    const available = await availableParts(client, input, lines);
+    const installs: FieldsOf<"unit.install">[] = [];
+    const missing: BillPart[] = [];
+    for (const [line, { version, qty }] of lines.entries()) {
+      const stock = available.filter((it) => equalBytes(it.record.version, version));
+      const places = assemblies.flatMap((it) =>
+        freeSlots(it.record, line, Math.max(0, qty - countOf(version, it))).map((slot) => ({
+          into: it.id,
+          slot,
+        })),
+      );
+      for (const [at, place] of places.entries())
+        if (stock[at] !== undefined) installs.push({ unit: stock[at].id, ...place });
+      if (stock.length < places.length)
+        missing.push({
+          version,
+          title: await versionTitle(client, version),
+          qty: places.length - stock.length,
+        });
+    }
+    // A step is named after its parts, because a resumed run has other parts left.
+    for (const batch of batchesOf(installs))
+      await run.submit(`install ${batch.map((it) => bytesToHex(it.unit))}`, () =>
+        batch.map((it) => op("unit.install", it)),
+      );
+    return { installed: installs.length, missing };
+  });
+}
+
+/** BM-2: throws unless every unit of the order has the parts of its bill. */
+export async function requireAssembled(client: WorkflowClient, id: Id<"ordr">, order: Order): Promise<void> {
+  const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
+  const incomplete = lines && (await readAssemblies(client, lines, order.units)).find((it) => !it.isComplete);
+  if (!incomplete) return;
+  const counts = await Promise.all(
+    lines.map(
+      async ({ version, qty }) =>
+        `${countOf(version, incomplete)} of ${qty} × ${await versionTitle(client, version)}`,
+    ),
+  );
+  throw new InputError(
+    `the parts of ${incomplete.record.serial} do not match the bill of materials: it has ${counts.join(", ")}`,
+    `Install the missing parts with \`touchmark order assemble ${shortId("ordr", id)}\`. Take out extra or failed parts with \`touchmark unit remove\`.`,
+    "RELEASE_UNMET",
+  );
+}

@@ -1,0 +1,130 @@
+/** Describes an order's money and terms for people. */
+
+import { durationInWords } from "@touchmark/client";
+import { equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
+import {
+  creditRecords,
+  escrowTotal,
+  finalDeadline,
+  type LateInterest,
+  NO_DEFAULTS,
+  type Offer,
+  type PaymentTerms,
+  standards,
+  type Terms,
+} from "@touchmark/state";
+import { versionTitle } from "../records/design-metadata.ts";
+import { participantName } from "../records/names.ts";
+import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { formatPercent } from "./order-terms.ts";
+import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
+
+/** For example "3 × Wheel hub". */
+export async function describeGoods(
+  client: WorkflowClient,
+  { qty, version }: Pick<Terms, "qty" | "version">,
+) {
+  return `${qty} × ${await versionTitle(client, version)}`;
+}
+
+export function payoutLines(
+  client: WorkflowClient,
+  payouts: readonly OrderPayout[],
+  currency: string,
+): Promise<readonly SummaryLine[]> {
+  return Promise.all(
+    payouts.map(async ({ payee, purpose, amount, isInvoiced }) => {
+      const reason = isInvoiced ? `${purpose}, by invoice` : purpose;
+      const label =
+        payee === undefined ? `the ${reason}` : `${await participantName(client, payee)} (${reason})`;
+      return await moneyLine(client, `  to ${label}`, amount, currency);
+    }),
+  );
+}
+
+/** Who receives what if every unit is delivered on time. Without `isMakerKnown`, the maker is not named. */
+export async function plannedLines(client: WorkflowClient, terms: Terms, { isMakerKnown = true } = {}) {
+  const payouts = await withProvenState(client, (state) => plannedPayouts(state, terms));
+  const shown = payouts.map((it) =>
+    it.purpose === "maker" && !isMakerKnown ? { ...it, payee: undefined } : it,
+  );
+  return await payoutLines(client, shown, terms.currency);
+}
+
+/** What the buyer pays now and later, each with its payees. */
+export async function buyerLines(client: WorkflowClient, terms: Terms): Promise<readonly SummaryLine[]> {
+  const { currency } = terms;
+  const payouts = await withProvenState(client, (state) => plannedPayouts(state, terms));
+  const [now, later] = [payouts.filter((it) => !it.isInvoiced), payouts.filter((it) => it.isInvoiced)];
+  const invoice = await moneyLine(client, "You owe after settlement", payoutTotal(later), currency);
+  return [
+    await moneyLine(client, "You pay into escrow", escrowTotal(terms), currency),
+    ...(await payoutLines(client, now, currency)),
+    ...(later.length === 0 ? [] : [invoice, ...(await payoutLines(client, later, currency))]),
+  ];
+}
+
+export function describeLateInterest({ bpsPerYear, capBps }: LateInterest): string {
+  if (bpsPerYear === 0 || capBps === 0) return "Late payment carries no interest.";
+  return `Late payment costs ${formatPercent(bpsPerYear)} a year, up to ${formatPercent(capBps)} in total.`;
+}
+
+export function describePaymentTerms({ period, lateInterest }: PaymentTerms): string {
+  return `The maker's share is not in escrow. It becomes an invoice, which is debited from the buyer ${durationInWords(period)} after settlement. ${describeLateInterest(lateInterest)}`;
+}
+
+/** FI-8: a participant's proven record as a debtor, as a sentence. */
+export async function describeCredit(client: WorkflowClient, debtor: Id<"acct">): Promise<string> {
+  const { defaults, overdue } = (await client.get(creditRecords, debtor)) ?? NO_DEFAULTS;
+  const name = await participantName(client, debtor);
+  if (defaults === 0) return `${name} has never defaulted on an invoice.`;
+  return `${name} has defaulted on ${defaults} ${defaults === 1 ? "invoice" : "invoices"}. Still unpaid: ${overdue}.`;
+}
+
+export function describeDueDate(terms: Pick<Terms, "dueAt" | "lateMax">): string {
+  return `Due ${formatDeadline(terms.dueAt)}. The order fails if it has not shipped by ${formatDeadline(finalDeadline(terms))}.`;
+}
+
+/** One sentence for each term that affects who gets the money. */
+export async function describeTerms(
+  client: WorkflowClient,
+  terms: Offer["agreement"],
+): Promise<readonly string[]> {
+  const name = (id: Id<"acct">) => participantName(client, id);
+  const { inspector, carrier, currency, lateBpsPerDay, lateCapBps } = terms;
+  const certified = async (subject: string, ids: Terms["lotStandards"]) => {
+    const codes = await Promise.all(ids.map(async (id) => (await client.require(standards, id)).code));
+    return codes.length > 0 && `${subject} must be certified to ${codes.join(", ")}.`;
+  };
+  const arbiters = equalBytes(terms.arbiter, terms.backupArbiter)
+    ? `Arbiter: ${await name(terms.arbiter)}`
+    : `Arbiters: ${await name(terms.arbiter)}, then ${await name(terms.backupArbiter)}`;
+  const sentences = [
+    inspector !== undefined &&
+      `The terms ask ${await name(inspector)} to inspect the units.${terms.releaseInspection ? " Each one must pass before shipping." : ""}`,
+    terms.releaseSeal && `Each unit gets a seal, which the ${terms.activation} activates.`,
+    await certified("The material", terms.lotStandards),
+    await certified("Each unit", terms.unitStandards),
+    carrier !== undefined && `The terms ask ${await name(carrier)} to transport the units.`,
+    (inspector ?? carrier) !== undefined &&
+      "An inspector or carrier does not sign these terms, and may not have agreed to them.",
+    `The payment is released when the buyer ${releaseAction(terms)}, or ${durationInWords(terms.window)} after delivery.`,
+    terms.paymentTerms !== undefined && describePaymentTerms(terms.paymentTerms),
+    `Late delivery costs the maker ${formatPercent(lateBpsPerDay)} per day, up to ${formatPercent(lateCapBps)}. Its bond is ${await client.money(terms.bond, currency)}.`,
+    `A ruling on a dispute costs ${await client.money(terms.arbiterFee, currency)}. ${arbiters}.`,
+    !equalBytes(terms.termsDigest, ZERO_DIGEST) && "A contract document also applies.",
+  ];
+  return sentences.filter((it) => it !== false);
+}
+
+/** A-6: whether the order settles as soon as the buyer has custody, so that the buyer cannot dispute it then. */
+export function settlesOnCustody(terms: Offer["agreement"]): boolean {
+  return !terms.releaseSeal && (terms.releaseInspection || terms.releaseCertificates);
+}
+
+function releaseAction(terms: Offer["agreement"]): string {
+  if (terms.releaseSeal) return "has scanned every seal";
+  return settlesOnCustody(terms) ? "has accepted every unit" : "confirms";
+}

@@ -1,0 +1,473 @@
+/** Turns written terms into the complete terms of an order, offer or RFQ. */
+
+import { type CurrencyFormat, InputError, parseMoney } from "@touchmark/client";
+import {
+  Amount,
+  DAY,
+  type Digest,
+  Duration,
+  durationFromText,
+  durationToText,
+  equalBytes,
+  type Id,
+  utf8Length,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import {
+  arbiterRoster,
+  BPS,
+  bpsOf,
+  channelLink,
+  designVersions,
+  hasRole,
+  isIndependent,
+  kits,
+  type LateInterest,
+  LINES_MAX,
+  type Offer,
+  participants,
+  priceCoversDues,
+  royaltyPerUnit,
+  SINGLETON_KEY,
+  standards,
+  type Terms,
+} from "@touchmark/state";
+import { participantName, resolve, resolveParticipant } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import { type TermKey, termKeys, type WrittenTerms } from "./terms-file.ts";
+
+type Agreement = Offer["agreement"];
+
+/** A fixed amount, or basis points of the price of the units. */
+export type Charge = Amount | { readonly bps: number };
+
+/** An absent term has its default. `inspector: undefined` removes the inspector that an offer names. */
+export type OrderTerms = Partial<
+  Omit<
+    Agreement,
+    "version" | "currency" | "termsDigest" | "releaseCertificates" | "bond" | "arbiterFee" | "paymentTerms"
+  > &
+    LateInterest & {
+      /** FI-1: the period of the payment terms. Undefined removes those of an offer. */
+      readonly paymentPeriod: Duration | undefined;
+      readonly bond: Charge;
+      readonly arbiterFee: Charge;
+    }
+>;
+
+const DEFAULT_GRACE_DAYS = 7n;
+const DEFAULT_REVIEW_DAYS = 3n;
+const DEFAULT_LATE_BPS_PER_DAY = 100;
+const DEFAULT_LATE_CAP_BPS = 1_000;
+const DEFAULT_BOND: Charge = { bps: 1_000 };
+const DEFAULT_ARBITER_FEE: Charge = { bps: 500 };
+export const DEFAULT_LATE_INTEREST: LateInterest = { bpsPerYear: 800, capBps: 1_000 };
+const LABEL_BYTES_MAX = 32;
+/** Other participants' delegations can be private. The ledger checks independence with all of them. */
+const AS_FAR_AS_READABLE = { isDenialAbsent: true };
+
+/** Parses a percentage such as "2.5%" into basis points. */
+export function parsePercent(text: string): number {
+  const [, whole, fraction = ""] = /^(\d{1,3})(?:\.(\d{1,2}))?%$/.exec(text) ?? [];
+  const bps = Number(`${whole}${fraction.padEnd(2, "0")}`);
+  if (bps <= BPS) return bps;
+  throw new InputError(
+    `invalid percentage ${JSON.stringify(text)}`,
+    "Write a value from 0% to 100%, such as 2.5%.",
+  );
+}
+
+export function formatPercent(bps: number): string {
+  return `${bps / 100}%`;
+}
+
+export function oneOf<const Word extends string>(text: string, words: readonly Word[]): Word {
+  const word = words.find((it) => it === text);
+  if (word !== undefined) return word;
+  throw new InputError(`invalid value ${JSON.stringify(text)}`, `Write one of: ${words.join(", ")}.`);
+}
+
+export function durationOf(text: string): Duration {
+  const duration = durationFromText(text);
+  if (duration !== undefined) return duration;
+  throw new InputError(
+    `invalid duration ${JSON.stringify(text)}`,
+    "Write a number with a unit, such as 7d or 12h.",
+  );
+}
+
+function labelOf(text: string): string {
+  if (utf8Length(text) <= LABEL_BYTES_MAX) return text;
+  throw new InputError("the text is too long", `Use at most ${LABEL_BYTES_MAX} bytes.`);
+}
+
+async function linesOf(client: WorkflowClient, items: readonly string[], currency: CurrencyFormat) {
+  if (items.length > LINES_MAX) throw new InputError("too many payments", `List at most ${LINES_MAX}.`);
+  const lines: Agreement["lines"][number][] = [];
+  for (const item of items) {
+    const [, amount = "", payee, event] = /^(\S+) to (.+) on (shipping|delivery)$/.exec(item) ?? [];
+    if (payee === undefined)
+      throw new InputError(
+        `invalid payment ${JSON.stringify(item)}`,
+        'Write it like "4.50 to ben on delivery".',
+      );
+    const when = event === "shipping" ? "shipped" : "delivered";
+    lines.push({
+      payee: await resolveParticipant(client, payee),
+      amount: parseMoney(amount, currency),
+      when,
+    });
+  }
+  return lines;
+}
+
+async function readTerm(
+  client: WorkflowClient,
+  key: TermKey,
+  items: readonly string[],
+  currency: CurrencyFormat,
+): Promise<OrderTerms> {
+  const [text = ""] = items;
+  const party = () => resolveParticipant(client, text);
+  const partyOrNone = async () => (text === "none" ? undefined : await party());
+  const isTrue = () => oneOf(text, ["true", "false"]) === "true";
+  const charge = (): Charge =>
+    text.endsWith("%") ? { bps: parsePercent(text) } : parseMoney(text, currency);
+  const standardIds = () => Promise.all(items.map(async (it) => (await resolve(client, standards, it)).id));
+  const readers: Readonly<Record<TermKey, () => OrderTerms | Promise<OrderTerms>>> = {
+    inspector: async () => ({ inspector: await partyOrNone() }),
+    "inspection-fee": () => ({ inspectionFee: parseMoney(text, currency) }),
+    "require-inspection": () => ({ releaseInspection: isTrue() }),
+    "require-seal": () => ({ releaseSeal: isTrue() }),
+    "seal-activation": () => ({ activation: oneOf(text, ["buyer", "inspector", "maker"]) }),
+    "lot-standards": async () => ({ lotStandards: await standardIds() }),
+    "unit-standards": async () => ({ unitStandards: await standardIds() }),
+    carrier: async () => ({ carrier: await partyOrNone() }),
+    payments: async () => ({ lines: await linesOf(client, items, currency) }),
+    "grace-period": () => ({ lateMax: durationOf(text) }),
+    "late-penalty": () => ({ lateBpsPerDay: parsePercent(text) }),
+    "late-penalty-max": () => ({ lateCapBps: parsePercent(text) }),
+    "review-window": () => ({ window: durationOf(text) }),
+    "payment-terms": () => ({ paymentPeriod: text === "none" ? undefined : durationOf(text) }),
+    "late-interest": () => ({ bpsPerYear: parsePercent(text) }),
+    "late-interest-max": () => ({ capBps: parsePercent(text) }),
+    bond: () => ({ bond: charge() }),
+    arbiter: async () => ({ arbiter: await party() }),
+    "backup-arbiter": async () => ({ backupArbiter: await party() }),
+    "arbiter-fee": () => ({ arbiterFee: charge() }),
+    jurisdiction: () => ({ jurisdiction: labelOf(text) }),
+    market: () => ({ market: labelOf(text) }),
+  };
+  return await readers[key]();
+}
+
+/** Parses the values, resolves the names and checks the chain's limits. An error says where the term was written. */
+export async function readTerms(
+  client: WorkflowClient,
+  written: WrittenTerms,
+  currency: CurrencyFormat,
+): Promise<OrderTerms> {
+  const terms: OrderTerms = {};
+  for (const key of termKeys()) {
+    const term = written[key];
+    if (term === undefined) continue;
+    try {
+      const value = await readTerm(client, key, term.items, currency);
+      await checkLimits(client, value);
+      Object.assign(terms, value);
+    } catch (error) {
+      if (error instanceof InputError) error.message = `${term.source}: ${error.message}`;
+      throw error;
+    }
+  }
+  return terms;
+}
+
+async function checkLimits(client: WorkflowClient, terms: OrderTerms) {
+  const { window, lateBpsPerDay, lateCapBps, paymentPeriod } = terms;
+  if (paymentPeriod !== undefined) {
+    const max = await client.parameter("paymentPeriodMax");
+    if (paymentPeriod === 0n || paymentPeriod > max)
+      throw new InputError(
+        `${durationToText(paymentPeriod)} is outside this network's limits`,
+        `Choose more than zero and at most ${durationToText(max)}.`,
+      );
+  }
+  if (window !== undefined) {
+    const [min, max] = [await client.parameter("windowMin"), await client.parameter("windowMax")];
+    const range = `${durationToText(min)} to ${durationToText(max)}`;
+    if (window < min || window > max)
+      throw new InputError(
+        `${durationToText(window)} is outside this network's limits`,
+        `Choose from ${range}.`,
+      );
+  }
+  const penalty = lateBpsPerDay ?? lateCapBps;
+  const maxBps = penalty === undefined ? BPS : await client.parameter("lateBpsMax");
+  if (penalty !== undefined && penalty > maxBps)
+    throw new InputError(
+      `${formatPercent(penalty)} is above this network's limit`,
+      `Choose at most ${formatPercent(maxBps)}.`,
+    );
+}
+
+export interface Deal {
+  readonly version: Id<"vers">;
+  readonly currency: string;
+  readonly unitPrice: Amount;
+  readonly qty: number;
+  /** The buyer and the maker, as far as they are known. */
+  readonly buyer?: Id<"acct">;
+  readonly maker?: Id<"acct">;
+  readonly contract: Digest | undefined;
+}
+
+/** FI-1: applies the chosen period and interest to the payment terms of an offer. */
+function paymentTermsOf(chosen: OrderTerms, offered: Agreement | undefined): Agreement["paymentTerms"] {
+  const period = "paymentPeriod" in chosen ? chosen.paymentPeriod : offered?.paymentTerms?.period;
+  const usual = offered?.paymentTerms?.lateInterest ?? DEFAULT_LATE_INTEREST;
+  const { bpsPerYear = usual.bpsPerYear, capBps = usual.capBps } = chosen;
+  if (period !== undefined) return { period, lateInterest: { bpsPerYear, capBps } };
+  if ((chosen.bpsPerYear ?? chosen.capBps) === undefined) return undefined;
+  throw new InputError(
+    "late interest needs payment terms",
+    "Add --payment-terms, such as 60d.",
+    "TERMS_INCOMPLETE",
+  );
+}
+
+/** Applies the chosen terms to those of an offer or, without one, to the defaults. */
+export async function completeTerms(
+  client: WorkflowClient,
+  deal: Deal,
+  chosen: OrderTerms,
+  offered?: Agreement,
+): Promise<Agreement> {
+  const { version, currency } = deal;
+  const { paymentPeriod: _, bpsPerYear: __, capBps: ___, ...others } = chosen;
+  const terms = { ...(await defaultTerms(client)), ...offered, ...impliedByInspector(chosen), ...others };
+  const price = deal.unitPrice * deal.qty;
+  if (!Amount.is(price))
+    throw new InputError("the total price is too large", "Lower the price or the quantity.");
+  const amountOf = (charge: Charge) => (typeof charge === "number" ? charge : bpsOf(price, charge.bps));
+  const [fee, deposit] = [amountOf(terms.arbiterFee), amountOf(terms.bond)];
+  // The ledger requires a bond that covers the arbiter's fee. A term that the user did not choose gives way.
+  const bond = chosen.bond === undefined ? Amount.of(Math.max(deposit, fee)) : deposit;
+  const arbiterFee = chosen.arbiterFee === undefined ? Amount.of(Math.min(fee, bond)) : fee;
+  if (bond < arbiterFee)
+    throw new InputError(
+      `the bond of ${await client.money(bond, currency)} does not cover the arbiter's fee of ${await client.money(arbiterFee, currency)}`,
+      "Raise --bond, or lower --arbiter-fee.",
+      "BOND_TOO_LOW",
+    );
+  if (
+    terms.inspector === undefined &&
+    (terms.releaseInspection || terms.inspectionFee > 0 || terms.activation === "inspector")
+  )
+    throw new InputError("these terms need an inspector", "Name one with --inspector.", "TERMS_INCOMPLETE");
+  return {
+    ...terms,
+    ...(await chooseArbiters(client, { ...terms, ...deal })),
+    version,
+    currency,
+    bond,
+    arbiterFee,
+    paymentTerms: paymentTermsOf(chosen, offered),
+    releaseCertificates: terms.lotStandards.length + terms.unitStandards.length > 0,
+    termsDigest: deal.contract ?? offered?.termsDigest ?? ZERO_DIGEST,
+  };
+}
+
+async function defaultTerms(client: WorkflowClient) {
+  const [min, max] = [await client.parameter("windowMin"), await client.parameter("windowMax")];
+  const lateBpsMax = await client.parameter("lateBpsMax");
+  const review = Duration.of(DEFAULT_REVIEW_DAYS * DAY);
+  const atLeastMin = review < min ? min : review;
+  return {
+    inspector: undefined,
+    inspectionFee: Amount.of(0),
+    releaseInspection: false,
+    releaseSeal: false,
+    activation: "buyer",
+    lotStandards: [],
+    unitStandards: [],
+    carrier: undefined,
+    lines: [],
+    lateMax: Duration.of(DEFAULT_GRACE_DAYS * DAY),
+    lateBpsPerDay: Math.min(DEFAULT_LATE_BPS_PER_DAY, lateBpsMax),
+    lateCapBps: Math.min(DEFAULT_LATE_CAP_BPS, lateBpsMax),
+    window: atLeastMin > max ? max : atLeastMin,
+    bond: DEFAULT_BOND,
+    arbiterFee: DEFAULT_ARBITER_FEE,
+    jurisdiction: "",
+    market: "",
+  } as const;
+}
+
+function impliedByInspector(chosen: OrderTerms): OrderTerms {
+  if (!("inspector" in chosen)) return {};
+  if (chosen.inspector !== undefined) return { releaseInspection: true };
+  return { releaseInspection: false, inspectionFee: Amount.of(0), activation: "buyer" };
+}
+
+type PartyName = "buyer" | "maker" | "inspector" | "carrier" | "arbiter" | "backupArbiter";
+type Parties = Partial<Record<PartyName, Id<"acct"> | undefined>>;
+
+const PARTY_LABELS: readonly (readonly [PartyName, string])[] = [
+  ["buyer", "buyer"],
+  ["maker", "maker"],
+  ["inspector", "inspector"],
+  ["carrier", "carrier"],
+  ["arbiter", "arbiter"],
+  ["backupArbiter", "backup arbiter"],
+];
+
+const SORTED_ARBITERS_MAX = 8;
+
+/** The ledger's list is sorted by id, which looks random to a user. Only its start is sorted, to bound the reads. */
+export async function predictableOrder(
+  client: WorkflowClient,
+  roster: readonly Id<"acct">[],
+): Promise<readonly Id<"acct">[]> {
+  const first = await Promise.all(
+    roster
+      .slice(0, SORTED_ARBITERS_MAX)
+      .map(async (id) => ({ id, name: (await client.require(participants, id)).name ?? "" })),
+  );
+  const sorted = first.toSorted((a, b) => Number(a.name > b.name) - Number(a.name < b.name));
+  return [...sorted.map((it) => it.id), ...roster.slice(SORTED_ARBITERS_MAX)];
+}
+
+/** Keeps the named arbiters, and otherwise takes the first on the ledger's list that the ledger would accept. */
+export async function chooseArbiters(
+  client: WorkflowClient,
+  parties: Parties,
+): Promise<Pick<Agreement, "arbiter" | "backupArbiter">> {
+  const now = client.now();
+  const roster = await predictableOrder(client, (await client.get(arbiterRoster, SINGLETON_KEY)) ?? []);
+  const isChannel = (await client.get(channelLink, SINGLETON_KEY)) !== undefined;
+  const { arbiter, backupArbiter } = await withProvenState(
+    client,
+    (state) => {
+      const chosen = { ...parties };
+      const fits = (id: Id<"acct">) => {
+        const record = state.get(participants, id);
+        const others = PARTY_LABELS.flatMap(([name]) => chosen[name] ?? []);
+        const isActive = record?.status === "VERIFIED" && hasRole(record, "arbiter", now);
+        return isActive && others.every((other) => isIndependent(state, id, other, now));
+      };
+      chosen.arbiter ??= roster.find(fits);
+      chosen.backupArbiter ??= roster.find(fits);
+      // H-16: a channel may have only one independent arbiter.
+      if (chosen.backupArbiter === undefined && isChannel) chosen.backupArbiter = chosen.arbiter;
+      return chosen;
+    },
+    AS_FAR_AS_READABLE,
+  );
+  if (arbiter === undefined || backupArbiter === undefined)
+    throw new InputError(
+      "this network has fewer than two arbiters that are independent of the parties",
+      "Choose other parties, or ask the validators to appoint another arbiter.",
+      "NOT_INDEPENDENT",
+    );
+  for (const id of [arbiter, backupArbiter])
+    if (!roster.some((it) => equalBytes(it, id))) {
+      const names = await Promise.all(roster.map((it) => participantName(client, it)));
+      const message = `${await participantName(client, id)} is not an arbiter`;
+      throw new InputError(message, `Choose one of: ${names.join(", ")}.`, "ROLE_MISSING");
+    }
+  const isOwnBackup = isChannel && equalBytes(arbiter, backupArbiter);
+  await checkParties(client, { ...parties, arbiter, backupArbiter: isOwnBackup ? undefined : backupArbiter });
+  return { arbiter, backupArbiter };
+}
+
+/** A-2: names the parties that the ledger would refuse. */
+async function checkParties(client: WorkflowClient, parties: Parties): Promise<void> {
+  const now = client.now();
+  for (const role of ["maker", "carrier"] as const) {
+    const id = parties[role];
+    if (id === undefined || hasRole(await client.require(participants, id), role, now)) continue;
+    const advice = role === "maker" ? "`touchmark search --makers` lists the makers. " : "";
+    const message = `${await participantName(client, id)} does not have the role ${role}`;
+    throw new InputError(message, `${advice}A registrar can grant the role.`, "ROLE_MISSING");
+  }
+  const named = PARTY_LABELS.flatMap(([name, label]) =>
+    parties[name] ? [{ id: parties[name], label }] : [],
+  );
+  const pairs = named.flatMap((a, at) => named.slice(at + 1).map((b) => [a, b] as const));
+  const linked = await withProvenState(
+    client,
+    (state) => pairs.find(([a, b]) => !isIndependent(state, a.id, b.id, now)),
+    AS_FAR_AS_READABLE,
+  );
+  if (linked === undefined) return;
+  const [first, second] = await Promise.all(
+    linked.map(async (it) => `the ${it.label} (${await participantName(client, it.id)})`),
+  );
+  throw new InputError(
+    `${first} and ${second} are not independent of each other`,
+    "Name a different, unaffiliated participant for each part.",
+    "NOT_INDEPENDENT",
+  );
+}
+
+type Dues = Pick<Terms, "priceSeq" | "table" | "kit" | "feeSeq" | "fee" | "fundBps">;
+
+/** The royalties, kit fee and fund share that a new order would have. */
+export async function currentDues(
+  client: WorkflowClient,
+  { version: id, currency, kit }: Pick<Terms, "version" | "currency" | "kit">,
+): Promise<Dues> {
+  const version = await client.require(designVersions, id);
+  if (version.status === "RETIRED")
+    throw new InputError(
+      "this version is retired",
+      "Find a newer one with `touchmark search`.",
+      "WRONG_STATUS",
+    );
+  if (version.price > 0 && version.currency !== currency)
+    throw new InputError(
+      `the design's royalty is in ${version.currency}, not ${currency}`,
+      `State the price in ${version.currency}.`,
+      "CURRENCY_MISMATCH",
+    );
+  const { priceSeq, table } = version;
+  const { fee = Amount.of(0), feeSeq } = kit === undefined ? {} : await client.require(kits, kit);
+  return { priceSeq, table, kit, fee, feeSeq, fundBps: await client.parameter("fundBps") };
+}
+
+/** A-2: the unit price must cover the royalties, the kit fee and the fund's share. */
+export async function checkPrice(
+  client: WorkflowClient,
+  terms: Pick<Terms, "unitPrice" | "currency" | "table" | "fee" | "fundBps">,
+): Promise<void> {
+  if (priceCoversDues(terms)) return;
+  const { unitPrice, currency, table, fee, fundBps } = terms;
+  const minimum = Math.ceil(((royaltyPerUnit(table) + fee) * BPS) / (BPS - fundBps));
+  throw new InputError(
+    `a unit price of ${await client.money(unitPrice, currency)} does not cover the royalties and fees`,
+    `The minimum is ${await client.money(minimum, currency)}, which leaves nothing for the maker.`,
+    "PRICE_TOO_LOW",
+  );
+}
+
+/** Call this after a confirmation: the designer or the kit's author can change a price while the user reads it. */
+export async function requireSameDues(
+  client: WorkflowClient,
+  {
+    version,
+    priceSeq,
+    kit,
+    feeSeq,
+  }: Pick<Terms, "kit" | "feeSeq"> & Partial<Pick<Terms, "version" | "priceSeq">>,
+): Promise<void> {
+  const isSamePrice =
+    version === undefined || (await client.require(designVersions, version)).priceSeq === priceSeq;
+  if (isSamePrice && (kit === undefined || (await client.require(kits, kit)).feeSeq === feeSeq)) return;
+  throw new InputError(
+    `the ${isSamePrice ? "kit's fee" : "design's royalty"} changed after the summary was shown`,
+    "Nothing was signed. Try again to see the new amounts.",
+    "TERMS_CHANGED",
+  );
+}

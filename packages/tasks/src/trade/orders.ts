@@ -1,0 +1,422 @@
+/** A-2: placing, accepting and cancelling orders. */
+
+import { InputError, op, shortId } from "@touchmark/client";
+import { type Amount, DAY, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  designs,
+  designVersions,
+  escrowTotal,
+  type FileRequest,
+  fileRequests,
+  files,
+  finalDeadline,
+  jobs,
+  type Licence,
+  licenceCovers,
+  licences,
+  type Offer,
+  type Order,
+  offers,
+  orders,
+  orderTotal,
+  type Terms,
+} from "@touchmark/state";
+import { type HashedFile, storeDocuments } from "../files/order-documents.ts";
+import { requireFunds } from "../payments/payments.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import { participantName } from "../records/names.ts";
+import { findRelated } from "../records/related.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import type { Run } from "../runtime/run.ts";
+import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { checkSubOrder } from "./bills.ts";
+import { findOffers, listOffers } from "./offers.ts";
+import { ORDER_ACTIONS, requireOrderFor } from "./order-checks.ts";
+import {
+  buyerLines,
+  describeCredit,
+  describeDueDate,
+  describeGoods,
+  describeTerms,
+  plannedLines,
+} from "./order-summary.ts";
+import { checkPrice, completeTerms, currentDues, type OrderTerms, requireSameDues } from "./order-terms.ts";
+import { type OrderPayout, plannedPayouts } from "./payouts.ts";
+
+const DEFAULT_DUE_DAYS = 14n;
+const DEFAULT_ACCEPT_DAYS = 3n;
+/** A taken licence has no scrap allowance, so its quota must cover remakes. Unused quota costs nothing. */
+const QUOTA_PER_ORDERED_UNIT = 2;
+
+export interface OrderInput {
+  readonly version: Id<"vers">;
+  readonly maker: Id<"acct">;
+  readonly qty: number;
+  readonly currency: string;
+  /** Without a price, the price and the default terms are those of the maker's offer. */
+  readonly unitPrice?: Amount | undefined;
+  /** Needed only if the maker has several offers. */
+  readonly offer?: Id<"offr"> | undefined;
+  readonly dueIn?: Duration | undefined;
+  readonly acceptWithin?: Duration | undefined;
+  readonly kit?: Id<"kit"> | undefined;
+  readonly terms?: OrderTerms | undefined;
+  /** The caller's own order, for which these units are parts. */
+  readonly parent?: Id<"ordr"> | undefined;
+  /** Both are stored encrypted, for the maker and the arbiters. */
+  readonly contract?: HashedFile | undefined;
+  readonly configuration?: HashedFile | undefined;
+}
+
+export interface PlacedOrder {
+  readonly order: Id<"ordr">;
+  readonly status: Order["status"];
+  readonly files: readonly Id<"file">[];
+}
+
+export function placeOrder(client: WorkflowClient, input: OrderInput): Promise<PlacedOrder> {
+  const { contract, configuration } = input;
+  const request = { ...input, contract: contract?.digest, configuration: configuration?.digest };
+  return client.run("order.place", request, async (run) => {
+    const receipt = await run.submit("place", () => buildOrder(client, input));
+    const order = receipt.id("ordr", "order.placed", "order");
+    const { status, terms } = await client.require(orders, order);
+    return {
+      order,
+      status,
+      files: await storeDocuments(client, run, [contract, configuration], documentReaders(terms)),
+    };
+  });
+}
+
+/** The participants that can read the documents about an order. */
+export function documentReaders({ buyer, maker, arbiter, backupArbiter }: Terms): readonly Id<"acct">[] {
+  return [buyer, maker, arbiter, backupArbiter];
+}
+
+async function draftOrder(client: WorkflowClient, input: OrderInput) {
+  const { version, maker, qty, currency, parent } = input;
+  await checkSubOrder(client, input);
+  const { unitPrice, id, offer } = await priceOf(client, input);
+  const kit = input.kit ?? offer?.kit;
+  const dues = await currentDues(client, { version, currency, kit });
+  await checkPrice(client, { ...dues, unitPrice, currency });
+  const deal = { version, currency, unitPrice, qty, buyer: await client.me(), maker };
+  const contract = input.contract?.digest;
+  const configDigest = input.configuration?.digest;
+  const agreed = await completeTerms(client, { ...deal, contract }, input.terms ?? {}, offer?.agreement);
+  const agreement = { ...agreed, qty, configDigest };
+  const isTaken = offer !== undefined && takesAsOffered(input, offer);
+  const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
+  const dueAt = client.after(dueIn);
+  const answerBy = client.after(acceptancePeriod(input, dueIn));
+  const acceptBy = isTaken ? (offer.until < dueAt ? offer.until : dueAt) : answerBy;
+  const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
+  const operation =
+    isTaken && id !== undefined
+      ? op("offer.take", { offer: id, qty, configDigest, parent })
+      : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent });
+  return { terms, operation, isFirm: isTaken && offer.firm };
+}
+
+async function buildOrder(client: WorkflowClient, input: OrderInput) {
+  const { terms, operation, isFirm } = await draftOrder(client, input);
+  await confirmPlacement(client, terms, isFirm);
+  await requireSameDues(client, terms);
+  return operation;
+}
+
+export interface OrderPreview {
+  readonly terms: Terms;
+  readonly payouts: readonly OrderPayout[];
+  /** The order would be accepted at once. */
+  readonly isFirm: boolean;
+}
+
+/** The terms and payouts that `placeOrder` would ask the buyer to confirm. It signs nothing. */
+export async function previewOrder(client: WorkflowClient, input: OrderInput): Promise<OrderPreview> {
+  const { terms, isFirm } = await draftOrder(client, input);
+  return { terms, isFirm, payouts: await withProvenState(client, (state) => plannedPayouts(state, terms)) };
+}
+
+/** Whether the maker cannot start until the design's owner grants a licence. Unreadable licences do not count. */
+export async function needsLicenceGrant(
+  client: WorkflowClient,
+  deal: Pick<Terms, "maker" | "version" | "qty">,
+  order?: Id<"ordr">,
+): Promise<boolean> {
+  const { policy } = await client.require(designVersions, deal.version);
+  return policy === "private" && (await usableLicence(client, order, deal, deal.qty)) === undefined;
+}
+
+/** Any change makes the order a new request, which the maker may decline even if its offer is firm. */
+function takesAsOffered(
+  { terms = {}, unitPrice, kit, contract, acceptWithin, dueIn }: OrderInput,
+  offer: Offer,
+): boolean {
+  const isChanged =
+    Object.keys(terms).length > 0 || [unitPrice, kit, contract, acceptWithin].some((it) => it !== undefined);
+  return !isChanged && (dueIn === undefined || (offer.firm && offer.leadTime <= dueIn));
+}
+
+function acceptancePeriod({ acceptWithin }: OrderInput, dueIn: Duration): Duration {
+  const usual = Duration.of(DEFAULT_ACCEPT_DAYS * DAY);
+  if (acceptWithin === undefined) return usual < dueIn / 2n ? usual : Duration.of(dueIn / 2n);
+  if (acceptWithin < dueIn) return acceptWithin;
+  throw new InputError(
+    `the maker has ${durationToText(acceptWithin)} to accept, but the order is due in ${durationToText(dueIn)}`,
+    "Make --accept-within shorter than --due.",
+  );
+}
+
+interface Price {
+  readonly unitPrice: Amount;
+  readonly id?: Id<"offr">;
+  readonly offer?: Offer;
+}
+
+async function priceOf(client: WorkflowClient, input: OrderInput): Promise<Price> {
+  const { unitPrice, offer: named } = input;
+  if (unitPrice !== undefined && named === undefined) return { unitPrice };
+  const id = named ?? (await onlyOffer(client, input));
+  const offer = await client.require(offers, id);
+  const { version, currency } = offer.agreement;
+  if (
+    !equalBytes(offer.maker, input.maker) ||
+    !equalBytes(version, input.version) ||
+    currency !== input.currency
+  )
+    throw new InputError(
+      `offer ${shortId("offr", id)} is for another maker, design or currency`,
+      `Run \`touchmark offer show ${shortId("offr", id)}\`.`,
+    );
+  return { unitPrice: unitPrice ?? offer.unitPrice, id, offer };
+}
+
+async function onlyOffer(client: WorkflowClient, { version, maker, qty }: OrderInput): Promise<Id<"offr">> {
+  const all = await findOffers(client, { version, qty });
+  const own = all.filter(({ record }) => equalBytes(record.maker, maker));
+  const [only] = own;
+  if (only !== undefined && own.length === 1) return only.id;
+  const name = await participantName(client, maker);
+  if (only !== undefined)
+    throw new InputError(
+      `${name} has ${own.length} offers for this design`,
+      `Choose one with --offer:\n${await listOffers(client, own)}`,
+      "AMBIGUOUS",
+    );
+  const others = all.length === 0 ? "" : `\nOther makers offer it:\n${await listOffers(client, all)}`;
+  throw new InputError(
+    `${name} has no open offer for ${await describeGoods(client, { qty, version })}, so the price is unknown`,
+    `Propose a unit price with --price, or ask makers for quotes with \`touchmark rfq publish\`.${others}`,
+    "PRICE_UNKNOWN",
+  );
+}
+
+async function confirmPlacement(client: WorkflowClient, terms: Terms, isFirm: boolean): Promise<void> {
+  const { currency, arbiterFee, unitPrice } = terms;
+  const escrow = escrowTotal(terms);
+  await requireFunds(client, escrow + arbiterFee, currency);
+  const maker = await participantName(client, terms.maker);
+  await client.confirm({
+    title: `Order ${await describeGoods(client, terms)} from ${maker} at ${await client.money(unitPrice, currency)} each`,
+    lines: [
+      ...(await buyerLines(client, terms)),
+      await moneyLine(client, "Arbiter reserve, returned unless one rules", arbiterFee, currency),
+      await moneyLine(client, "Total held now", escrow + arbiterFee, currency),
+    ],
+    notes: [
+      isFirm
+        ? "The offer is firm, so the order is accepted at once."
+        : `You are refunded unless ${maker} accepts by ${formatDeadline(terms.acceptBy)}.`,
+      describeDueDate(terms),
+      ...(await describeTerms(client, terms)),
+    ],
+  });
+}
+
+export interface AcceptInput {
+  readonly order: Id<"ordr">;
+  /** The default is a licence that the maker has or, if the design allows it, a new one. */
+  readonly licence?: Id<"licn"> | undefined;
+}
+
+/** Accepts an order and gets its licence. An order that is already accepted only gets the licence. */
+export function acceptOrder(
+  client: WorkflowClient,
+  input: AcceptInput,
+): Promise<{ readonly licence: Id<"licn"> | undefined }> {
+  const { order: id } = input;
+  return client.run("order.accept", input, async (run) => {
+    const { status } = await client.require(orders, id);
+    if (!(status === "ACCEPTED" || status === "MAKING") || (await run.isSigned("accept")))
+      await run.submit("accept", async () => {
+        const order = await requireOrderFor(client, id, ORDER_ACTIONS.accept);
+        const licence = input.licence ?? (await usableLicence(client, id, order.terms, order.terms.qty));
+        await confirmAcceptance(client, order.terms, licence !== undefined);
+        return op("order.accept", { order: id, licence });
+      });
+    return { licence: await licenseOrder(client, run, id, input.licence) };
+  });
+}
+
+async function confirmAcceptance(client: WorkflowClient, terms: Terms, hasLicence: boolean): Promise<void> {
+  const { currency, bond } = terms;
+  await requireFunds(client, bond, currency);
+  await client.confirm({
+    title: `Accept the order for ${await describeGoods(client, terms)} from ${await participantName(client, terms.buyer)}`,
+    lines: [
+      await moneyLine(client, "The buyer pays", orderTotal(terms), currency),
+      ...(await plannedLines(client, terms)),
+      await moneyLine(client, "Your bond, held until the order ends", bond, currency),
+    ],
+    notes: [
+      describeDueDate(terms),
+      ...(await describeTerms(client, terms)),
+      ...(terms.paymentTerms === undefined ? [] : [await describeCredit(client, terms.buyer)]),
+      ...(hasLicence ? [] : await licenceNotes(client, terms.version)),
+    ],
+  });
+}
+
+/** What a maker without a licence should know before it commits. */
+export async function licenceNotes(client: WorkflowClient, id: Id<"vers">): Promise<readonly string[]> {
+  const { policy, design } = await client.require(designVersions, id);
+  if (policy !== "private") return [];
+  const owner = await participantName(client, (await client.require(designs, design)).owner);
+  return [
+    `${await versionTitle(client, id)} is private. You cannot start until ${owner} grants you a licence.`,
+  ];
+}
+
+async function usableLicence(
+  client: WorkflowClient,
+  order: Id<"ordr"> | undefined,
+  { maker, version }: Pick<Terms, "maker" | "version">,
+  units: number,
+): Promise<Id<"licn"> | undefined> {
+  if ((await client.require(designVersions, version)).policy === "open") return undefined;
+  const fits = (it: Licence) =>
+    it.status === "ACTIVE" &&
+    equalBytes(it.grantee, maker) &&
+    licenceCovers(it, { maker, version, order, test: false }) &&
+    it.quota - it.used - it.reserved >= units;
+  const found = await findRelated(client, licences, idToText("acct", maker), fits);
+  // A licence for this order has no other use, and one for a single machine limits the jobs.
+  const rank = ({ record }: { readonly record: Licence }) =>
+    (record.order ? 0 : 2) + (record.machine ? 1 : 0);
+  return found.toSorted((a, b) => rank(a) - rank(b))[0]?.id;
+}
+
+/**
+ * A-4: gives an accepted order the licence quota that its unplanned units need. Returns the order's licence,
+ * which is undefined if the design is open, or if it is private and its owner has not granted one.
+ */
+export async function licenseOrder(
+  client: WorkflowClient,
+  run: Run,
+  id: Id<"ordr">,
+  chosen?: Id<"licn">,
+): Promise<Id<"licn"> | undefined> {
+  const order = await requireOrderFor(client, id, { by: ["maker"], in: ["ACCEPTED", "MAKING"] });
+  const { terms } = order;
+  const { version } = terms;
+  const { policy } = await client.require(designVersions, version);
+  let unplanned = terms.qty - order.units.length;
+  for (const job of order.jobs) {
+    const { qty, made } = await client.require(jobs, job);
+    unplanned -= qty - made;
+  }
+  if (policy === "open" || order.quota > 0 || unplanned === 0) return order.licence;
+  const take = async () => {
+    const quota = unplanned * QUOTA_PER_ORDERED_UNIT;
+    const fields = { version, order: id, quota, until: finalDeadline(terms) };
+    return (await run.submit("take licence", () => op("licence.take", fields))).id(
+      "licn",
+      "licence.granted",
+      "licence",
+    );
+  };
+  const own = chosen ?? (await usableLicence(client, id, terms, unplanned));
+  const licence = own ?? (policy === "licensed" ? await take() : undefined);
+  if (licence === undefined) {
+    for (const note of await licenceNotes(client, version)) client.warn(note);
+    return undefined;
+  }
+  await run.submit("use licence", () => op("order.useLicence", { order: id, licence }));
+  return licence;
+}
+
+/** F-7: the maker's request for a file of the order whose challenge an arbiter upheld after the commitment. */
+export async function findUpheldChallenge(
+  client: WorkflowClient,
+  { terms, placedAt, committedAt = placedAt }: Order,
+): Promise<Id<"freq"> | undefined> {
+  const isUpheld = (it: FileRequest) =>
+    it.status === "REFUNDED" && equalBytes(it.requester, terms.maker) && it.statusAt > committedAt;
+  const maker = idToText("acct", terms.maker);
+  for (const { id, record } of await findRelated(client, fileRequests, maker, isUpheld)) {
+    const subject = (await client.require(files, record.file)).attachedTo?.id;
+    if ([terms.version, terms.kit].some((it) => it && subject && equalBytes(it, subject))) return id;
+  }
+  return undefined;
+}
+
+/** F-7: the maker cancels without penalty, because an arbiter upheld its challenge of the design's or kit's file. */
+export async function leaveOrder(
+  client: WorkflowClient,
+  { order: id }: { readonly order: Id<"ordr"> },
+): Promise<void> {
+  await client.submit("order.leave", id, async () => {
+    const order = await requireOrderFor(client, id, ORDER_ACTIONS.leave);
+    const { terms } = order;
+    const request = await findUpheldChallenge(client, order);
+    if (request === undefined)
+      throw new InputError(
+        "no arbiter has upheld a challenge of this order's files since you accepted it",
+        `If a file is missing or wrong, run \`touchmark file challenge\`. Otherwise run \`touchmark order propose ${shortId("ordr", id)} --cancel\`.`,
+        "NO_RULING",
+      );
+    await client.confirm({
+      title: `Leave the order for ${await describeGoods(client, terms)}`,
+      lines: [
+        await moneyLine(client, "Refund to the buyer", escrowTotal(terms) + terms.arbiterFee, terms.currency),
+        await moneyLine(client, "Your bond, returned", terms.bond, terms.currency),
+      ],
+    });
+    return op("order.leave", { order: id, request });
+  });
+}
+
+async function cancelPlacedOrder(
+  client: WorkflowClient,
+  id: Id<"ordr">,
+  verb: "decline" | "withdraw",
+): Promise<void> {
+  await client.submit(`order.${verb}`, id, async () => {
+    const { terms } = await requireOrderFor(client, id, ORDER_ACTIONS[verb]);
+    const label = `Refund to ${await participantName(client, terms.buyer)}`;
+    await client.confirm({
+      title: `Cancel the order for ${await describeGoods(client, terms)}`,
+      lines: [await moneyLine(client, label, escrowTotal(terms) + terms.arbiterFee, terms.currency)],
+    });
+    return op(`order.${verb}`, { order: id });
+  });
+}
+
+/** The maker cancels an order that it has not accepted. */
+export function declineOrder(
+  client: WorkflowClient,
+  { order }: { readonly order: Id<"ordr"> },
+): Promise<void> {
+  return cancelPlacedOrder(client, order, "decline");
+}
+
+/** The buyer cancels an order that the maker has not accepted. */
+export function withdrawOrder(
+  client: WorkflowClient,
+  { order }: { readonly order: Id<"ordr"> },
+): Promise<void> {
+  return cancelPlacedOrder(client, order, "withdraw");
+}

@@ -1,0 +1,6 @@
+export * from "./block-details.ts";
+export * from "./inbox-text.ts";
+export * from "./lookup.ts";
+export * from "./order-page.ts";
+export * from "./record-details.ts";
+export * from "./transaction-details.ts";

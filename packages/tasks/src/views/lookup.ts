@@ -1,0 +1,93 @@
+/** Finds what a search text refers to. The results are the node's word until their pages prove them. */
+
+import {
+  ApiError,
+  entityOfId,
+  entityOfKind,
+  isAccessError,
+  NAME_CHARACTERS_MAX,
+  searchDesigns,
+} from "@touchmark/client";
+import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
+import { currencies, isCurrencyCode } from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+
+export type LookupResult =
+  | { readonly kind: "block"; readonly height: Height }
+  | { readonly kind: "transaction"; readonly txid: Txid }
+  | { readonly kind: "validator"; readonly key: Uint8Array }
+  /** The id of a record, or a currency code. */
+  | { readonly kind: "record"; readonly id: string };
+
+/** The kinds with a name of their own. Designs are found through the full-text search. */
+const NAMED_KINDS: readonly IdKind[] = ["acct", "unit", "mach", "lot", "stnd"];
+const DESIGNS_MAX = 10;
+
+const HEIGHT = /^#?([1-9]\d{0,14})$/;
+const HASH_OR_KEY = /^(?:0x)?([0-9a-f]{64})$/;
+const ID_PREFIX = /^([a-z]+)1[02-9ac-hj-np-z]+$/;
+
+function record(id: string): LookupResult {
+  return { kind: "record", id };
+}
+
+/** A search finds nothing where a record is missing or private, or where the node has no index. */
+async function orNothing(search: Promise<readonly LookupResult[]>): Promise<readonly LookupResult[]> {
+  return await search.catch((error: unknown) => {
+    const isMissing = error instanceof ApiError && (error.status === 404 || error.code === "INDEX_DISABLED");
+    if (isMissing || isAccessError(error)) return [];
+    throw error;
+  });
+}
+
+async function byHeight({ api, signal }: WorkflowClient, height: Height): Promise<readonly LookupResult[]> {
+  return height <= (await api.status({ signal })).executedHeight ? [{ kind: "block", height }] : [];
+}
+
+async function byHashOrKey(client: WorkflowClient, bytes: Uint8Array): Promise<readonly LookupResult[]> {
+  const { api, signal } = client;
+  const txid = toTxid(bytes);
+  const found = await orNothing(
+    api.transaction(txid, { signal }).then(() => [{ kind: "transaction", txid }]),
+  );
+  if (found.length > 0) return found;
+  if ((await api.validators({ signal })).items.some((it) => equalBytes(it.key, bytes)))
+    return [{ kind: "validator", key: bytes }];
+  return await orNothing(client.holderOf(bytes).then((it) => (it ? [record(idToText("acct", it))] : [])));
+}
+
+async function byName({ api, signal }: WorkflowClient, kind: IdKind, text: string) {
+  const { items } = await api.names(kind, text, { signal });
+  return items.filter((it) => entityOfId(it.id) !== undefined).map((it) => record(it.id));
+}
+
+async function byTitle({ api, signal }: WorkflowClient, text: string) {
+  const { items } = await searchDesigns(api, { text, limit: DESIGNS_MAX, signal });
+  return items.map((it) => record(idToText("vers", it.version)));
+}
+
+async function byCurrency(client: WorkflowClient, code: string) {
+  return isCurrencyCode(code) && (await client.get(currencies, code)) !== undefined ? [record(code)] : [];
+}
+
+/** Accepts an id or its start, a height, a txid, a public key, a currency code, a name or words of a title. */
+export async function lookUp(client: WorkflowClient, input: string): Promise<readonly LookupResult[]> {
+  const text = input.trim();
+  const lowercase = text.toLowerCase();
+  if (text === "" || text.length > NAME_CHARACTERS_MAX) return [];
+  if (entityOfId(lowercase) !== undefined) return [record(lowercase)];
+  const hex = HASH_OR_KEY.exec(lowercase)?.[1];
+  const bytes = hex === undefined ? undefined : hexToBytes(hex);
+  if (bytes !== undefined) return await byHashOrKey(client, bytes);
+  const height = Number(HEIGHT.exec(text)?.[1]);
+  const prefixKind = entityOfKind(ID_PREFIX.exec(lowercase)?.[1] ?? "")?.idKind;
+  // A number can also be a serial number, and "lot12" can be a name.
+  const searches = [
+    ...(Height.is(height) ? [byHeight(client, height)] : []),
+    ...(prefixKind === undefined ? [] : [byName(client, prefixKind, lowercase)]),
+    byCurrency(client, text.toUpperCase()),
+    ...NAMED_KINDS.filter((it) => it !== prefixKind).map((kind) => byName(client, kind, text)),
+    byTitle(client, text),
+  ];
+  return (await Promise.all(searches.map(orNothing))).flat();
+}

@@ -1,0 +1,202 @@
+/** Everything that a party needs to know about one order. All of it is proven. */
+
+import { shortId } from "@touchmark/client";
+import { type Id, type Nanos } from "@touchmark/core";
+import {
+  type Advance,
+  type CancellationReason,
+  fileDigests,
+  type Order,
+  type OrderOutcome,
+  orderDocuments,
+  orderOutcomes,
+  orderProposals,
+  orders,
+  publicUnits,
+  type StateView,
+} from "@touchmark/state";
+import { sealsOnUnits } from "../chips/seal-scans.ts";
+import { consentNotes, describeAdvance, readAdvanceOf } from "../finance/invoice-page.ts";
+import { type Found, participantName } from "../records/names.ts";
+import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import { orderBonusNotes } from "../trade/bid-bonus.ts";
+import { type OrderPart, readOrderParts } from "../trade/bills.ts";
+import { type ListedDocument, termDocuments } from "../trade/listed-documents.ts";
+import { nextOrderStep, type OrderStep } from "../trade/order-checks.ts";
+import { describeArbiterFee, describeProposal, describeSettlement } from "../trade/order-disputes.ts";
+import { describeTerms } from "../trade/order-summary.ts";
+import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } from "../trade/payouts.ts";
+
+export interface OrderPage {
+  readonly order: Order;
+  readonly units: readonly { readonly id: Id<"unit">; readonly serial: string; readonly quality: string }[];
+  /** The lines of the bill of materials, with their sub-orders. */
+  readonly parts: readonly OrderPart[];
+  /** Present once the order has ended. */
+  readonly outcome: OrderOutcome | undefined;
+  /**
+   * What the order paid. Before it ends, this is what a pending ruling pays or, without a ruling, what the order
+   * pays if every unit is delivered on time.
+   */
+  readonly payouts: readonly OrderPayout[];
+  /** Explains why an order that has ended did not pay the agreed amounts. */
+  readonly payoutNotes: readonly string[];
+  /** One sentence for each term. */
+  readonly termNotes: readonly string[];
+  /** A ruling that has not taken effect yet. */
+  readonly ruling: Summary | undefined;
+  readonly proposal: Summary | undefined;
+  /** Present only for the maker and its financier. */
+  readonly advance: (Found<"advn", Advance> & { readonly description: string }) | undefined;
+  readonly documents: readonly ListedDocument[];
+  readonly next: OrderStep | undefined;
+}
+
+export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = {
+  declined: "The maker declined the order.",
+  withdrawn: "The buyer withdrew the order.",
+  unanswered: "The maker did not accept the order in time.",
+  agreed: "The buyer and the maker agreed to cancel the order.",
+  left: "The maker left the order, because an arbiter ruled that its file was unusable.",
+  defaulted: "The maker did not ship in time, and lost its bond.",
+  refunded: "A fault in the ledger blocked the order, and the validators voted to refund it.",
+};
+
+export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Promise<OrderPage> {
+  const order = await client.require(orders, id);
+  const { terms } = order;
+  const now = client.now();
+  const outcome = order.until === undefined ? await client.get(orderOutcomes, id) : undefined;
+  const [units, payouts, payoutNotes, termNotes, ruling, proposal, documents, parts] = await Promise.all([
+    unitsOf(client, order),
+    withProvenState(client, (state) =>
+      outcome === undefined ? expectedPayouts(state, order, now) : actualPayouts(state, order, outcome),
+    ),
+    outcome === undefined ? [] : describeOutcome(client, order, outcome),
+    Promise.all([describeTerms(client, terms), orderBonusNotes(client, id, order)]).then((it) => it.flat()),
+    pendingRuling(client, order),
+    pendingProposal(client, id, order),
+    documentsOf(client, id, order),
+    readOrderParts(client, { id, record: order }),
+  ]);
+  const next =
+    partsStep(id, order, parts) ??
+    (await inspectorStep(client, id, order, units)) ??
+    nextOrderStep(id, order);
+  const found = await readAdvanceOf(client, order);
+  const advance = found && { ...found, description: await describeAdvance(client, found.record) };
+  return {
+    order,
+    units,
+    parts,
+    outcome,
+    payouts,
+    payoutNotes,
+    termNotes,
+    ruling,
+    proposal,
+    advance,
+    documents,
+    next,
+  };
+}
+
+function expectedPayouts(state: StateView, order: Order, now: Nanos): readonly OrderPayout[] {
+  const { ruling, status, terms } = order;
+  if (ruling === undefined || status !== "RULED") return plannedPayouts(state, terms);
+  return settlementPayouts(state, order, ruling.ruling, now);
+}
+
+async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage["units"]> {
+  const units: OrderPage["units"][number][] = [];
+  for (const id of order.units) {
+    const { serial = "", quality = "NONE" } = (await client.get(publicUnits, id)) ?? {};
+    units.push({ id, serial, quality });
+  }
+  return units;
+}
+
+/** Installing a part resets an inspection, so this step comes first. */
+function partsStep(id: Id<"ordr">, { status }: Order, parts: readonly OrderPart[]): OrderStep | undefined {
+  if (status !== "READY" || parts.every((it) => it.installed >= it.needed)) return undefined;
+  return { by: "maker", command: `order assemble ${shortId("ordr", id)}`, otherwise: "the order fails" };
+}
+
+/** The order's record does not show that its units wait for the inspector. */
+async function inspectorStep(
+  client: WorkflowClient,
+  id: Id<"ordr">,
+  { status, terms }: Order,
+  units: OrderPage["units"],
+): Promise<OrderStep | undefined> {
+  if (status !== "READY" || terms.inspector === undefined) return undefined;
+  const step = (command: string): OrderStep => ({
+    by: "inspector",
+    command: `${command} --order ${shortId("ordr", id)}`,
+    otherwise: "the order goes to the arbiter",
+  });
+  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("unit inspect");
+  if (terms.activation !== "inspector") return undefined;
+  const seals = await sealsOnUnits(
+    client,
+    units.map((it) => it.id),
+  );
+  return seals.some(({ record }) => record.status === "BOUND") ? step("unit seal activate") : undefined;
+}
+
+async function describeOutcome(
+  client: WorkflowClient,
+  order: Order,
+  outcome: OrderOutcome,
+): Promise<readonly string[]> {
+  if (outcome.kind === "cancelled") return [CANCELLATION_TEXTS[outcome.reason]];
+  const { qty, currency, paymentTerms } = order.terms;
+  const { units, penalty } = outcome;
+  return [
+    units < qty && `The buyer paid for ${units} of ${qty} ${qty === 1 ? "unit" : "units"}.`,
+    penalty > 0 &&
+      `${paymentTerms ? "The invoice is net of" : "The refund includes"} a late penalty of ${await client.money(penalty, currency)}.`,
+    order.ruling !== undefined && (await describeArbiterFee(client, order.terms, outcome.feeOnBuyerBps)),
+  ].filter((it) => it !== false);
+}
+
+async function pendingRuling(client: WorkflowClient, order: Order): Promise<Summary | undefined> {
+  const { ruling, status } = order;
+  if (ruling === undefined || status !== "RULED") return undefined;
+  return {
+    title: `Ruling by ${await participantName(client, ruling.by)}`,
+    ...(await describeSettlement(client, order, ruling.ruling)),
+  };
+}
+
+async function pendingProposal(
+  client: WorkflowClient,
+  id: Id<"ordr">,
+  order: Order,
+): Promise<Summary | undefined> {
+  const change = order.proposal && (await client.get(orderProposals, id));
+  if (order.proposal === undefined || change === undefined) return undefined;
+  const { lines, notes = [] } = await describeProposal(client, order, change);
+  return {
+    title: `Proposal by ${await participantName(client, order.proposal.by)} to ${change.kind} the order`,
+    lines,
+    notes: [...notes, ...(await consentNotes(client, order, change))],
+  };
+}
+
+async function documentsOf(
+  client: WorkflowClient,
+  id: Id<"ordr">,
+  { terms }: Order,
+): Promise<readonly ListedDocument[]> {
+  const documents = [...(await termDocuments(client, terms, [terms.buyer, terms.maker]))];
+  for (const { by, purpose, digest } of (await client.get(orderDocuments, id)) ?? [])
+    documents.push({
+      by,
+      purpose,
+      file: await getIfReadable(client, fileDigests, { registrant: by, digest }),
+    });
+  return documents;
+}

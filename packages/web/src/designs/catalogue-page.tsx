@@ -1,0 +1,158 @@
+import { DESIGN_SORTS, parseMoney, SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { Box, Search, SearchX, Upload, X } from "lucide-preact";
+import { useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useCurrencyCodes } from "../records/currencies.ts";
+import { Button, ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Form, Select, TextField } from "../ui/forms/fields.tsx";
+import { Page } from "../ui/page.tsx";
+import { Pager, type Query, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { DESIGNS_PER_PAGE, DesignGrid, LoadingGrid } from "./design-grid.tsx";
+import { POLICIES, policyOf } from "./policies.tsx";
+import { Welcome } from "./welcome.tsx";
+
+const SORTS = [
+  { value: "", label: "Best match" },
+  { value: "newest", label: "Newest" },
+  { value: "price", label: "Lowest royalty" },
+  { value: "price-desc", label: "Highest royalty" },
+];
+
+async function findDesigns(
+  client: WorkflowClient,
+  { q, tag, policy, sort, max, currency, after }: Query,
+  limit = DESIGNS_PER_PAGE,
+) {
+  const format = max || currency ? await client.currency(currency) : undefined;
+  return await searchDesigns(client.api, {
+    text: q?.trim(),
+    tags: tag ? [tag] : [],
+    policy: policyOf(policy)?.value,
+    sort: DESIGN_SORTS.find((it) => it === sort),
+    currency: format?.code,
+    maxPrice: max && format ? parseMoney(max.trim(), format) : undefined,
+    after,
+    limit,
+  });
+}
+
+/** The results are not verified, so nothing here is signed. */
+export function CataloguePage() {
+  const client = useClient();
+  const { query, url, linkTo } = useSearchQuery();
+  const found = useLoad(() => findDesigns(client, query), [client, url]);
+  const publish = (
+    <ButtonLink href="/publish" icon={Upload}>
+      Publish a design
+    </ButtonLink>
+  );
+  return (
+    <Page
+      title="Designs"
+      description="Parts and products that independent makers can produce for you."
+      actions={publish}
+    >
+      {url === "/" && <Welcome />}
+      <Filters />
+      {query["tag"] && (
+        <p class="row small">
+          Tagged
+          <ButtonLink
+            small
+            icon={X}
+            href={linkTo({ tag: undefined })}
+            label={`Remove the tag ${query["tag"]}`}
+          >
+            {query["tag"]}
+          </ButtonLink>
+        </p>
+      )}
+      <Loaded load={found} loading={<LoadingGrid />}>
+        {({ items, next }) => (
+          <>
+            {items.length === 0 ? (
+              <NoDesigns isFiltered={url !== "/"} />
+            ) : (
+              <DesignGrid
+                designs={items}
+                allDesigns={(after) => findDesigns(client, { ...query, after }, SEARCH_PAGE_MAX)}
+              />
+            )}
+            <div class="row-between">
+              <Pager next={next} />
+              {items.length > 0 && (
+                <p class="muted small">
+                  This list comes from the node's index. Each design's page is verified.
+                </p>
+              )}
+            </div>
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Filters() {
+  const { submit, text, choice } = useSearchForm();
+  const codes = valueOfLoad(useCurrencyCodes()) ?? [];
+  const currency = choice("currency").value || (codes.length === 1 ? codes[0] : undefined);
+  return (
+    <search>
+      <Form onSubmit={submit}>
+        <div class="filters">
+          <div class="filter-wide">
+            <TextField label="Search" type="search" example="Title, tag or designer" {...text("q")} />
+          </div>
+          <Select
+            label="Access"
+            options={[{ value: "", label: "All designs" }, ...POLICIES]}
+            {...choice("policy")}
+          />
+          {codes.length > 1 && (
+            <Select
+              label="Currency"
+              options={[{ value: "", label: "Any" }, ...codes.map((it) => ({ value: it, label: it }))]}
+              {...choice("currency")}
+            />
+          )}
+          {currency && (
+            <TextField
+              label="Royalty up to"
+              inputMode="decimal"
+              example={`Any ${currency} amount`}
+              {...text("max")}
+            />
+          )}
+          <Select label="Sort by" options={SORTS} {...choice("sort")} />
+          <Button submit icon={Search}>
+            Search
+          </Button>
+        </div>
+      </Form>
+    </search>
+  );
+}
+
+function NoDesigns({ isFiltered }: { readonly isFiltered: boolean }) {
+  return (
+    <Card>
+      {isFiltered ? (
+        <Empty
+          icon={SearchX}
+          title="No designs match"
+          actions={<ButtonLink href="/">Show all designs</ButtonLink>}
+        >
+          Try fewer words or filters.
+        </Empty>
+      ) : (
+        <Empty icon={Box} title="No designs yet">
+          Designs appear here as soon as they are published.
+        </Empty>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,146 @@
+/** The design file's terms, and its download, which is saved only after it has been verified. */
+import {
+  type Attachment,
+  FILE_BYTES_MAX,
+  type FileRecord,
+  formatSize,
+  type Id,
+  InputError,
+  readAttachment,
+  standards,
+} from "@touchmark/client";
+import { mayReadFile } from "@touchmark/tasks/files";
+import { Download } from "lucide-preact";
+import { useClient, useMe } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { Money } from "../records/money.tsx";
+import { saveFile } from "../records/save-file.ts";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { download } from "../ui/download.ts";
+import { useSubmit } from "../ui/forms/use-submit.ts";
+import { Notice } from "../ui/notice.tsx";
+import { signInLink } from "../ui/sign-in-link.ts";
+import { ErrorNotice, Loaded, LoadingText } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
+import type { DesignView } from "./design-view.ts";
+import { policyOf } from "./policies.tsx";
+
+/** Allows for a large file on a slow connection. */
+const DOWNLOAD_TIMEOUT_MS = 3_600_000;
+
+export function DesignFile({ page: { version, metadata, files, content } }: DesignView) {
+  const me = useMe();
+  const attached = files.find((it) => it.role === "content");
+  const terms = files.find((it) => it.role === "terms");
+  const name = metadata?.file.name ?? "design";
+  const isOpen = version.policy === "open";
+  return (
+    <Card title="Design file" description={policyOf(version.policy)?.hint}>
+      <Details
+        items={[
+          ["File", <bdi>{name}</bdi>],
+          ["File size", content && formatSize(content.size)],
+          [
+            "Licence",
+            version.termsCode === "proprietary" || version.termsCode === "unspecified"
+              ? capitalize(version.termsCode)
+              : version.termsCode,
+          ],
+          [
+            "Access fee",
+            content?.fee && (
+              <>
+                <Money {...content.fee} />, paid once
+              </>
+            ),
+          ],
+          ["Restricted to", content?.restriction && <Restriction {...content.restriction} />],
+        ]}
+      />
+      {attached === undefined && (
+        <Notice tone="warning">The designer has not finished uploading the file.</Notice>
+      )}
+      {attached && isOpen && <PublicDownload file={attached} name={name} label="Download" />}
+      {attached && !isOpen && me && content && (
+        <ProtectedDownload id={attached.file} record={content} name={name} />
+      )}
+      {attached && !isOpen && me === undefined && (
+        <p class="muted small">
+          Makers can <a href={signInLink()}>sign in</a> to get the file. You do not need it to order.
+        </p>
+      )}
+      {terms && <PublicDownload file={terms} name="licence" label="Download the licence text" />}
+    </Card>
+  );
+}
+
+function Restriction({ standard }: NonNullable<FileRecord["restriction"]>) {
+  const client = useClient();
+  const record = useLoad(() => client.require(standards, standard), [client, standard]);
+  return (
+    <Loaded load={record} loading={<LoadingText />}>
+      {(it) => `Machines certified to ${it.code}`}
+    </Loaded>
+  );
+}
+
+/** It signs nothing, and works without sign-in also in members mode. */
+function PublicDownload({
+  file,
+  name,
+  label,
+}: {
+  readonly file: Attachment;
+  readonly name: string;
+  readonly label: string;
+}) {
+  const client = useClient();
+  const { submit, isBusy, error } = useSubmit(async () => {
+    const bytes = await readAttachment(client, file, FILE_BYTES_MAX, DOWNLOAD_TIMEOUT_MS);
+    if (bytes === undefined)
+      throw new InputError("the node sent more bytes than a file can have", "Try another node.");
+    download(name, new Uint8Array(bytes));
+  });
+  return (
+    <>
+      <Button icon={Download} onClick={submit}>
+        {isBusy ? "Downloading" : label}
+      </Button>
+      {error !== undefined && <ErrorNotice error={error} />}
+    </>
+  );
+}
+
+function ProtectedDownload({
+  id,
+  record,
+  name,
+}: {
+  readonly id: Id<"file">;
+  readonly record: FileRecord;
+  readonly name: string;
+}) {
+  const client = useClient();
+  const access = useLoad(() => mayReadFile(client, { id, record }), [client, record]);
+  return (
+    <Loaded load={access} loading={<LoadingText />}>
+      {(mayRead) =>
+        mayRead ? (
+          <ActionButton
+            icon={Download}
+            title="Download the design file"
+            success="The file was decrypted and verified."
+            run={(it) => saveFile(it, id, name)}
+          >
+            Download
+          </ActionButton>
+        ) : (
+          <p class="muted small">Only makers with a licence can get the file. You do not need it to order.</p>
+        )
+      }
+    </Loaded>
+  );
+}

@@ -1,0 +1,79 @@
+import { type FoundDesign, idToText, type PageReader } from "@touchmark/client";
+import { valueOfLoad } from "../network/use-load.ts";
+import { useCached } from "../records/cache.ts";
+import { catalogueEntry, DesignImage } from "../records/design-image.tsx";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { DownloadCsv } from "../ui/tables/download-csv.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { PolicyBadge } from "./policies.tsx";
+import "./designs.css";
+
+/** It fills whole rows of two, three or four cards. */
+export const DESIGNS_PER_PAGE = 12;
+
+function DesignCard({ design }: { readonly design: FoundDesign }) {
+  const { version, designer, policy, price, currency } = design;
+  const id = idToText("vers", version);
+  // The index's title is shown until the verified one arrives with the image.
+  const entry = valueOfLoad(useCached(`card ${id}`, (client) => catalogueEntry(client, version)));
+  const title = (entry === undefined ? design.title : entry.metadata?.title) ?? "Untitled design";
+  return (
+    <li class="design-card">
+      <DesignImage version={version} />
+      <div>
+        <a class="design-card-title" href={`/designs/${id}`}>
+          <bdi>{title}</bdi>
+        </a>
+        <p class="design-card-designer muted small">
+          by <ParticipantLink id={designer} />
+        </p>
+        <p class="row-between small">
+          <span>
+            <strong>{price === 0 ? "No" : <Money amount={price} currency={currency} />}</strong>{" "}
+            <span class="muted">royalty</span>
+          </span>
+          <PolicyBadge policy={policy} />
+        </p>
+      </div>
+    </li>
+  );
+}
+
+const CSV_COLUMNS: readonly Column<FoundDesign>[] = [
+  { header: "Title", cell: (it) => it.title },
+  { header: "Designer", cell: (it) => <ParticipantLink id={it.designer} /> },
+  { header: "Royalty", cell: (it) => <Money amount={it.price} currency={it.currency} /> },
+  { header: "Access", cell: (it) => <PolicyBadge policy={it.policy} /> },
+  { header: "Licence", cell: (it) => it.licence },
+  { header: "Tags", cell: (it) => it.tags.join(", ") },
+];
+
+interface DesignGridProps {
+  readonly designs: readonly FoundDesign[];
+  readonly allDesigns: PageReader<FoundDesign>;
+}
+
+export function DesignGrid({ designs, allDesigns }: DesignGridProps) {
+  const keyOf = (it: FoundDesign) => idToText("vers", it.version);
+  return (
+    <div>
+      <ul class="design-grid" aria-label="Designs">
+        {designs.map((it) => (
+          <DesignCard key={keyOf(it)} design={it} />
+        ))}
+      </ul>
+      <DownloadCsv label="Designs" columns={CSV_COLUMNS} rows={allDesigns} keyOf={keyOf} />
+    </div>
+  );
+}
+
+export function LoadingGrid() {
+  return (
+    <div class="design-grid" role="status" aria-busy="true" aria-label="Loading">
+      {Array.from({ length: DESIGNS_PER_PAGE }, () => (
+        <div class="skeleton design-card-skeleton" />
+      ))}
+    </div>
+  );
+}

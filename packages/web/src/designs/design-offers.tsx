@@ -1,0 +1,140 @@
+/** The parts of a design's page about ordering it: the price, the royalty split and makers' offers. */
+import { DAY, equalBytes, idToText, ignoreDenial } from "@touchmark/client";
+import { findOffers } from "@touchmark/tasks/trade";
+import { Factory, MessageSquareQuote, ShoppingCart } from "lucide-preact";
+import { useClient, useMe } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { DesignLink, ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Empty, Loaded, LoadingText, SignInNotice } from "../ui/states.tsx";
+import { Table } from "../ui/tables/table.tsx";
+import { countOf } from "../ui/text.ts";
+import type { DesignView } from "./design-view.ts";
+import { regionName } from "./places.ts";
+
+/** The value is undefined if the node shows offers only to members. */
+export function useOffers({ id, idText }: DesignView) {
+  const client = useClient();
+  return useLoad(() => findOffers(client, { version: id, qty: 1 }).catch(ignoreDenial), [client, idText]);
+}
+
+interface OffersProps extends DesignView {
+  readonly offers: ReturnType<typeof useOffers>;
+}
+
+export function OrderCard({ id, idText, page: { version, royalties }, offers }: OffersProps) {
+  const cheapest = valueOfLoad(offers)?.[0]?.record;
+  const paid = royalties.filter((it) => it.amount > 0);
+  return (
+    <Card>
+      {version.status !== "RETIRED" && (
+        <>
+          <div>
+            <p class="stat-value">
+              {offers.status === "loading" && <LoadingText />}
+              {offers.status !== "loading" && cheapest === undefined && "Made to order"}
+              {cheapest && (
+                <>
+                  From <Money amount={cheapest.unitPrice} currency={cheapest.agreement.currency} />
+                </>
+              )}
+            </p>
+            <p class="muted small">
+              {cheapest
+                ? "Per unit, including the royalty."
+                : "Agree a price with a maker, or ask several for quotes."}
+            </p>
+          </div>
+          <div class="stack-tight">
+            <ButtonLink variant="primary" icon={ShoppingCart} href={`/designs/${idText}/order`}>
+              Order
+            </ButtonLink>
+            <ButtonLink icon={MessageSquareQuote} href={`/rfqs/new?design=${idText}`}>
+              Request quotes
+            </ButtonLink>
+          </div>
+        </>
+      )}
+      <div class="stack-tight small">
+        <div class="amount-line">
+          <h2 class="amount-heading">Royalty per unit</h2>
+          <strong>
+            {version.price === 0 ? "None" : <Money amount={version.price} currency={version.currency} />}
+          </strong>
+        </div>
+        {paid.map((it) => (
+          <p class="amount-line muted">
+            <span>
+              To <ParticipantLink id={it.payee} />
+              {!equalBytes(it.version, id) && (
+                <>
+                  {" "}
+                  for <DesignLink version={it.version} />
+                </>
+              )}
+            </span>
+            <Money amount={it.amount} currency={version.currency} />
+          </p>
+        ))}
+      </div>
+    </Card>
+  );
+}
+
+export function Offers({ idText, offers }: OffersProps) {
+  const empty = (
+    <Empty icon={Factory} title="No maker has listed a price yet">
+      You can still order at a price that you agree with a maker, or request quotes.
+    </Empty>
+  );
+  const publish = useMe()?.roles.includes("maker") && (
+    <ButtonLink small href={`/workshop/offers/new?design=${idText}`}>
+      Offer to make this
+    </ButtonLink>
+  );
+  return (
+    <Card title="Offers from makers" actions={publish}>
+      <Loaded load={offers}>
+        {(rows) =>
+          rows === undefined ? (
+            <SignInNotice to="see makers' prices" />
+          ) : (
+            <Table
+              label="Offers"
+              rows={rows}
+              keyOf={(it) => idToText("offr", it.id)}
+              empty={empty}
+              columns={[
+                { header: "Maker", cell: (it) => <ParticipantLink id={it.record.maker} /> },
+                { header: "Made in", wideOnly: true, cell: (it) => regionName(it.record.region) },
+                { header: "Machine", wideOnly: true, cell: (it) => it.record.machineModel },
+                {
+                  header: "Lead time",
+                  cell: (it) => countOf(Math.ceil(Number(it.record.leadTime) / Number(DAY)), "day"),
+                },
+                {
+                  header: "Unit price",
+                  number: true,
+                  cell: ({ record }) => (
+                    <Money amount={record.unitPrice} currency={record.agreement.currency} />
+                  ),
+                },
+                {
+                  header: "Action",
+                  number: true,
+                  cell: (it) => (
+                    <ButtonLink small href={`/designs/${idText}/order?offer=${idToText("offr", it.id)}`}>
+                      Choose
+                    </ButtonLink>
+                  ),
+                },
+              ]}
+            />
+          )
+        }
+      </Loaded>
+    </Card>
+  );
+}

@@ -1,0 +1,244 @@
+import {
+  type Attachment,
+  bytesSource,
+  formatRange,
+  formatShare,
+  formatSize,
+  InputError,
+  idToText,
+  readAttachment,
+  shortId,
+} from "@touchmark/client";
+import { imagesAmong } from "@touchmark/tasks";
+import { readDesignPage } from "@touchmark/tasks/designs";
+import { validCertificates } from "@touchmark/tasks/identity";
+import { BadgeCheck } from "lucide-preact";
+import { useRoute } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { AttachedImage, DesignImage } from "../records/design-image.tsx";
+import { parseId } from "../records/ids.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { BillCard } from "../trade/bill-card.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { LoadingModel, ModelViewer } from "../viewer/model-viewer.tsx";
+import { Authorship } from "./authorship.tsx";
+import { DesignFile } from "./design-file.tsx";
+import { Lineage } from "./design-lineage.tsx";
+import { Offers, OrderCard, useOffers } from "./design-offers.tsx";
+import type { DesignView } from "./design-view.ts";
+import { Gallery } from "./gallery.tsx";
+import { geometryDetails } from "./geometry-details.ts";
+import { PolicyBadge } from "./policies.tsx";
+
+const BACK = { href: "/", label: "Designs" };
+const PREVIEW_BYTES_MAX = 64 * 2 ** 20;
+
+export function DesignPage() {
+  const client = useClient();
+  const { version: idText = "" } = useRoute().params;
+  const load = useLoad(async (): Promise<DesignView> => {
+    const id = parseId("vers", idText);
+    const page = await readDesignPage(client, id);
+    return { id, idText, page, title: page.metadata?.title ?? "Untitled design" };
+  }, [client, idText]);
+  const view = valueOfLoad(load);
+  const byline = view && (
+    <>
+      by <ParticipantLink id={view.page.design.owner} />
+    </>
+  );
+  const badge = view && <PolicyBadge policy={view.page.version.policy} />;
+  return (
+    <Page title={view?.title ?? "Design"} badge={badge} description={byline} back={BACK}>
+      <Loaded load={load}>{(it) => <Sections {...it} />}</Loaded>
+    </Page>
+  );
+}
+
+function Sections(view: DesignView) {
+  const offers = useOffers(view);
+  return (
+    <>
+      <StatusNotices {...view} />
+      <div class="design-layout">
+        <DesignGallery {...view} />
+        <div class="design-aside stack">
+          <OrderCard {...view} offers={offers} />
+          <DesignFile {...view} />
+          <Lineage {...view} />
+        </div>
+        <div class="stack">
+          <About {...view} />
+          {view.page.version.status !== "RETIRED" && <Offers {...view} offers={offers} />}
+          <BillCard id={view.id} bill={view.page.bill} />
+          <Specification {...view} />
+        </div>
+      </div>
+    </>
+  );
+}
+
+function StatusNotices(view: DesignView) {
+  const { version, design } = view.page;
+  return (
+    <>
+      {version.status === "RETIRED" && (
+        <Notice tone="warning" title="This version is retired">
+          It can no longer be ordered or remixed.
+        </Notice>
+      )}
+      <Authorship {...view} />
+      {version.seq < design.seq && (
+        <Notice>
+          This is version {version.seq} of {design.seq}.{" "}
+          <a href={`/designs/${idToText("vers", design.head)}`}>See the newest version</a>
+        </Notice>
+      )}
+    </>
+  );
+}
+
+function DesignGallery({ id, title, page: { files, metadata, version } }: DesignView) {
+  const content = files.find((it) => it.role === "content");
+  const hasModel = version.policy === "open" && content !== undefined && metadata?.geometry !== undefined;
+  const images = imagesAmong(files, metadata).map((image) => (alt: string) => (
+    <AttachedImage image={image} alt={alt} />
+  ));
+  return (
+    <div class="card gallery-card">
+      {images.length === 0 && !hasModel ? (
+        <DesignImage version={id} />
+      ) : (
+        <Gallery
+          title={title}
+          images={images}
+          model={
+            hasModel && <OpenModel file={content} name={`model.${metadata.file.format}`} title={title} />
+          }
+        />
+      )}
+    </div>
+  );
+}
+
+function OpenModel({
+  file,
+  name,
+  title,
+}: {
+  readonly file: Attachment;
+  readonly name: string;
+  readonly title: string;
+}) {
+  const client = useClient();
+  const source = useLoad(async () => {
+    const bytes = await readAttachment(client, file, PREVIEW_BYTES_MAX);
+    if (bytes !== undefined) return bytesSource(bytes);
+    throw new InputError(
+      `the file is larger than ${formatSize(PREVIEW_BYTES_MAX)}`,
+      "Download it to view it.",
+    );
+  }, [client, file]);
+  const loading = (
+    <div class="model-viewer">
+      <LoadingModel />
+    </div>
+  );
+  return (
+    <Loaded load={source} loading={loading}>
+      {(it) => <ModelViewer name={name} source={it} label={`3D view of ${title}`} />}
+    </Loaded>
+  );
+}
+
+function About({ page: { metadata } }: DesignView) {
+  const { description = "", tags = [] } = metadata ?? {};
+  return (
+    <Card title="About this design">
+      {description === "" ? (
+        <p class="muted">The designer gave no description.</p>
+      ) : (
+        <p class="prose" dir="auto">
+          {description}
+        </p>
+      )}
+      {tags.length > 0 && (
+        <ul class="row plain-list" aria-label="Tags">
+          {tags.map((tag) => (
+            <li>
+              <a class="tag" href={`/?${new URLSearchParams({ tag })}`}>
+                {tag}
+              </a>
+            </li>
+          ))}
+        </ul>
+      )}
+    </Card>
+  );
+}
+
+function Specification({ id, idText, page: { version, metadata } }: DesignView) {
+  const client = useClient();
+  const certificates = valueOfLoad(
+    useLoad(() => validCertificates(client, { kind: "version", id }, "Design"), [client, idText]),
+  );
+  const certified = certificates?.map(({ standard, issuer }) => (
+    <div class="row">
+      <Badge tone="success">
+        <BadgeCheck size={12} /> {standard}
+      </Badge>
+      {issuer && (
+        <span>
+          by <ParticipantLink id={issuer} />
+        </span>
+      )}
+    </div>
+  ));
+  const lines = (texts: readonly string[]) => texts.length > 0 && texts.map((it) => <div>{it}</div>);
+  const authors = version.confirmedAuthors.map((it) => (
+    <div>
+      <ParticipantLink id={it} />
+    </div>
+  ));
+  const shares = version.authors.map(({ payee, bps }) => (
+    <div>
+      <ParticipantLink id={payee} /> ({formatShare(bps)})
+    </div>
+  ));
+  return (
+    <Card title="Specification">
+      <Details
+        items={[
+          ...geometryDetails(metadata?.geometry),
+          [
+            "Material per unit",
+            lines(version.materials.map((it) => `${it.class}: ${formatRange(it.min, it.max, it.unit)}`)),
+          ],
+          [
+            "Tolerances",
+            lines(
+              version.characteristics.map(
+                (it) => `${capitalize(it.code)}: ${formatRange(it.lower, it.upper, it.unit)}`,
+              ),
+            ),
+          ],
+          ["Required steps", lines(version.requiredSteps.map(capitalize))],
+          ["Certified to", certified !== undefined && certified.length > 0 && certified],
+          ["Authors", shares.length > 1 && authors.length > 0 && authors],
+          ["Royalty shares", shares.length > 1 && shares],
+          ["Published", <Time value={version.claimedAt} />],
+          [`Version ${version.seq}`, <Copyable text={idText} shown={shortId("vers", id)} />],
+        ]}
+      />
+    </Card>
+  );
+}

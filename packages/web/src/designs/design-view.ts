@@ -1,0 +1,11 @@
+import type { Id } from "@touchmark/client";
+import type { DesignPage } from "@touchmark/tasks/designs";
+
+/** The props of every part of a design's page. */
+export interface DesignView {
+  readonly id: Id<"vers">;
+  /** The version's id as text. */
+  readonly idText: string;
+  readonly title: string;
+  readonly page: DesignPage;
+}

@@ -1,0 +1,219 @@
+import {
+  type Id,
+  idToText,
+  ignoreDenial,
+  type Participant,
+  participants,
+  SEARCH_PAGE_MAX,
+  searchDesigns,
+  shortId,
+} from "@touchmark/client";
+import { participantName } from "@touchmark/tasks";
+import { type Profile, readProfile } from "@touchmark/tasks/identity";
+import { Box } from "lucide-preact";
+import { useRoute } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { parseId } from "../records/ids.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { Card, Stat } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Page } from "../ui/page.tsx";
+import { Pager, useSearchQuery } from "../ui/search-query.tsx";
+import { Empty, Loaded, SignInNotice } from "../ui/states.tsx";
+import { Table } from "../ui/tables/table.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { capabilitiesOf } from "./capabilities.ts";
+import { DESIGNS_PER_PAGE, DesignGrid } from "./design-grid.tsx";
+import { regionName } from "./places.ts";
+
+interface ParticipantView {
+  readonly id: Id<"acct">;
+  readonly name: string;
+  readonly record: Participant;
+}
+
+const STATUS_TONES: Readonly<Record<Participant["status"], Tone>> = {
+  UNVERIFIED: "warning",
+  VERIFIED: "success",
+  SUSPENDED: "danger",
+  CLOSED: "neutral",
+  FUND: "info",
+};
+
+export function ParticipantPage() {
+  const client = useClient();
+  const { account } = useRoute().params;
+  const load = useLoad(async (): Promise<ParticipantView> => {
+    const id = parseId("acct", account);
+    const [record, name] = await Promise.all([client.require(participants, id), participantName(client, id)]);
+    return { id, record, name };
+  }, [client, account]);
+  const view = valueOfLoad(load);
+  const badge = view && <Badge tone={STATUS_TONES[view.record.status]}>{humanize(view.record.status)}</Badge>;
+  return (
+    <Page title={view?.name ?? "Participant"} badge={badge}>
+      <Loaded load={load}>{(it) => <Sections {...it} />}</Loaded>
+    </Page>
+  );
+}
+
+function Sections({ id, record }: ParticipantView) {
+  const client = useClient();
+  const profile = useLoad(() => readProfile(client, id).catch(ignoreDenial), [client, id]);
+  const roles = record.roles
+    .filter(({ until }) => until === undefined || until >= client.now())
+    .map((it) => it.role);
+  return (
+    <>
+      <Card title="Profile">
+        <Details
+          items={[
+            ["Roles", roles.length === 0 ? "Member" : roles.map(humanize).join(", ")],
+            ["Country", regionName(record.country)],
+            ["Member since", record.memberSince ? <Time value={record.memberSince} /> : undefined],
+            ["Verified by", record.registrar && <ParticipantLink id={record.registrar} />],
+            ["Id", <Copyable text={idToText("acct", id)} shown={shortId("acct", id)} />],
+          ]}
+        />
+      </Card>
+      <Loaded load={profile}>
+        {(it) =>
+          it === undefined ? (
+            <SignInNotice to="see track records, machines and certificates" />
+          ) : (
+            <>
+              {(roles.includes("maker") || it.asMaker) && <TrackRecord side="maker" record={it.asMaker} />}
+              {it.asBuyer && <TrackRecord side="buyer" record={it.asBuyer} />}
+              {it.credit && (
+                <Stat
+                  label="Invoices defaulted on"
+                  value={it.credit.defaults}
+                  note={`${it.credit.overdue} still unpaid`}
+                />
+              )}
+              {it.machines.length > 0 && <Machines machines={it.machines} />}
+              {(it.qualifications.length > 0 || it.machines.length > 0) && (
+                <Certificates qualifications={it.qualifications} />
+              )}
+            </>
+          )
+        }
+      </Loaded>
+      <Designs id={id} isDesigner={roles.includes("designer")} />
+    </>
+  );
+}
+
+function TrackRecord({
+  side,
+  record,
+}: {
+  readonly side: "maker" | "buyer";
+  readonly record: Profile["asMaker"];
+}) {
+  const { completed = 0, late = 0, disputed = 0, ruledAgainst = 0, passed = 0, failed = 0 } = record ?? {};
+  const others = side === "maker" ? "Buyers" : "Makers";
+  return (
+    <section class="stack">
+      <div>
+        <h2>Track record as a {side}</h2>
+        <p class="muted small">Each organisation counts once, however many orders it had.</p>
+      </div>
+      <div class="columns track-record">
+        <Stat label={side === "maker" ? "Buyers served" : "Makers used"} value={completed} />
+        {side === "maker" && <Stat label="Buyers with a late delivery" value={late} />}
+        <Stat
+          label={`${others} with a dispute`}
+          value={disputed}
+          note={ruledAgainst > 0 && `${ruledAgainst} of them won a ruling`}
+        />
+        {side === "maker" && (
+          <Stat
+            label="Inspectors that passed a unit"
+            value={passed}
+            note={failed > 0 && `${failed} failed a unit`}
+          />
+        )}
+      </div>
+    </section>
+  );
+}
+
+function Machines({ machines }: Pick<Profile, "machines">) {
+  return (
+    <Card title="Machines">
+      <Table
+        label="List of machines"
+        rows={machines}
+        keyOf={(it) => idToText("mach", it.id)}
+        columns={[
+          { header: "Model", cell: (it) => it.record.model },
+          { header: "Type", wideOnly: true, cell: (it) => humanize(it.record.kind) },
+          { header: "Works with", cell: (it) => capabilitiesOf(it.record.tags).join(", ") },
+          { header: "Location", wideOnly: true, cell: (it) => regionName(it.record.region) },
+          {
+            header: "Status",
+            cell: ({ record: { status } }) => (
+              <Badge tone={status === "ACTIVE" ? "success" : "warning"}>{humanize(status)}</Badge>
+            ),
+          },
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Certificates({ qualifications }: Pick<Profile, "qualifications">) {
+  return (
+    <Card title="Certificates">
+      <Table
+        label="List of certificates"
+        rows={qualifications}
+        keyOf={(it) => it.id}
+        empty={<p class="muted small">This participant has no valid certificates.</p>}
+        columns={[
+          { header: "Standard", cell: (it) => it.standard },
+          { header: "Covers", cell: (it) => <a href={`/explorer/records/${it.id}`}>{it.scope}</a> },
+          { header: "Issued by", cell: (it) => it.issuer && <ParticipantLink id={it.issuer} /> },
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesigner: boolean }) {
+  const client = useClient();
+  const { after } = useSearchQuery().query;
+  const found = useLoad(
+    () => searchDesigns(client.api, { designer: id, after, limit: DESIGNS_PER_PAGE }),
+    [client, id, after],
+  );
+  return (
+    <Loaded load={found}>
+      {({ items, next }) =>
+        (isDesigner || items.length > 0) && (
+          <section class="stack">
+            <h2>Designs</h2>
+            {items.length > 0 ? (
+              <DesignGrid
+                designs={items}
+                allDesigns={(cursor) =>
+                  searchDesigns(client.api, { designer: id, after: cursor, limit: SEARCH_PAGE_MAX })
+                }
+              />
+            ) : (
+              <Card>
+                <Empty icon={Box} title="No designs yet" />
+              </Card>
+            )}
+            <Pager next={next} />
+          </section>
+        )
+      }
+    </Loaded>
+  );
+}

@@ -1,0 +1,118 @@
+/** The design file and the pictures of the publishing form. Nothing here contacts the node. */
+import {
+  blobSource,
+  type FileInput,
+  formatSize,
+  InputError,
+  imageMediaType,
+  METADATA_IMAGES_MAX,
+  readMesh,
+  readModel,
+  renderThumbnail,
+} from "@touchmark/client";
+import { useMemo, useState } from "preact/hooks";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { BlobImage } from "../records/design-image.tsx";
+import { fileInputOf } from "../records/file-input.ts";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { DropZone } from "../ui/forms/drop-zone.tsx";
+import { Checkbox, FileField } from "../ui/forms/fields.tsx";
+import { ErrorNotice, Loaded } from "../ui/states.tsx";
+import { ModelViewer } from "../viewer/model-viewer.tsx";
+import { Gallery } from "./gallery.tsx";
+import { geometryDetails } from "./geometry-details.ts";
+
+async function examine(file: FileInput) {
+  const { geometry } = await readModel(file.name, file.source);
+  // A valid model can be too large to preview. It is then published without an automatic picture.
+  const mesh = await readMesh(file.name, file.source).catch(() => undefined);
+  const png = mesh && (await renderThumbnail(mesh).catch(() => undefined));
+  return {
+    geometry,
+    hasMesh: mesh !== undefined,
+    picture: png && new Blob([new Uint8Array(png)], { type: "image/png" }),
+  };
+}
+
+async function checkImages(files: readonly File[]): Promise<readonly Blob[]> {
+  // The automatic picture takes one place.
+  const max = METADATA_IMAGES_MAX - 1;
+  if (files.length > max)
+    throw new InputError(`you chose ${files.length} pictures`, `Choose at most ${max}.`);
+  return await Promise.all(
+    files.map(async (it) => new Blob([it], { type: await imageMediaType(it.name, blobSource(it)) })),
+  );
+}
+
+export function usePublishFiles() {
+  const [chosen, choose] = useState<File>();
+  const [photoFiles, setPhotoFiles] = useState<readonly File[]>([]);
+  const [usesPicture, setUsesPicture] = useState(true);
+  const file = useMemo(() => chosen && fileInputOf(chosen), [chosen]);
+  const model = useLoad(async () => file && (await examine(file)), [file]);
+  const photos = useLoad(() => checkImages(photoFiles), [photoFiles]);
+  const picture = usesPicture ? valueOfLoad(model)?.picture : undefined;
+  const images = [...(valueOfLoad(photos) ?? []), ...(picture === undefined ? [] : [picture])];
+  const isBlocked = model.status !== "done" || photos.status !== "done";
+  return { file, choose, model, photos, setPhotoFiles, usesPicture, setUsesPicture, images, isBlocked };
+}
+
+interface FilesProps {
+  readonly files: ReturnType<typeof usePublishFiles>;
+  readonly onChoose: (file: File) => void;
+}
+
+export function FileFields({ files, onChoose }: FilesProps) {
+  const { file, model, photos, images } = files;
+  const pictures = images.map((value) => (alt: string) => <BlobImage blob={value} alt={alt} />);
+  return (
+    <Card title="Model and pictures">
+      <DropZone
+        label="Design file"
+        compact={file !== undefined}
+        title={file?.name ?? "Drop a design file here, or choose one"}
+        hint={
+          file
+            ? `${formatSize(file.source.size)}. Drop or choose another file to replace it.`
+            : "STL and 3MF files get a preview. Other CAD formats work too."
+        }
+        onFiles={([first]) => first && onChoose(first)}
+      />
+      {file && (
+        <Loaded load={model}>
+          {(it) => (
+            <>
+              <Gallery
+                title="your design"
+                images={pictures}
+                model={
+                  it?.hasMesh && (
+                    <ModelViewer name={file.name} source={file.source} label="3D view of your design" />
+                  )
+                }
+              />
+              <Details items={geometryDetails(it?.geometry)} />
+              {it?.picture && (
+                <Checkbox
+                  label="Publish a picture rendered from the model"
+                  hint="Pictures are public, even if the file is encrypted."
+                  value={files.usesPicture}
+                  onChange={files.setUsesPicture}
+                />
+              )}
+            </>
+          )}
+        </Loaded>
+      )}
+      <FileField
+        multiple
+        label="Your own pictures"
+        accept="image/png,image/jpeg,image/webp,image/gif"
+        hint="Optional. The first one appears in the catalogue."
+        onChange={files.setPhotoFiles}
+      />
+      {photos.status === "failed" && <ErrorNotice error={photos.error} />}
+    </Card>
+  );
+}

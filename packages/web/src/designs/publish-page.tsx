@@ -1,0 +1,169 @@
+import {
+  blobSource,
+  designVersions,
+  extensionOf,
+  formatShare,
+  InputError,
+  idToText,
+  type Version,
+} from "@touchmark/client";
+import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { mayRemix, publishDesign } from "@touchmark/tasks/designs";
+import { PencilRuler } from "lucide-preact";
+import { useLocation } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { ActionForm } from "../account/action-controls.tsx";
+import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useCurrencyCodes } from "../records/currencies.ts";
+import { parseId } from "../records/ids.ts";
+import { Money } from "../records/money.tsx";
+import { PartFields, withParts } from "../trade/part-fields.tsx";
+import { Card } from "../ui/card.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
+import { withDuplicateAdvice } from "./advice.ts";
+import { DesignRow } from "./design-lineage.tsx";
+import { ListingFields, ProductionFields, TermsFields } from "./publish-fields.tsx";
+import { FileFields, usePublishFiles } from "./publish-files.tsx";
+import { INITIAL_VALUES, optionsOf, type PublishValues, summaryOf } from "./publish-values.ts";
+
+type Parent = Found<"vers", Version>;
+
+export function PublishPage() {
+  const { remix } = useLocation().query;
+  const noRole = (
+    <Card>
+      <Empty icon={PencilRuler} title="Only designers can publish">
+        Ask a registrar to give you the designer role.
+      </Empty>
+    </Card>
+  );
+  return (
+    <Page
+      narrow
+      title={remix ? "Publish a remix" : "Publish a design"}
+      description="Earn a royalty on every unit that is made."
+    >
+      <SignedIn to="publish a design">
+        {(me) => (me.roles.includes("designer") ? <Preparation key={remix} remix={remix} /> : noRole)}
+      </SignedIn>
+    </Page>
+  );
+}
+
+async function readParent(client: WorkflowClient, text: string): Promise<Parent> {
+  const id = parseId("vers", text);
+  const record = await client.require(designVersions, id);
+  if (record.status !== "LIVE")
+    throw new InputError("this version can no longer be remixed", "Choose another design.");
+  if (await mayRemix(client, id, record)) return { id, record };
+  throw new InputError(
+    "you may not remix this design",
+    record.remix === "approval"
+      ? "Ask its owner to approve you under My designs."
+      : "Its owner does not allow remixes.",
+  );
+}
+
+function Preparation({ remix }: { readonly remix: string | undefined }) {
+  const client = useClient();
+  const codes = useCurrencyCodes();
+  const parent = useLoad(async () => (remix ? await readParent(client, remix) : undefined), [client, remix]);
+  return (
+    <Loaded load={parent}>
+      {(it) => (
+        <Loaded load={codes}>
+          {(all) => <PublishForm parent={it} currencies={it ? [it.record.currency] : all} />}
+        </Loaded>
+      )}
+    </Loaded>
+  );
+}
+
+function titleOf(fileName: string): string {
+  return capitalize(
+    fileName
+      .replace(/\.[^.]*$/, "")
+      .replace(/[_-]+/g, " ")
+      .trim(),
+  );
+}
+
+function PublishForm({
+  parent,
+  currencies,
+}: {
+  readonly parent: Parent | undefined;
+  readonly currencies: readonly string[];
+}) {
+  const { route } = useLocation();
+  const files = usePublishFiles();
+  const [values, bind] = useForm<PublishValues>({ ...INITIAL_VALUES, currency: currencies[0] ?? "" });
+  const form = { values, bind };
+  const isMeasured = valueOfLoad(files.model)?.geometry !== undefined;
+  const choose = (file: File): void => {
+    if (values.title === titleOf(files.file?.name ?? "") || values.title === "")
+      bind("title").onChange(titleOf(file.name));
+    files.choose(file);
+  };
+  const publish = async (client: WorkflowClient) => {
+    if (files.file === undefined) throw new InputError("no file was chosen", "Choose the design file.");
+    const currency = await client.currency(values.currency);
+    const options = await withParts(client, optionsOf(values, currency, isMeasured), values.parts);
+    await client.confirm(summaryOf(values, options, currency));
+    // The workflow encrypts a protected file before the first byte of it leaves the browser.
+    const publishing = publishDesign(client, {
+      ...options,
+      file: files.file,
+      currency: currency.code,
+      images: files.images.map((it, at) => ({
+        name: `picture-${at + 1}.${extensionOf(it.type)}`,
+        source: blobSource(it),
+      })),
+      parents: parent && [{ version: parent.id }],
+    });
+    return await withDuplicateAdvice(publishing);
+  };
+  return (
+    <ActionForm
+      title="Publish the design"
+      success="Your design is published."
+      submitLabel="Publish"
+      disabled={files.isBlocked}
+      run={publish}
+      onDone={({ version }) => route(`/designs/${idToText("vers", version)}`)}
+    >
+      {parent && <Original {...parent} />}
+      <FileFields files={files} onChoose={choose} />
+      <ListingFields {...form} />
+      <TermsFields {...form} currencies={currencies} />
+      <ProductionFields {...form} isMeasured={isMeasured} />
+      <PartFields {...bind("parts")} />
+      <Notice tone={values.policy === "open" ? "warning" : "info"}>
+        {values.policy === "open"
+          ? "Anyone will be able to download the file. This cannot be undone."
+          : "The file is encrypted in this browser before it is uploaded. Its name, size and pictures are public."}
+      </Notice>
+    </ActionForm>
+  );
+}
+
+function Original({ id, record: { remixBps, minIn, currency } }: Parent) {
+  return (
+    <Card title="The original">
+      <DesignRow version={id}>
+        It gets {formatShare(remixBps)} of your royalty
+        {minIn > 0 && (
+          <>
+            , and at least <Money amount={minIn} currency={currency} /> per unit
+          </>
+        )}
+        .
+      </DesignRow>
+    </Card>
+  );
+}

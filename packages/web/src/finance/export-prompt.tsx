@@ -1,0 +1,95 @@
+/** Downloads an invoice or a settled order as EN 16931 UBL. The parties file stays in the browser. */
+import { InputError } from "@touchmark/client";
+import { type Charge, parseParties, ublInvoice } from "@touchmark/standards";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { download } from "../ui/download.ts";
+import { DropZone } from "../ui/forms/drop-zone.tsx";
+import { Form, TextField } from "../ui/forms/fields.tsx";
+import { useSubmit } from "../ui/forms/use-submit.ts";
+import { ErrorNotice } from "../ui/states.tsx";
+
+/** More than the parser accepts, so a file that is cut here is still rejected. */
+const FILE_BYTES_MAX = 8_388_608;
+
+interface ExportProps {
+  readonly read: (client: WorkflowClient) => Promise<Charge>;
+}
+
+/** Its empty values are errors, so the template cannot become an invoice until it is filled in. */
+function templateOf({ seller, buyer, isFinancial }: Charge): string {
+  const keys = ["name", "street", "city", "postcode", "country", "vat-id"].map((it) => `    ${it}:`);
+  return [
+    "# Fill in each value. Only name, country and the seller's vat-id are required; remove lines that you leave empty.",
+    "parties:",
+    ...[`  ${seller.id}: # the seller`, ...keys, `  ${buyer.id}: # the buyer`, ...keys],
+    isFinancial ? "finance-vat:" : "vat:",
+    "  category: # S for a standard or reduced rate; or Z, E, AE, K, G or O without a rate",
+    "  rate: # in percent",
+    "",
+  ].join("\n");
+}
+
+function ExportDialog({ read, close }: ExportProps & { readonly close: () => void }) {
+  const client = useClient();
+  const [file, setFile] = useState<File>();
+  const [number, setNumber] = useState("");
+  const template = useSubmit(async () => download("parties.yaml", templateOf(await read(client))));
+  const { submit, isBusy, error } = useSubmit(async () => {
+    if (file === undefined)
+      throw new InputError("no parties file is chosen", "Choose one, or fill in the template first.");
+    const parties = parseParties(file.name, await file.slice(0, FILE_BYTES_MAX).text());
+    const charge = await read(client);
+    download(`${charge.id}.xml`, ublInvoice(charge, parties, number.trim() || undefined));
+    close();
+  });
+  const failure = error ?? template.error;
+  return (
+    <Dialog title="Export as an e-invoice" onClose={close}>
+      <Form onSubmit={submit}>
+        <p class="muted">
+          The file follows EN 16931 (UBL). The ledger has no addresses or VAT details, so they come from your
+          parties file. Ledger amounts count as including VAT.
+        </p>
+        <DropZone
+          compact
+          label="Parties file"
+          title={file?.name ?? "Choose your parties file"}
+          hint="It stays in this browser."
+          onFiles={([first]) => setFile(first)}
+        />
+        <div>
+          <Button small onClick={template.submit}>
+            Get a template
+          </Button>
+        </div>
+        <TextField
+          label="Invoice number"
+          hint="Leave it empty to use the id on the ledger."
+          value={number}
+          onChange={setNumber}
+        />
+        {failure !== undefined && <ErrorNotice error={failure} />}
+        <div class="dialog-actions">
+          <Button onClick={close}>Cancel</Button>
+          <Button submit variant="primary" disabled={isBusy}>
+            Download XML
+          </Button>
+        </div>
+      </Form>
+    </Dialog>
+  );
+}
+
+export function ExportPrompt({ read }: ExportProps) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Button onClick={() => setOpen(true)}>Export e-invoice</Button>
+      {isOpen && <ExportDialog read={read} close={() => setOpen(false)} />}
+    </>
+  );
+}

@@ -1,0 +1,154 @@
+import { encryptKeyFile, InputError, idToText, newKey, type Role, signerOf } from "@touchmark/client";
+import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import {
+  isNameTaken,
+  keyRequestToJson,
+  listRegistrars,
+  requestRegistration,
+} from "@touchmark/tasks/identity";
+import { UserX } from "lucide-preact";
+import { useMemo, useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import type { StoredKey } from "../account/database.ts";
+import { saveKey, unlockKey } from "../account/stored-keys.ts";
+import { useLoad } from "../network/use-load.ts";
+import { parseId } from "../records/ids.ts";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Form, Select, TextField } from "../ui/forms/fields.tsx";
+import { useSubmit } from "../ui/forms/use-submit.ts";
+import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
+import { countryOptions } from "./countries.ts";
+import { checkedPassphrase, type NewPassphrase, NewPassphraseFields, PassphraseField } from "./key-parts.tsx";
+import { RolesField } from "./roles.tsx";
+
+interface Draft {
+  readonly name: string;
+  readonly country: string;
+  readonly legalId: string;
+  readonly registrar: string;
+  readonly roles: readonly Role[];
+  readonly passphrase: NewPassphrase;
+}
+
+type Registrars = readonly { readonly value: string; readonly label: string }[];
+
+/** Signs the application with the stored key, or with a new one. Nothing is sent. */
+async function apply(client: WorkflowClient, draft: Draft, stored: StoredKey | undefined): Promise<void> {
+  const name = draft.name.trim();
+  const passphrase = stored === undefined ? checkedPassphrase(draft.passphrase) : draft.passphrase.text;
+  if (await isNameTaken(client, name))
+    throw new InputError(`a participant named “${name}” already exists`, "Choose another name.");
+  const secret = stored === undefined ? newKey() : await unlockKey(stored.file, passphrase);
+  const request = await requestRegistration(client, {
+    name,
+    country: draft.country,
+    legal: draft.legalId.trim() || undefined,
+    registrar: parseId("acct", draft.registrar),
+    signer: () => Promise.resolve(signerOf(secret)),
+  });
+  const application = { request: JSON.stringify(keyRequestToJson(request)), roles: draft.roles };
+  const file = stored?.file ?? (await encryptKeyFile(secret, passphrase));
+  await saveKey({ file, name, application, hasBackup: stored?.hasBackup ?? false });
+}
+
+function Fields({
+  registrars,
+  stored,
+}: {
+  readonly registrars: Registrars;
+  readonly stored: StoredKey | undefined;
+}) {
+  const client = useClient();
+  const countries = useMemo(() => [{ value: "", label: "Choose a country" }, ...countryOptions()], []);
+  const [draft, setDraft] = useState<Draft>({
+    name: stored?.name ?? "",
+    country: "",
+    legalId: "",
+    registrar: registrars[0]?.value ?? "",
+    roles: [],
+    passphrase: { text: "", repeated: "" },
+  });
+  const bind = <Name extends keyof Draft>(name: Name) => ({
+    value: draft[name],
+    onChange: (value: Draft[Name]) => setDraft((it) => ({ ...it, [name]: value })),
+  });
+  const { submit, isBusy, error } = useSubmit(() => apply(client, draft, stored));
+  const submitLabel = stored === undefined ? "Create my key" : "Sign the application";
+  return (
+    <Form onSubmit={submit}>
+      <Card title="About you" description="Your name and country are public and permanent.">
+        <TextField
+          label="Name"
+          hint="Your own name, or your company's."
+          autoComplete="organization"
+          required
+          {...bind("name")}
+        />
+        <div class="columns">
+          <Select label="Country" required options={countries} {...bind("country")} />
+          <TextField
+            label="Register number"
+            hint="Optional. The ledger stores only its hash."
+            example="HRB 12345"
+            {...bind("legalId")}
+          />
+        </div>
+        <Select
+          label="Registrar"
+          hint="The registrar checks who you are, and admits you."
+          options={registrars}
+          {...bind("registrar")}
+        />
+        <RolesField label="Roles to ask for" hint="You need no role to order products." {...bind("roles")} />
+      </Card>
+      <Card
+        title="Your key"
+        description="The key signs for you. It stays in this browser, encrypted with your passphrase."
+      >
+        {stored === undefined ? (
+          <NewPassphraseFields {...bind("passphrase")} />
+        ) : (
+          <PassphraseField {...bind("passphrase")} />
+        )}
+        {error !== undefined && <ErrorNotice error={error} />}
+        <div class="row">
+          <Button submit variant="primary">
+            {isBusy ? "Working…" : submitLabel}
+          </Button>
+          <span class="muted small">The key signs the details above. Nothing is sent yet.</span>
+        </div>
+      </Card>
+    </Form>
+  );
+}
+
+async function readRegistrars(client: WorkflowClient): Promise<Registrars> {
+  const { registrars } = await listRegistrars(client);
+  const optionOf = async ({ id }: (typeof registrars)[number]) => ({
+    value: idToText("acct", id),
+    label: await participantName(client, id),
+  });
+  return await Promise.all(registrars.map(optionOf));
+}
+
+/** `stored` is a key that is not registered and has no application. */
+export function ApplicationForm({ stored }: { readonly stored: StoredKey | undefined }) {
+  const client = useClient();
+  const load = useLoad(() => readRegistrars(client), [client]);
+  return (
+    <Loaded load={load}>
+      {(registrars) =>
+        registrars.length > 0 ? (
+          <Fields registrars={registrars} stored={stored} />
+        ) : (
+          <Card>
+            <Empty icon={UserX} title="This network has no registrar">
+              Nobody can be admitted until the validators' operators appoint one.
+            </Empty>
+          </Card>
+        )
+      }
+    </Loaded>
+  );
+}

@@ -1,0 +1,129 @@
+/** A registrar checks an application and approves it. */
+
+import { bytesToHex, equalBytes, type Id, InputError } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import {
+  approveRegistration,
+  checkApproval,
+  type KeyRequestOf,
+  verifyKeyRequest,
+} from "@touchmark/tasks/identity";
+import { useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import { ActionForm } from "../account/action-controls.tsx";
+import { findHolder } from "../account/connection.ts";
+import type { Application } from "../account/database.ts";
+import { storedKey } from "../account/stored-keys.ts";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Details } from "../ui/details.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { requestOf } from "./application-link.ts";
+import { countryName } from "./countries.ts";
+import { Fingerprint } from "./key-parts.tsx";
+import { RolesField } from "./roles.tsx";
+
+type Request = KeyRequestOf<"registration">;
+
+/** The SDK's advice for these errors names command-line flags. */
+const ADVICE: Readonly<Record<string, string>> = {
+  WRONG_CHAIN: "Ask the applicant to apply on this network.",
+  POSSESSION_UNPROVEN: "Do not approve it. Ask the applicant to send it again.",
+  NOT_YOURS: "Pass it on, or ask the applicant to choose you as the registrar.",
+  DIGEST_MISMATCH: "Ask the applicant for a new application with a register number.",
+  DUPLICATE: "Ask the applicant to choose another name.",
+};
+
+interface Checked {
+  readonly request: Request;
+  /** Set once the key belongs to the participant that the application describes. */
+  readonly approvedAs: Id<"acct"> | undefined;
+}
+
+async function check(client: WorkflowClient, application: Application): Promise<Checked> {
+  const request = requestOf(application);
+  try {
+    verifyKeyRequest(client, request);
+    const holder = await findHolder(client, request.key);
+    const isApproved = holder !== undefined && equalBytes(holder.record.legalDigest, request.legalDigest);
+    if (!isApproved) await checkApproval(client, { request, roles: [] });
+    return { request, approvedAs: isApproved ? holder.id : undefined };
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    throw Object.assign(error, { advice: ADVICE[error.code] ?? error.advice });
+  }
+}
+
+function Approved({ request, participant }: { readonly request: Request; readonly participant: Id<"acct"> }) {
+  const stored = storedKey(bytesToHex(request.key));
+  return (
+    <>
+      <Notice tone="success" title="This application is approved">
+        <ParticipantLink id={participant} /> is a participant. You can change the roles in the list below.
+      </Notice>
+      {stored !== undefined && stored.participant === undefined && (
+        <div>
+          <ButtonLink variant="primary" href="/join">
+            Continue as {stored.name}
+          </ButtonLink>
+        </div>
+      )}
+    </>
+  );
+}
+
+function ApprovalForm({
+  request,
+  application,
+}: {
+  readonly request: Request;
+  readonly application: Application;
+}) {
+  const [roles, setRoles] = useState(application.roles);
+  const { name, country, legalId, key } = request;
+  return (
+    <ActionForm
+      title="Approve the application"
+      success={`${name} is now a participant.`}
+      submitLabel="Approve"
+      run={(client) => approveRegistration(client, { request, roles })}
+    >
+      <Details
+        items={[
+          ["Name", <bdi>{name}</bdi>],
+          ["Country", countryName(country)],
+          ["Register number", legalId === name ? "None given" : <bdi>{legalId}</bdi>],
+          ["Key fingerprint", <Fingerprint publicKey={bytesToHex(key)} />],
+        ]}
+      />
+      <Notice title="Check who sent it">
+        The signature is valid, so these details come from the holder of the key. Anyone can create a key.
+        Confirm the fingerprint with the applicant in a way that you trust, such as a phone call.
+      </Notice>
+      <RolesField
+        label="Roles to grant"
+        hint="The roles that the link asks for are selected. You decide which to grant."
+        value={roles}
+        onChange={setRoles}
+      />
+    </ActionForm>
+  );
+}
+
+export function ApplicationReview({ application }: { readonly application: Application }) {
+  const client = useClient();
+  const load = useLoad(() => check(client, application), [client, application], { live: true });
+  return (
+    <Loaded load={load}>
+      {({ request, approvedAs }) =>
+        approvedAs === undefined ? (
+          <ApprovalForm request={request} application={application} />
+        ) : (
+          <Approved request={request} participant={approvedAs} />
+        )
+      }
+    </Loaded>
+  );
+}

@@ -1,0 +1,171 @@
+import {
+  equalBytes,
+  type Id,
+  InputError,
+  idToText,
+  type Participant,
+  participants,
+  type Role,
+  shortId,
+  TRADING_ROLES,
+} from "@touchmark/client";
+import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import {
+  grantRoles,
+  reinstateParticipant,
+  suspendParticipant,
+  verifyParticipant,
+  withdrawRoles,
+} from "@touchmark/tasks/identity";
+import { Search } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { type Me, useClient } from "../account/account.ts";
+import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { Button } from "../ui/button.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
+import { countryName } from "./countries.ts";
+import { RoleBadges, RolesField, StatusBadge } from "./roles.tsx";
+
+interface Row {
+  readonly id: Id<"acct">;
+  readonly record: Participant;
+}
+
+const ROWS_PER_PAGE = 15;
+const REQUEST_LIMIT = 1_000;
+/** Bounds the work that a node can cause with an endless list. */
+const REQUESTS_MAX = 20;
+
+/** The node lists by id, so sorting and searching by name need the whole list. */
+async function readAll({ api }: WorkflowClient): Promise<readonly Row[]> {
+  let page = await api.list(participants, { limit: REQUEST_LIMIT });
+  const rows = [...page.items];
+  for (let requests = 1; page.next !== undefined && requests < REQUESTS_MAX; requests++) {
+    page = await api.list(participants, { limit: REQUEST_LIMIT, after: page.next });
+    rows.push(...page.items);
+  }
+  return rows.filter((it) => it.record.status !== "FUND").sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
+}
+
+function nameOf({ id, record }: Row): string {
+  return record.name ?? shortId("acct", id);
+}
+
+function rolesOf({ record }: Row): readonly Role[] {
+  return record.roles.map((it) => it.role);
+}
+
+function RolesPrompt({ row }: { readonly row: Row }) {
+  const current = rolesOf(row).filter((it) => TRADING_ROLES.has(it));
+  const [chosen, setChosen] = useState(current);
+  const change = async (client: WorkflowClient): Promise<void> => {
+    const added = chosen.filter((it) => !current.includes(it));
+    const removed = current.filter((it) => !chosen.includes(it));
+    if (added.length + removed.length === 0)
+      throw new InputError("no role was changed", "Select or clear a role.");
+    const lines = [
+      { label: "Grant", value: added.join(", ") || "nothing" },
+      { label: "Withdraw", value: removed.join(", ") || "nothing" },
+    ];
+    await client.confirm({ title: await participantName(client, row.id), lines });
+    if (added.length > 0) await grantRoles(client, { participant: row.id, roles: added });
+    if (removed.length > 0) await withdrawRoles(client, { participant: row.id, roles: removed });
+  };
+  const title = `Roles of ${nameOf(row)}`;
+  return (
+    <ActionPrompt
+      small
+      buttonLabel="Roles"
+      label={title}
+      title={title}
+      success="The roles were changed."
+      run={change}
+    >
+      <RolesField
+        label="Roles"
+        hint="Other roles need a governance proposal."
+        value={chosen}
+        onChange={(it) => setChosen([...it])}
+      />
+    </ActionPrompt>
+  );
+}
+
+const STATUS_ACTIONS = {
+  UNVERIFIED: { verb: "Verify", done: "verified", workflow: verifyParticipant },
+  VERIFIED: { verb: "Suspend", done: "suspended", workflow: suspendParticipant },
+  SUSPENDED: { verb: "Reinstate", done: "reinstated", workflow: reinstateParticipant },
+} as const;
+
+function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
+  const { status, registrar } = row.record;
+  if (status === "CLOSED" || status === "FUND" || equalBytes(row.id, me.id)) return null;
+  const { verb, done, workflow } = STATUS_ACTIONS[status];
+  const title = `${verb} ${nameOf(row)}`;
+  const run = async (client: WorkflowClient) => void (await workflow(client, { participant: row.id }));
+  const isMine = registrar !== undefined && equalBytes(registrar, me.id);
+  return (
+    <div class="row participant-actions">
+      {(isMine || status === "UNVERIFIED") && (
+        <ActionButton
+          small
+          variant="quiet"
+          label={title}
+          title={title}
+          success={`${nameOf(row)} is ${done}.`}
+          run={run}
+        >
+          {verb}
+        </ActionButton>
+      )}
+      {status === "VERIFIED" && <RolesPrompt key={rolesOf(row).join()} row={row} />}
+    </div>
+  );
+}
+
+function Rows({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me }) {
+  const [search, setSearch] = useState("");
+  const [shown, setShown] = useState(ROWS_PER_PAGE);
+  const found = rows.filter((it) => nameOf(it).toLowerCase().includes(search.trim().toLowerCase()));
+  const columns: readonly Column<Row>[] = [
+    {
+      header: "Name",
+      cell: (it) => (
+        <a href={`/participants/${idToText("acct", it.id)}`}>
+          <bdi>{nameOf(it)}</bdi>
+        </a>
+      ),
+    },
+    { header: "Country", wideOnly: true, cell: (it) => countryName(it.record.country) },
+    { header: "Roles", wideOnly: true, cell: (it) => <RoleBadges roles={rolesOf(it)} /> },
+    { header: "Status", wideOnly: true, cell: (it) => <StatusBadge status={it.record.status} /> },
+    { header: "Actions", number: true, cell: (it) => <Actions row={it} me={me} /> },
+  ];
+  return (
+    <>
+      <TextField label="Search by name" type="search" value={search} onChange={setSearch} />
+      <Table
+        label="Participants"
+        columns={columns}
+        rows={found.slice(0, shown)}
+        allRows={found}
+        keyOf={(it) => idToText("acct", it.id)}
+        empty={<Empty icon={Search} title="No participant has this name" />}
+      />
+      {found.length > shown && (
+        <div>
+          <Button onClick={() => setShown(shown + ROWS_PER_PAGE)}>Show more</Button>
+        </div>
+      )}
+    </>
+  );
+}
+
+export function ParticipantList({ me }: { readonly me: Me }) {
+  const client = useClient();
+  const load = useLoad(() => readAll(client), [client], { live: true });
+  return <Loaded load={load}>{(rows) => <Rows rows={rows} me={me} />}</Loaded>;
+}

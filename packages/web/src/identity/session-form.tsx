@@ -1,0 +1,115 @@
+/** The user chooses how long a session lasts and how much it may spend. */
+import { type AsyncSigner, currencies, DAY, Duration, HOUR, parseMoney } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import type { StoredKey } from "../account/database.ts";
+import { type SessionLimits, signIn } from "../account/sessions.ts";
+import { currentChain } from "../network/chains.ts";
+import { useLoad } from "../network/use-load.ts";
+import { Button } from "../ui/button.tsx";
+import { Form, Select, TextField } from "../ui/forms/fields.tsx";
+import { useSubmit } from "../ui/forms/use-submit.ts";
+import { ErrorNotice, Loaded } from "../ui/states.tsx";
+
+/** The first length that the network allows is the default. */
+const LENGTHS = [
+  { value: "week", label: "7 days", duration: 7n * DAY },
+  { value: "day", label: "1 day", duration: DAY },
+  { value: "hour", label: "1 hour", duration: HOUR },
+  { value: "month", label: "30 days", duration: 30n * DAY },
+];
+const NO_SESSION = { value: "none", label: "No session" };
+const DEFAULT_LIMIT = "500";
+/** A scope has at most this many spending limits (L-8). */
+const CURRENCIES_MAX = 16;
+
+async function readChoices(client: WorkflowClient) {
+  const [longest, { items }] = await Promise.all([
+    client.parameter("sessionMax"),
+    client.api.list(currencies, { limit: CURRENCIES_MAX }),
+  ]);
+  return {
+    lengths: LENGTHS.filter((it) => it.duration <= longest),
+    formats: await Promise.all(items.map((it) => client.currency(it.id))),
+  };
+}
+
+interface SessionFormProps {
+  /** The key, or a function that stores and unlocks it when the form is submitted. */
+  readonly stored:
+    | StoredKey
+    | (() => Promise<{ readonly stored: StoredKey; readonly unlocked: AsyncSigner } | undefined>);
+  /** Reads the choices, if the tab's own client may not. */
+  readonly client?: WorkflowClient;
+  readonly submitLabel?: string;
+  readonly onDone?: () => void;
+  /** Fields that come before the session's. */
+  readonly children?: ComponentChildren;
+}
+
+function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readChoices>>) {
+  const { stored, submitLabel = "Sign in", onDone, children, lengths, formats } = props;
+  const [length, setLength] = useState(lengths[0]?.value ?? NO_SESSION.value);
+  const [amounts, setAmounts] = useState<Readonly<Record<string, string>>>({});
+  const duration = lengths.find((it) => it.value === length)?.duration;
+  const amountOf = (code: string) => amounts[code] ?? DEFAULT_LIMIT;
+  const { submit, isBusy, error } = useSubmit(async () => {
+    const limits: SessionLimits | undefined =
+      duration === undefined
+        ? undefined
+        : {
+            validFor: Duration.of(duration),
+            limits: formats.map((it) => ({
+              currency: it.code,
+              amount: parseMoney(amountOf(it.code).trim(), it),
+            })),
+          };
+    const key = typeof stored === "function" ? await stored() : { stored, unlocked: undefined };
+    if (key !== undefined) await signIn(key.stored, { limits, unlocked: key.unlocked, onDone });
+  });
+  return (
+    <Form onSubmit={submit}>
+      {children}
+      <div class="columns">
+        <Select
+          label="Session length"
+          hint={
+            duration === undefined
+              ? "Every task will ask for your passphrase."
+              : "Daily work needs no passphrase for this long."
+          }
+          // In members mode, the session also signs in to the node.
+          options={currentChain().access === "members" ? lengths : [...lengths, NO_SESSION]}
+          value={length}
+          onChange={setLength}
+        />
+        {duration !== undefined &&
+          formats.map(({ code }) => (
+            <TextField
+              label={`Spending limit in ${code}`}
+              hint="The total for the whole session."
+              inputMode="decimal"
+              required
+              value={amountOf(code)}
+              onChange={(text) => setAmounts({ ...amounts, [code]: text })}
+            />
+          ))}
+      </div>
+      {error !== undefined && <ErrorNotice error={error} />}
+      <div>
+        <Button submit variant="primary">
+          {isBusy ? "Working…" : submitLabel}
+        </Button>
+      </div>
+    </Form>
+  );
+}
+
+export function SessionForm(props: SessionFormProps) {
+  const own = useClient();
+  const { client = own } = props;
+  const choices = useLoad(() => readChoices(client), [client]);
+  return <Loaded load={choices}>{(it) => <Fields {...props} {...it} />}</Loaded>;
+}

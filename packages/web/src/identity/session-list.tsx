@@ -1,0 +1,117 @@
+import { equalBytes, idToText, shortId } from "@touchmark/client";
+import { activeSessions, operationName, revokeSession, type SessionState } from "@touchmark/tasks/identity";
+import { MonitorSmartphone } from "lucide-preact";
+import { useClient } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { Money } from "../records/money.tsx";
+import { Details } from "../ui/details.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { DownloadCsv } from "../ui/tables/download-csv.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { countOf, humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+
+function Scope({ ops }: { readonly ops: readonly number[] }) {
+  const names = ops.map((it) => operationName(it).split("."));
+  const groups = [...Map.groupBy(names, ([noun = ""]) => noun)];
+  if (ops.length === 0) return <>Nothing</>;
+  return (
+    <details>
+      <summary>{countOf(ops.length, "operation")}</summary>
+      <ul class="session-scope">
+        {groups.map(([noun, items]) => (
+          <li>
+            <strong>{noun === "rfq" ? "Quote" : humanize(noun)}:</strong>{" "}
+            {items.map(([, verb = ""]) => humanize(verb).toLowerCase()).join(", ")}
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+function SessionItem({
+  session: { id, record },
+  isOwn,
+}: {
+  readonly session: SessionState;
+  readonly isOwn: boolean;
+}) {
+  const name = isOwn ? "This browser" : "Another browser or program";
+  const limits = record.limits.map(({ currency, left }) => (
+    <div>
+      <Money amount={left} currency={currency} />
+    </div>
+  ));
+  return (
+    <li class="stack-tight">
+      <div class="row-between">
+        <h3>{name}</h3>
+        <ActionButton
+          small
+          label={`Revoke the session of ${name.toLowerCase()} (${shortId("sess", id)})`}
+          title="Revoke a session"
+          success="You revoked the session."
+          run={(client) => revokeSession(client, { session: id })}
+        >
+          Revoke
+        </ActionButton>
+      </div>
+      <Details
+        items={[
+          ["Expires", <Time value={record.until} />],
+          ["Can still spend", limits.length > 0 ? limits : "Nothing"],
+          ["Can sign", <Scope ops={record.ops} />],
+          ["Limited to", record.objects && countOf(record.objects.length, "record")],
+          ["Can read", record.read ? "Everything that you can read" : "Only public records"],
+        ]}
+      />
+    </li>
+  );
+}
+
+const CSV_COLUMNS: readonly Column<SessionState>[] = [
+  { header: "Expires", cell: (it) => <Time value={it.record.until} /> },
+  {
+    header: "Can still spend",
+    cell: (it) =>
+      it.record.limits.map(({ currency, left }) => (
+        <div>
+          <Money amount={left} currency={currency} />
+        </div>
+      )),
+  },
+  { header: "Can sign", cell: (it) => <Scope ops={it.record.ops} /> },
+  { header: "Can read private records", cell: (it) => (it.record.read ? "Yes" : "No") },
+  { header: "Id", cell: (it) => idToText("sess", it.id) },
+];
+
+/** `ownKey` is the public key of this browser's session. */
+export function SessionList({ ownKey }: { readonly ownKey: Uint8Array | undefined }) {
+  const client = useClient();
+  const load = useLoad(() => activeSessions(client), [client], { live: true });
+  const isOwn = ({ record }: SessionState) => ownKey !== undefined && equalBytes(record.key, ownKey);
+  return (
+    <Loaded load={load}>
+      {(sessions) =>
+        sessions.length === 0 ? (
+          <Empty icon={MonitorSmartphone} title="No active sessions">
+            Only your participant key can sign for you.
+          </Empty>
+        ) : (
+          <>
+            <ul class="session-list">
+              {sessions
+                .toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a)))
+                .map((it) => (
+                  <SessionItem key={idToText("sess", it.id)} session={it} isOwn={isOwn(it)} />
+                ))}
+            </ul>
+            <DownloadCsv label="Sessions" columns={CSV_COLUMNS} rows={sessions} />
+          </>
+        )
+      }
+    </Loaded>
+  );
+}

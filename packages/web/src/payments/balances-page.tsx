@@ -1,0 +1,118 @@
+import { type CurrencyBalance, readBalances } from "@touchmark/tasks/payments";
+import { ShieldCheck, Wallet } from "lucide-preact";
+import { type Me, useClient, useMe } from "../account/account.ts";
+import { SignedIn } from "../account/signed-in.tsx";
+import { TestMoneyButton } from "../identity/test-money.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { Money } from "../records/money.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { DownloadCsv } from "../ui/tables/download-csv.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { Holds } from "./holds.tsx";
+import { Statement } from "./statement.tsx";
+import { TransferPrompt } from "./transfer-prompt.tsx";
+import "./payments.css";
+
+function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
+  const { currency, free, held, frozen, isPaused } = balance;
+  const canSend = free > 0 && frozen === undefined && !isPaused;
+  return (
+    <section class="card" aria-label={`${currency} balance`}>
+      <div class="row-between">
+        <div class="row">
+          <h2>{currency}</h2>
+          <Badge tone="success">
+            <ShieldCheck size={13} /> Verified
+          </Badge>
+        </div>
+        {canSend && <TransferPrompt balance={balance} />}
+      </div>
+      <dl class="figures">
+        <div>
+          <dt>Available</dt>
+          <dd class="figure-main">
+            <Money amount={free} currency={currency} />
+          </dd>
+        </div>
+        <div>
+          <dt>On hold</dt>
+          <dd>
+            <Money amount={held} currency={currency} />
+          </dd>
+        </div>
+        <div>
+          <dt>Total</dt>
+          <dd>
+            <Money amount={free + held} currency={currency} />
+          </dd>
+        </div>
+      </dl>
+      {frozen !== undefined && (
+        <Notice tone="warning" title="The issuer has frozen this balance">
+          You can receive money, but you cannot spend it. Contact the issuer of {currency}.
+        </Notice>
+      )}
+      {isPaused && (
+        <Notice tone="warning" title={`${currency} is paused`}>
+          Nobody can spend it until a governance proposal resumes it.
+        </Notice>
+      )}
+    </section>
+  );
+}
+
+const CSV_COLUMNS: readonly Column<CurrencyBalance>[] = [
+  { header: "Available", cell: (it) => <Money amount={it.free} currency={it.currency} /> },
+  { header: "On hold", cell: (it) => <Money amount={it.held} currency={it.currency} /> },
+  { header: "Frozen", cell: (it) => (it.frozen === undefined ? "No" : "Yes") },
+];
+
+function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalance[] }) {
+  const owned = balances.filter((it) => it.free + it.held > 0 || it.frozen !== undefined);
+  if (owned.length === 0)
+    return (
+      <Card>
+        <Empty icon={Wallet} title="You have no money on the ledger">
+          A currency's issuer credits your account after you pay in. Other participants can also send you
+          money.
+        </Empty>
+      </Card>
+    );
+  return (
+    <>
+      {owned.map((it) => (
+        <BalanceCard key={it.currency} balance={it} />
+      ))}
+      {owned.length > 1 && <DownloadCsv label="Balances" columns={CSV_COLUMNS} rows={owned} />}
+      {owned.some((it) => it.held > 0) && <Holds balances={owned} />}
+    </>
+  );
+}
+
+function Balances({ me }: { readonly me: Me }) {
+  const client = useClient();
+  const balances = useLoad(() => readBalances(client), [client], { live: true });
+  return (
+    <>
+      <Loaded load={balances}>{(it) => <BalanceCards balances={it} />}</Loaded>
+      <Statement me={me} />
+    </>
+  );
+}
+
+export function BalancesPage() {
+  const participant = useMe();
+  return (
+    <Page
+      title="Balances"
+      description="Your money on the ledger, and the payments that you have made and received."
+      actions={participant && <TestMoneyButton me={participant} />}
+    >
+      <SignedIn to="see your balances">{(me) => <Balances me={me} />}</SignedIn>
+    </Page>
+  );
+}

@@ -1,0 +1,120 @@
+import { type HoldPurpose, idToText } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { type CurrencyBalance, type ProvenHold, readHolds, unexplainedHeld } from "@touchmark/tasks/payments";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { PagedRows } from "../ui/tables/paged-rows.tsx";
+import { type Column, Table } from "../ui/tables/table.tsx";
+import { Time } from "../ui/time.tsx";
+import { PaidFor } from "./paid-for.tsx";
+
+const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: string]>> = {
+  escrow: ["Order payment", "Paid out when the order settles"],
+  arbiterReserve: ["Reserve for an arbiter", "Returns to you unless an arbiter rules"],
+  makerBond: ["Maker's bond", "Returns to you if you deliver as agreed"],
+  rfqBudget: ["Budget for quotes", "Pays for the winning bid, and the rest returns"],
+  rfqDeposit: ["Deposit for quotes", "Returns to you unless you cancel after bids"],
+  bidBonus: ["Bonus for an early bid", "Paid to the winner at settlement, and the rest returns"],
+  rewardBudget: ["Reward budget", "Pays approved claims, and the rest returns at the end"],
+  bidDeposit: ["Bid deposit", "Becomes your bond if you win"],
+  invoicePool: ["Paid towards an invoice", "Goes to its holders on the due date"],
+  jobRoyalties: ["Royalties for a job", "Paid as you make the units"],
+  accessFee: ["File access fee", "Paid to the owner after the challenge period"],
+  contestBond: ["Bond for a contest", "Returns to you unless the contest is dismissed"],
+  withheldRoyalties: ["Contested royalties", "Yours only if your contest is upheld"],
+  reportBond: ["Bond for a seal report", "Returns to you unless the seal is genuine"],
+  contractEscrow: ["Service contract", "Pays for each period, and the rest returns with the deposit"],
+  contractBond: ["Reserve for an arbiter", "Returns to you unless you lose a dispute"],
+  recallFund: ["Refunds for a recall", "What owners do not claim returns at the deadline"],
+  coreDeposit: ["Core deposit", "Returns to you if you return a used unit in time"],
+  warrantorStake: ["Arbiter's fee for a warranty claim", "Returns to you unless the claim is upheld"],
+  claimantStake: ["Arbiter's fee for your warranty claim", "Returns to you unless the claim is dismissed"],
+  payment: ["Set aside for a payee", "Paid when the releaser decides"],
+  redemption: ["Payout to your bank", "Ends when the issuer confirms the payout"],
+};
+
+function Subject({ hold: { owner, record } }: { readonly hold: ProvenHold }) {
+  if (owner.kind === "object") return <PaidFor record={record} />;
+  return <ParticipantLink id={owner.kind === "parties" ? owner.payee : owner.issuer} />;
+}
+
+const COLUMNS: readonly Column<ProvenHold>[] = [
+  {
+    header: "Held for",
+    cell: (it) => (
+      <>
+        <div>{PURPOSES[it.purpose][0]}</div>
+        <Subject hold={it} />
+      </>
+    ),
+  },
+  {
+    header: "What happens next",
+    wideOnly: true,
+    cell: ({ purpose, until }) => (
+      <span class="muted">
+        {PURPOSES[purpose][1]}
+        {until !== undefined && (
+          <>
+            . Otherwise it returns on <Time value={until} />
+          </>
+        )}
+      </span>
+    ),
+  },
+  { header: "Amount", number: true, cell: (it) => <Money amount={it.left} currency={it.currency} /> },
+];
+
+/** Keeps the list short, so that the statement below it is easy to find. */
+const ROWS_AT_FIRST = 6;
+
+/** The proven totals show whether the node's list is complete. */
+async function readReconciled(client: WorkflowClient, balances: readonly CurrencyBalance[]) {
+  const holds = await readHolds(client);
+  const gaps = balances
+    .map((it) => ({ currency: it.currency, amount: unexplainedHeld(it, holds) }))
+    .filter((it) => it.amount > 0);
+  return { holds: holds.toSorted((a, b) => a.record.localeCompare(b.record) || b.left - a.left), gaps };
+}
+
+export function Holds({ balances }: { readonly balances: readonly CurrencyBalance[] }) {
+  const client = useClient();
+  // Each hold needs a proof, so they are read again only when a balance changes.
+  const amounts = balances.map((it) => `${it.free} ${it.held}`).join();
+  const load = useLoad(() => readReconciled(client, balances), [client, amounts]);
+  return (
+    <Card
+      title="On hold"
+      description="This money is still yours, but you cannot spend it. Each amount is verified."
+    >
+      <Loaded load={load}>
+        {({ holds, gaps }) => (
+          <>
+            <PagedRows first={ROWS_AT_FIRST} items={holds}>
+              {(rows, every) => (
+                <Table
+                  label="Holds"
+                  columns={COLUMNS}
+                  rows={rows}
+                  allRows={every}
+                  keyOf={(it) => idToText("hold", it.id)}
+                  empty={null}
+                />
+              )}
+            </PagedRows>
+            {gaps.map((it) => (
+              <Notice tone="warning" title="This list is incomplete">
+                The node did not list the holds for another <Money {...it} />.
+              </Notice>
+            ))}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

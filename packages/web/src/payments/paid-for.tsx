@@ -1,0 +1,53 @@
+import { entityOfId, fileRequests, files, type Id, idToText, shortIdText, toId } from "@touchmark/client";
+import { getIfReadable, recordName, type WorkflowClient } from "@touchmark/tasks";
+import { useCached } from "../records/cache.ts";
+import { fileTitle } from "../records/file-title.ts";
+import { recordPath } from "../records/record-link.tsx";
+import { LoadingText } from "../ui/states.tsx";
+
+/** The kinds that have a page of their own. The explorer shows the others. */
+const PAGES: ReadonlyMap<string, string> = new Map([
+  ["ordr", "/orders"],
+  ["inv", "/invoices"],
+  ["rfq", "/rfqs"],
+  ["ctrt", "/contracts"],
+  ["rwrd", "/rewards"],
+  ["vers", "/designs"],
+]);
+
+interface Target {
+  readonly name: string;
+  readonly href: string;
+}
+
+async function fileTarget(client: WorkflowClient, id: Id<"file">): Promise<Target> {
+  const name = await fileTitle(client, { id, record: await client.require(files, id) });
+  return { name, href: `/files/${idToText("file", id)}` };
+}
+
+/** Undefined if the participant may not read the record. */
+async function targetOf(client: WorkflowClient, text: string): Promise<Target | undefined> {
+  const parsed = entityOfId(text);
+  if (parsed === undefined) return undefined;
+  const { kind, id, entity } = parsed;
+  if (kind === "file") return await fileTarget(client, toId("file", id));
+  if (kind === "freq")
+    return await fileTarget(client, (await client.require(fileRequests, toId("freq", id))).file);
+  const record = await getIfReadable(client, entity, id);
+  if (record === undefined) return undefined;
+  const name = (await recordName(client, kind, id, record)) ?? shortIdText(text);
+  return { name, href: PAGES.has(kind) ? `${PAGES.get(kind)}/${text}` : recordPath(text) };
+}
+
+/** Names the order, design or other record that money is held or paid for. */
+export function PaidFor({ record }: { readonly record: string }) {
+  const load = useCached(`paid for ${record}`, (client) => targetOf(client, record));
+  if (load.status === "loading") return <LoadingText />;
+  const target = load.status === "done" ? load.value : undefined;
+  if (target === undefined) return <code>{shortIdText(record)}</code>;
+  return (
+    <a href={target.href}>
+      <bdi>{target.name}</bdi>
+    </a>
+  );
+}

@@ -1,0 +1,218 @@
+import { idToText, type WarrantyClaim, warrantyClaims } from "@touchmark/client";
+import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { textDocument } from "@touchmark/tasks/files";
+import {
+  answerWarrantyClaim,
+  closeWarrantyClaim,
+  disputeWarrantyAnswer,
+  ruleOnWarrantyClaim,
+  type WarrantyAnswerInput,
+} from "@touchmark/tasks/service";
+import { ShieldCheck } from "lucide-preact";
+import { useState } from "preact/hooks";
+import type { Me } from "../account/account.ts";
+import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { ArbiterDraw } from "../records/arbiter-draw.tsx";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { isMe, useProven } from "../records/own-records.tsx";
+import { usePriceField } from "../records/price-field.tsx";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { RadioGroup, TextArea } from "../ui/forms/fields.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { DownloadCsv } from "../ui/tables/download-csv.tsx";
+import { Paged } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { Time } from "../ui/time.tsx";
+import { DocumentLink, LaterLifePage, openFirst, RulingPrompt, UnitLink } from "./frame.tsx";
+
+type Row = Found<"wclm", WarrantyClaim>;
+type Remedy = WarrantyAnswerInput["remedy"];
+
+const STATUSES: Readonly<Record<WarrantyClaim["status"], readonly [string, Tone]>> = {
+  OPEN: ["Waiting for an answer", "info"],
+  ANSWERED: ["Answered", "info"],
+  DISPUTED: ["With the arbiter", "warning"],
+  HONOURED: ["Honoured", "success"],
+  REJECTED: ["Rejected", "neutral"],
+  UNHONOURED: ["Not honoured", "danger"],
+  UNDECIDED: ["Undecided", "warning"],
+  WITHDRAWN: ["Withdrawn", "neutral"],
+};
+const REMEDIES: Readonly<Record<Remedy, string>> = {
+  repair: "Repair",
+  replacement: "Replacement",
+  refund: "Refund",
+  none: "No remedy",
+};
+
+export function ClaimsPage() {
+  return <LaterLifePage>{(me) => <Claims me={me} />}</LaterLifePage>;
+}
+
+function Claims({ me }: { readonly me: Me }) {
+  return (
+    <Loaded load={useProven(warrantyClaims, me, () => true)}>
+      {(rows) =>
+        rows.length === 0 ? (
+          <Card>
+            <Empty
+              icon={ShieldCheck}
+              title="No warranty claims"
+              actions={<ButtonLink href="/units">My products</ButtonLink>}
+            >
+              Make a claim from a product that you own. Claims under your own warranties also appear here.
+            </Empty>
+          </Card>
+        ) : (
+          <>
+            <Paged rows={openFirst(rows)}>
+              {(shown) => shown.map((it) => <Claim key={idToText("wclm", it.id)} {...it} me={me} />)}
+            </Paged>
+            <DownloadCsv label="Warranty claims" columns={CSV_COLUMNS} rows={openFirst(rows)} />
+          </>
+        )
+      }
+    </Loaded>
+  );
+}
+
+const CSV_COLUMNS: readonly Column<Row>[] = [
+  { header: "Unit", cell: (it) => <UnitLink id={it.record.unit} /> },
+  { header: "Status", cell: (it) => STATUSES[it.record.status][0] },
+  { header: "Claimed by", cell: (it) => <ParticipantLink id={it.record.claimant} /> },
+  { header: "Claimed on", cell: (it) => <Time value={it.record.openedAt} /> },
+  { header: "Owed by", cell: (it) => <ParticipantLink id={it.record.warrantor} /> },
+  { header: "Answer", cell: ({ record: { answer } }) => answer && REMEDIES[answer.remedy] },
+  { header: "Refund", cell: ({ record: { answer } }) => answer?.refund && <Money {...answer.refund} /> },
+  { header: "Deadline", cell: ({ record: { until } }) => until !== undefined && <Time value={until} /> },
+  { header: "Id", cell: (it) => idToText("wclm", it.id) },
+];
+
+function Claim(props: Row & { readonly me: Me }) {
+  const { unit, status, claimant, warrantor, arbiters, fee, digest, answer, openedAt, until } = props.record;
+  const [text, tone] = STATUSES[status];
+  return (
+    <Card>
+      <div class="row-between">
+        <h2>
+          <UnitLink id={unit} />
+        </h2>
+        <Badge tone={tone}>{text}</Badge>
+      </div>
+      <Details
+        items={[
+          [
+            "Claimed by",
+            <>
+              <ParticipantLink id={claimant} /> on <Time value={openedAt} />
+            </>,
+          ],
+          ["Owed by", <ParticipantLink id={warrantor} />],
+          ["Defect", <DocumentLink by={claimant} digest={digest} />],
+          [
+            "Answer",
+            answer && (
+              <>
+                {REMEDIES[answer.remedy]} {answer.refund && <Money {...answer.refund} />}
+              </>
+            ),
+          ],
+          ["Explanation", answer && <DocumentLink by={warrantor} digest={answer.digest} />],
+          ["Arbiter", arbiters[0] && <ParticipantLink id={arbiters[0]} />],
+          ["Arbiter's fee", fee && <Money {...fee} />],
+          ["Deadline", until === undefined ? undefined : <Time value={until} relative />],
+        ]}
+      />
+      {status === "DISPUTED" && <ArbiterDraw of={{ kind: "warranty", id: props.id }} />}
+      {until !== undefined && (
+        <div class="row">
+          <ClaimActions {...props} />
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function ClaimActions({
+  id: claim,
+  record: { status, claimant, warrantor, arbiters },
+  me,
+}: Row & { readonly me: Me }) {
+  if (status === "OPEN" && isMe(me, warrantor)) return <Answer id={claim} />;
+  if (status === "DISPUTED")
+    return isMe(me, arbiters[0]) ? (
+      <RulingPrompt
+        title="Rule on the claim"
+        upheld="The warranty is publicly recorded as not honoured, and the warrantor pays your fee."
+        dismissed="The answer stands, and the claimant pays your fee."
+        rule={(client, ruling) => ruleOnWarrantyClaim(client, { claim, ...ruling })}
+      />
+    ) : null;
+  if (!isMe(me, claimant)) return null;
+  const close = status === "OPEN" ? "Withdraw the claim" : "Accept the answer";
+  return (
+    <>
+      <ActionButton
+        small
+        title={close}
+        success="The claim is closed."
+        run={(client) => closeWarrantyClaim(client, { claim })}
+      >
+        {close}
+      </ActionButton>
+      {status === "ANSWERED" && (
+        <ActionButton
+          small
+          title="Dispute the answer"
+          success="The arbiter will rule on the claim."
+          run={(client) => disputeWarrantyAnswer(client, { claim })}
+        >
+          Dispute the answer
+        </ActionButton>
+      )}
+    </>
+  );
+}
+
+function Answer({ id: claim }: Pick<Row, "id">) {
+  const [remedy, setRemedy] = useState<Remedy>("repair");
+  const [text, setText] = useState("");
+  const amount = usePriceField("Refund", "You pay this now.");
+  const run = async (client: WorkflowClient) => {
+    const refund = remedy === "refund" ? await amount.parse(client) : undefined;
+    return await answerWarrantyClaim(client, {
+      claim,
+      remedy,
+      refund,
+      document: text.trim() === "" ? undefined : textDocument(text),
+    });
+  };
+  const options = (["repair", "replacement", "refund", "none"] as const).map((value) => ({
+    value,
+    label: REMEDIES[value],
+  }));
+  return (
+    <ActionPrompt
+      small
+      variant="primary"
+      buttonLabel="Answer"
+      title="Answer the claim"
+      success="You answered the claim."
+      run={run}
+    >
+      <RadioGroup label="Remedy" value={remedy} onChange={setRemedy} options={options} />
+      {remedy === "refund" && amount.field}
+      <TextArea
+        label="Explanation"
+        required={remedy === "none"}
+        hint="Stored encrypted, for the claimant and the arbiters."
+        value={text}
+        onChange={setText}
+      />
+    </ActionPrompt>
+  );
+}

@@ -1,0 +1,170 @@
+import { type CoreDeposit, coreDeposits, idToText } from "@touchmark/client";
+import { type Found, resolveUnit, type WorkflowClient } from "@touchmark/tasks";
+import { textDocument } from "@touchmark/tasks/files";
+import { disputeCore, refundCoreDeposit, returnCore, ruleOnCore } from "@touchmark/tasks/service";
+import { Undo2 } from "lucide-preact";
+import { useState } from "preact/hooks";
+import type { Me } from "../account/account.ts";
+import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { ArbiterDraw } from "../records/arbiter-draw.tsx";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { isMe, useProven } from "../records/own-records.tsx";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { TextArea, TextField } from "../ui/forms/fields.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { DownloadCsv } from "../ui/tables/download-csv.tsx";
+import { Paged } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { Time } from "../ui/time.tsx";
+import { DocumentLink, LaterLifePage, openFirst, RulingPrompt, UnitLink } from "./frame.tsx";
+
+type Row = Found<"core", CoreDeposit>;
+
+const STATUSES: Readonly<Record<CoreDeposit["status"], readonly [string, Tone]>> = {
+  HELD: ["Waiting for a used unit", "info"],
+  RETURNED: ["Returned", "info"],
+  DISPUTED: ["With the arbiter", "warning"],
+  REFUNDED: ["Refunded", "success"],
+  FORFEITED: ["Kept by the seller", "neutral"],
+};
+
+export function CoresPage() {
+  return <LaterLifePage>{(me) => <Deposits me={me} />}</LaterLifePage>;
+}
+
+function Deposits({ me }: { readonly me: Me }) {
+  return (
+    <Loaded load={useProven(coreDeposits, me, () => true)}>
+      {(rows) =>
+        rows.length === 0 ? (
+          <Card>
+            <Empty icon={Undo2} title="No core deposits">
+              A seller can ask for a deposit, which the buyer gets back by returning a used unit: the core.
+            </Empty>
+          </Card>
+        ) : (
+          <>
+            <Paged rows={openFirst(rows)}>
+              {(shown) => shown.map((it) => <Deposit key={idToText("core", it.id)} {...it} me={me} />)}
+            </Paged>
+            <DownloadCsv label="Core deposits" columns={CSV_COLUMNS} rows={openFirst(rows)} />
+          </>
+        )
+      }
+    </Loaded>
+  );
+}
+
+const CSV_COLUMNS: readonly Column<Row>[] = [
+  { header: "Unit", cell: (it) => <UnitLink id={it.record.sold} /> },
+  { header: "Status", cell: (it) => STATUSES[it.record.status][0] },
+  { header: "Amount", cell: (it) => <Money {...it.record} /> },
+  { header: "Buyer", cell: (it) => <ParticipantLink id={it.record.buyer} /> },
+  { header: "Seller", cell: (it) => <ParticipantLink id={it.record.seller} /> },
+  { header: "Returned unit", cell: ({ record: { core } }) => core && <UnitLink id={core} /> },
+  { header: "Deadline", cell: ({ record: { until } }) => until !== undefined && <Time value={until} /> },
+  { header: "Id", cell: (it) => idToText("core", it.id) },
+];
+
+function Deposit({ id: deposit, record, me }: Row & { readonly me: Me }) {
+  const { status, sold, core, buyer, seller, dispute, until } = record;
+  const [text, tone] = STATUSES[status];
+  return (
+    <Card>
+      <div class="row-between">
+        <h2>
+          Deposit for <UnitLink id={sold} />
+        </h2>
+        <Badge tone={tone}>{text}</Badge>
+      </div>
+      <Details
+        items={[
+          ["Amount", <Money {...record} />],
+          ["Buyer", <ParticipantLink id={buyer} />],
+          ["Seller", <ParticipantLink id={seller} />],
+          ["Returned unit", core && <UnitLink id={core} />],
+          ["Arbiter", dispute?.arbiter && <ParticipantLink id={dispute.arbiter} />],
+          ["Dispute", dispute && <DocumentLink by={seller} digest={dispute.digest} />],
+          [
+            status === "HELD" ? "Return by" : status === "DISPUTED" ? "Deadline" : "Automatic refund",
+            until === undefined ? undefined : <Time value={until} />,
+          ],
+        ]}
+      />
+      {status === "DISPUTED" && <ArbiterDraw of={{ kind: "core", id: deposit }} />}
+      {until !== undefined && (
+        <div class="row">
+          {status === "HELD" && isMe(me, buyer) && <Return id={deposit} />}
+          {isMe(me, seller) && (
+            <ActionButton
+              small
+              title="Refund the deposit"
+              success="You refunded the deposit."
+              run={(client) => refundCoreDeposit(client, { deposit })}
+            >
+              {core === undefined ? "Waive the deposit" : "Accept and refund"}
+            </ActionButton>
+          )}
+          {status === "RETURNED" && isMe(me, seller) && <Dispute id={deposit} />}
+          {isMe(me, dispute?.arbiter) && (
+            <RulingPrompt
+              title="Rule on the core"
+              upheld="The seller receives the deposit."
+              dismissed="The buyer is refunded."
+              rule={(client, ruling) => ruleOnCore(client, { deposit, ...ruling })}
+            />
+          )}
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function Return({ id: deposit }: Pick<Row, "id">) {
+  const [serial, setSerial] = useState("");
+  const run = async (client: WorkflowClient) =>
+    returnCore(client, { deposit, unit: (await resolveUnit(client, serial.trim())).id });
+  return (
+    <ActionPrompt
+      small
+      variant="primary"
+      buttonLabel="Return a used unit"
+      title="Return a used unit"
+      success="The seller now owns it. Send it to the seller."
+      run={run}
+    >
+      <TextField
+        label="Serial number"
+        required
+        hint="Any unit of this design that you own and hold."
+        value={serial}
+        onChange={setSerial}
+      />
+    </ActionPrompt>
+  );
+}
+
+function Dispute({ id: deposit }: Pick<Row, "id">) {
+  const [text, setText] = useState("");
+  const run = (client: WorkflowClient) => disputeCore(client, { deposit, document: textDocument(text) });
+  return (
+    <ActionPrompt
+      small
+      buttonLabel="Dispute"
+      title="Dispute the core"
+      success="An arbiter will rule on the core."
+      run={run}
+    >
+      <TextArea
+        label="What is wrong"
+        required
+        hint="Stored encrypted, for the buyer and the arbiter."
+        value={text}
+        onChange={setText}
+      />
+    </ActionPrompt>
+  );
+}

@@ -1,0 +1,67 @@
+import { idToText, readMaintenance } from "@touchmark/client";
+import { resolveUnit } from "@touchmark/tasks";
+import { Gauge } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { useLocation } from "preact-iso";
+import { type Me, useClient } from "../account/account.ts";
+import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Form, TextField } from "../ui/forms/fields.tsx";
+import { Page } from "../ui/page.tsx";
+import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
+import { DueTable } from "./due-table.tsx";
+import { DeclarePlan } from "./plan-form.tsx";
+
+export function FleetPage() {
+  return (
+    <Page
+      title="Maintenance"
+      description="When your units and their parts need service or reach their life limits."
+    >
+      <SignedIn to="see when your units need service">{(me) => <Fleet me={me} />}</SignedIn>
+    </Page>
+  );
+}
+
+function Fleet({ me }: { readonly me: Me }) {
+  const client = useClient();
+  const load = useLoad(() => readMaintenance(client.api, { owner: me.id }), [client], { live: true });
+  const empty = (
+    <Empty icon={Gauge} title="Nothing is scheduled">
+      A unit appears here when its design has a service plan and a meter counts for it.
+    </Empty>
+  );
+  return (
+    <>
+      <Card title="Your units" actions={me.roles.includes("designer") && <DeclarePlan />}>
+        <Loaded load={load}>{(it) => <DueTable {...it} empty={empty} />}</Loaded>
+      </Card>
+      <FindUnit />
+    </>
+  );
+}
+
+function FindUnit() {
+  const client = useClient();
+  const { route } = useLocation();
+  const [text, setText] = useState("");
+  const [error, setError] = useState<unknown>();
+  const open = () =>
+    resolveUnit(client, text.trim()).then(
+      ({ id }) => route(`/maintenance/${idToText("unit", id)}`),
+      setError,
+    );
+  return (
+    <Card title="Open any unit" description="To record work on a customer's unit, or to certify its meters.">
+      <Form onSubmit={open}>
+        <TextField label="Serial number or id" required value={text} onChange={setText} />
+        {error !== undefined && <ErrorNotice error={error} />}
+        <div>
+          <Button submit>Open</Button>
+        </div>
+      </Form>
+    </Card>
+  );
+}

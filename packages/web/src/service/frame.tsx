@@ -1,0 +1,110 @@
+/** The frame and the parts that the pages for claims, core deposits and licences share. */
+
+import { type Digest, type FileInput, type Id, idToText, publicUnits, shortId } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { type DocumentResult, textDocument } from "@touchmark/tasks/files";
+import { caseDocument } from "@touchmark/tasks/service";
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { useLocation } from "preact-iso";
+import { type Me, useClient } from "../account/account.ts";
+import { ActionPrompt } from "../account/action-controls.tsx";
+import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useCached } from "../records/cache.ts";
+import { RadioGroup, TextArea } from "../ui/forms/fields.tsx";
+import { Page } from "../ui/page.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+
+const TABS = [
+  { href: "/warranties", label: "Warranty claims" },
+  { href: "/warranties/cores", label: "Core deposits" },
+  { href: "/warranties/licences", label: "Remanufacturing licences" },
+];
+
+export function LaterLifePage({ children }: { readonly children: (me: Me) => ComponentChildren }) {
+  const { path } = useLocation();
+  return (
+    <Page
+      title="Warranties and returns"
+      description="Claims, returned parts, and the right to remanufacture them."
+    >
+      <Tabs
+        label="Warranties and returns"
+        tabs={TABS.map((it) => ({ ...it, isCurrent: it.href === path }))}
+      />
+      <SignedIn to="see your claims and deposits">{children}</SignedIn>
+    </Page>
+  );
+}
+
+/** Open records come first, by deadline. */
+export function openFirst<Row extends { readonly record: { readonly until: bigint | undefined } }>(
+  rows: readonly Row[],
+): readonly Row[] {
+  const deadlineOf = (it: Row) => Number(it.record.until ?? Number.MAX_VALUE);
+  return rows.toSorted((a, b) => deadlineOf(a) - deadlineOf(b));
+}
+
+export function UnitLink({ id }: { readonly id: Id<"unit"> }) {
+  const text = idToText("unit", id);
+  const unit = valueOfLoad(useCached(`public unit ${text}`, (client) => client.get(publicUnits, id)));
+  return (
+    <a href={`/p/${text}`}>
+      <bdi>{unit?.serial ?? shortId("unit", id)}</bdi>
+    </a>
+  );
+}
+
+export function DocumentLink({ by, digest }: { readonly by: Id<"acct">; readonly digest: Digest }) {
+  const client = useClient();
+  const load = useLoad(() => caseDocument(client, by, digest), [client], { live: true });
+  const file = valueOfLoad(load);
+  if (file !== undefined) return <a href={`/files/${idToText("file", file)}`}>Open the document</a>;
+  return <span class="muted">{load.status === "loading" ? "Loading" : "None that you can read"}</span>;
+}
+
+interface RulingPromptProps {
+  readonly title: string;
+  /** What each decision does. */
+  readonly upheld: string;
+  readonly dismissed: string;
+  readonly rule: (
+    client: WorkflowClient,
+    ruling: { readonly upheld: boolean; readonly document: FileInput },
+  ) => Promise<DocumentResult>;
+}
+
+export function RulingPrompt({ title, upheld, dismissed, rule }: RulingPromptProps) {
+  const [decision, setDecision] = useState<"uphold" | "dismiss">("dismiss");
+  const [reasons, setReasons] = useState("");
+  const run = (client: WorkflowClient) =>
+    rule(client, { upheld: decision === "uphold", document: textDocument(reasons) });
+  return (
+    <ActionPrompt
+      small
+      variant="primary"
+      buttonLabel="Rule"
+      title={title}
+      success="Your ruling is final."
+      run={run}
+    >
+      <RadioGroup
+        label="Decision"
+        value={decision}
+        onChange={setDecision}
+        options={[
+          { value: "uphold", label: "Uphold", hint: upheld },
+          { value: "dismiss", label: "Dismiss", hint: dismissed },
+        ]}
+      />
+      <TextArea
+        label="Reasons"
+        required
+        hint="Stored encrypted, for both sides."
+        value={reasons}
+        onChange={setReasons}
+      />
+    </ActionPrompt>
+  );
+}

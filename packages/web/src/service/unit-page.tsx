@@ -1,0 +1,270 @@
+/** One unit's meters, limits and service history. Everything but the forecast is proven. */
+import {
+  equalBytes,
+  FAULT_TEXT,
+  formatTotals,
+  type Id,
+  idToText,
+  type MeterPoint,
+  meterHistory,
+  publicUnits,
+  readMaintenance,
+  readThread,
+  serviceAuthorisations,
+  shortId,
+  units,
+} from "@touchmark/client";
+import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { readServiceHistory, readUnitUsage, revokeService } from "@touchmark/tasks/service";
+import { useMemo } from "preact/hooks";
+import { useRoute } from "preact-iso";
+import { type Me, useClient, useMe } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useCached } from "../records/cache.ts";
+import { parseId } from "../records/ids.ts";
+import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { TimeChart } from "../ui/chart.tsx";
+import { Details } from "../ui/details.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { Table } from "../ui/tables/table.tsx";
+import { capitalize } from "../ui/text.ts";
+import { dateOf, Time } from "../ui/time.tsx";
+import { DueTable, formatCount, UnitLink } from "./due-table.tsx";
+import {
+  Authorise,
+  BindDevice,
+  CertifyTotals,
+  RecordService,
+  ReportDamage,
+  type Subject,
+  SubmitReadings,
+} from "./unit-actions.tsx";
+
+const SERVICES_SHOWN = 25;
+const CHART_STEPS = 60;
+const DAY_MS = 86_400_000;
+const BACK = { href: "/maintenance", label: "Maintenance" };
+
+async function readPage(client: WorkflowClient, id: Id<"unit">) {
+  const usage = await readUnitUsage(client, id);
+  const serialOf = async (unit: Id<"unit">) => (await client.get(publicUnits, unit))?.serial ?? "";
+  const [{ items }, parts] = await Promise.all([
+    readThread(client.api, client.light, id),
+    Promise.all(usage.unit.children.map(async (it) => ({ ...it, serial: await serialOf(it.unit) }))),
+  ]);
+  return { id, ...usage, parts, histories: usage.meters.map((it) => meterHistory(items, it.meter)) };
+}
+type UnitView = Awaited<ReturnType<typeof readPage>>;
+
+export function UnitMaintenancePage() {
+  const client = useClient();
+  const { unit } = useRoute().params;
+  const load = useLoad(() => readPage(client, parseId("unit", unit)), [client, unit], { live: true });
+  const view = valueOfLoad(load);
+  return (
+    <Page
+      title={view?.unit.serial ?? "Unit"}
+      back={BACK}
+      description={view && <DesignTitle version={view.unit.version} />}
+      actions={view && <Actions view={view} />}
+    >
+      <Loaded load={load}>{(it) => <Sections view={it} />}</Loaded>
+    </Page>
+  );
+}
+
+function Actions({ view: { id, unit, parts, chain, plan } }: { readonly view: UnitView }) {
+  const me = useMe();
+  const subject = { unit: id, serial: unit.serial };
+  const canAct = me !== undefined && unit.status !== "RETIRED" && unit.status !== "SCRAPPED";
+  const isCertifier = canAct && me.roles.includes("certifier");
+  return (
+    <>
+      <ButtonLink href={`/p/${idToText("unit", id)}`}>Passport</ButtonLink>
+      {isCertifier && plan?.meters.some((it) => it.maxRate !== undefined) && <BindDevice {...subject} />}
+      {isCertifier && <CertifyTotals {...subject} />}
+      {canAct && chain[0].device !== undefined && <SubmitReadings />}
+      {canAct && <ReportDamage {...subject} />}
+      {canAct && <RecordService {...subject} parts={parts} />}
+    </>
+  );
+}
+
+function Sections({ view }: { readonly view: UnitView }) {
+  const { id, unit, faults, meters, histories, chain } = view;
+  const [client, me] = [useClient(), useMe()];
+  const due = useLoad(() => readMaintenance(client.api, { unit: id }), [client], { live: true });
+  const reason = chain[0].inspection?.reason;
+  return (
+    <>
+      {faults.length > 0 && (
+        <Notice tone="danger" title={faults.map((it) => FAULT_TEXT[it]).join(". ")}>
+          This applies to the unit or to a part inside it. The unit cannot be installed or certified.{" "}
+          {reason && <bdi>Reported: {reason}.</bdi>}
+        </Notice>
+      )}
+      {meters.map(({ meter, total, readAt }, at) => (
+        <Card key={meter} title={`${formatCount(total)} ${meter}`}>
+          <Details
+            items={[
+              ["Last reading", readAt === undefined ? "No meter counts for it now" : <Time value={readAt} />],
+              ["Installed in", unit.parent && <Serial unit={unit.parent} />],
+            ]}
+          />
+          <MeterChart meter={meter} points={histories[at] ?? []} />
+        </Card>
+      ))}
+      <Card title="Limits">
+        <Loaded load={due}>
+          {(it) => (
+            <DueTable
+              {...it}
+              empty={
+                <p class="muted small">The unit and its parts have no service intervals or life limits.</p>
+              }
+            />
+          )}
+        </Loaded>
+      </Card>
+      <History view={view} />
+      {me && <Authorisations unit={id} serial={unit.serial} me={me} />}
+    </>
+  );
+}
+
+function Serial({ unit }: { readonly unit: Id<"unit"> }) {
+  const record = useCached(`public unit ${idToText("unit", unit)}`, (client) =>
+    client.get(publicUnits, unit),
+  );
+  return <UnitLink unit={unit} serial={valueOfLoad(record)?.serial ?? shortId("unit", unit)} />;
+}
+
+/** The chart needs evenly spaced times, so each step shows the last total within it. */
+function inSteps(points: readonly MeterPoint[]) {
+  const moments = points.map((it) => dateOf(it.time).getTime());
+  const [start, end] = [moments.reduce((a, b) => Math.min(a, b)), moments.reduce((a, b) => Math.max(a, b))];
+  const stepMs = Math.max(1, Math.ceil((end - start) / CHART_STEPS));
+  const totals = new Map(
+    points.map((it, at) => [Math.round(((moments[at] ?? start) - start) / stepMs), it.total]),
+  );
+  const values: number[] = [];
+  for (let step = 0; step <= CHART_STEPS; step++) values.push(totals.get(step) ?? values.at(-1) ?? 0);
+  const style =
+    end - start > 2 * DAY_MS ? ({ dateStyle: "medium" } as const) : ({ timeStyle: "medium" } as const);
+  const format = new Intl.DateTimeFormat("en-GB", style);
+  return {
+    stepMs,
+    values,
+    times: values.map((_, step) => start + step * stepMs),
+    formatTime: (ms: number) => format.format(ms),
+  };
+}
+
+function MeterChart({ meter, points }: { readonly meter: string; readonly points: readonly MeterPoint[] }) {
+  const chart = useMemo(() => (points.length < 2 ? undefined : inSteps(points)), [points]);
+  if (chart === undefined) return null;
+  const series = [{ label: capitalize(meter), kind: "line", values: chart.values }] as const;
+  return (
+    <TimeChart {...chart} label={`Total ${meter} over time`} series={series} formatValue={formatCount} />
+  );
+}
+
+function History({ view: { id, chain } }: { readonly view: UnitView }) {
+  const client = useClient();
+  const last = chain[0].lastService;
+  const load = useLoad(
+    () => readServiceHistory(client, id, SERVICES_SHOWN),
+    [client, last && idToText("srvc", last)],
+  );
+  const serials = (ids: readonly Id<"unit">[]) =>
+    ids.map((unit) => (
+      <div>
+        <Serial unit={unit} />
+      </div>
+    ));
+  return (
+    <Card title="Service history">
+      <Loaded load={load}>
+        {({ items, isComplete }) => (
+          <>
+            <Table
+              label="Service records"
+              rows={items}
+              allRows={() => readServiceHistory(client, id, Number.POSITIVE_INFINITY)}
+              keyOf={(it) => idToText("srvc", it.id)}
+              empty={<p class="muted small">No work has been recorded.</p>}
+              columns={[
+                { header: "Date", cell: ({ record }) => <Time value={record.at} /> },
+                {
+                  header: "Work",
+                  cell: ({ record }) => (
+                    <>
+                      {capitalize(record.work)}
+                      <p class="muted small">
+                        <bdi>{record.summary}</bdi>
+                      </p>
+                    </>
+                  ),
+                },
+                { header: "By", cell: ({ record }) => <ParticipantLink id={record.organisation} /> },
+                { header: "Usage", number: true, cell: ({ record }) => formatTotals(record.totals) },
+                { header: "Removed", wideOnly: true, cell: ({ record }) => serials(record.removed) },
+                {
+                  header: "Installed",
+                  wideOnly: true,
+                  cell: ({ record }) => serials(record.installed.map((it) => it.unit)),
+                },
+              ]}
+            />
+            {!isComplete && (
+              <p class="muted small">
+                Run <code>touchmark service history</code> for older records.
+              </p>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+/** Shown only to the owner of a top-level unit. */
+function Authorisations({ me, ...subject }: Subject & { readonly me: Me }) {
+  const client = useClient();
+  const read = async () => {
+    const owner = (await getIfReadable(client, units, subject.unit))?.owner;
+    if (owner === undefined || !equalBytes(owner, me.id)) return undefined;
+    const entries = (await client.get(serviceAuthorisations, subject.unit)) ?? [];
+    return entries.filter((it) => equalBytes(it.owner, owner) && it.until > client.now());
+  };
+  const entries = valueOfLoad(useLoad(read, [client], { live: true }));
+  if (entries === undefined) return null;
+  return (
+    <Card title="Who may work on it" actions={<Authorise {...subject} />}>
+      {entries.length === 0 && <p class="muted small">Only you.</p>}
+      {entries.map(({ organisation, until }) => (
+        <div key={idToText("acct", organisation)} class="row-between">
+          <span>
+            <ParticipantLink id={organisation} />{" "}
+            <span class="muted small">
+              until <Time value={until} />
+            </span>
+          </span>
+          <ActionButton
+            small
+            title="Revoke the authorisation"
+            success="You revoked the authorisation."
+            run={(it) => revokeService(it, { units: [subject.unit], organisation })}
+          >
+            Revoke
+          </ActionButton>
+        </div>
+      ))}
+    </Card>
+  );
+}

@@ -1,0 +1,162 @@
+/** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
+
+import { type Entity, toJson } from "@touchmark/client";
+import {
+  type AnyTask,
+  currencyOfRecord,
+  type Entries,
+  performTask,
+  type TaskReport,
+  recordFieldOf,
+  viewerOf,
+  WorkflowClient,
+} from "@touchmark/tasks";
+import type { ComponentChildren } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { useClient, useMe } from "../account/account.ts";
+import { useAction } from "../account/action.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { Button, type ButtonStyle } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { Form, RadioGroup } from "../ui/forms/fields.tsx";
+import { type TaskFieldsOptions, useTaskFields } from "./task-fields.tsx";
+
+export interface StartOptions {
+  /** Supplies the values that users do not enter, such as a new key. */
+  readonly provide?: ((client: WorkflowClient) => object | Promise<object>) | undefined;
+  readonly onDone?: ((report: TaskReport) => void) | undefined;
+}
+
+/** Returns the function that starts a task. The action dialog shows its review, its progress and any error. */
+export function useStartTask(): (task: AnyTask, entries: Entries, options?: StartOptions) => Promise<void> {
+  const start = useAction();
+  return (task, entries, { provide, onDone } = {}) =>
+    start({
+      title: task.title,
+      run: async (client) => (await performTask(client, task, entries, await provide?.(client))).report,
+      success: (report) => report.message,
+      onDone,
+    });
+}
+
+interface TaskProps extends TaskFieldsOptions, StartOptions {
+  readonly task: AnyTask;
+}
+
+/** The default form of a task. With `onCancel`, it has the buttons of a dialog. */
+export function TaskForm(
+  props: TaskProps & { readonly onCancel?: () => void; readonly children?: ComponentChildren },
+) {
+  const { task, onCancel, children } = props;
+  const [fields, start] = [useTaskFields(task, props), useStartTask()];
+  return (
+    <Form onSubmit={() => start(task, fields.entries, props)}>
+      {children}
+      {fields.renderRest()}
+      <div class={onCancel && "dialog-actions"}>
+        {onCancel && <Button onClick={onCancel}>Cancel</Button>}
+        <Button submit variant="primary">
+          {onCancel ? "Continue" : task.title}
+        </Button>
+      </div>
+    </Form>
+  );
+}
+
+interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
+  /** With several tasks, the form lets the user choose one, and the children are the button's text. */
+  readonly task: AnyTask | readonly [AnyTask, ...AnyTask[]];
+}
+
+/** Opens the task's form in a dialog, or starts the task if the page has fixed all of its fields. */
+export function TaskButton({ task: offered, children, ...props }: TaskButtonProps) {
+  const tasks = "name" in offered ? ([offered] as const) : offered;
+  const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
+  const [{ fixed = {} }, [first], open] = [props, tasks, tasks.find((it) => it.name === openName)];
+  const hasForm = Object.entries(first.input).some(
+    ([name, it]) => !(name in fixed) && it.kind.control.kind !== "provided",
+  );
+  const close = () => setOpenName(undefined);
+  const onDone = (report: TaskReport): void => {
+    close();
+    props.onDone?.(report);
+  };
+  const options = tasks.map((it) => ({ value: it.name, label: it.title, hint: `${it.summary}.` }));
+  return (
+    <>
+      <Button
+        {...props}
+        onClick={() => (hasForm || tasks.length > 1 ? setOpenName(first.name) : start(first, fixed, props))}
+      >
+        {children ?? first.title}
+      </Button>
+      {open && (
+        <Dialog title={open.title} onClose={close}>
+          <TaskForm {...props} task={open} onDone={onDone} onCancel={close}>
+            {tasks.length > 1 ? (
+              <RadioGroup label="Purpose" options={options} value={open.name} onChange={setOpenName} />
+            ) : (
+              <p class="muted">{open.summary}.</p>
+            )}
+          </TaskForm>
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+interface RecordTasksProps<K, V> extends StartOptions {
+  /** The candidates, usually `tasksIn(DOMAIN)` of one or more domains. */
+  readonly tasks: readonly AnyTask[];
+  readonly entity: Entity<K, V>;
+  readonly id: K;
+  readonly record: V;
+  readonly small?: boolean;
+  /** The tasks whose buttons are emphasised. */
+  readonly primary?: readonly AnyTask[];
+}
+
+/** A button for each task that the viewer can run on a record. */
+export function RecordTasks<K, V>({
+  tasks,
+  entity,
+  id,
+  record,
+  primary = [],
+  ...props
+}: RecordTasksProps<K, V>) {
+  const [client, me, idText] = [useClient(), useMe(), `${toJson(entity.key, id)}`];
+  // The page reads its record again after each block. The buttons stay while their tasks are checked again.
+  const latest = useRef(record);
+  latest.current = record;
+  const read = async () => {
+    if (me === undefined || !(id instanceof Uint8Array)) return [];
+    const viewer = await viewerOf(client);
+    const fitting = tasks.map(async (task) => {
+      const field = recordFieldOf(task);
+      const fits =
+        field?.control.entity.name === entity.name && (await field.control.fits(latest.current, viewer, id));
+      return fits ? [{ task, fixed: { [field.name]: idText } }] : [];
+    });
+    return (await Promise.all(fitting)).flat();
+  };
+  const load = useLoad(read, [client, idText]);
+  useEffect(load.reload, [record]);
+  const available = valueOfLoad(load) ?? [];
+  return (
+    <>
+      {available
+        .toSorted((a, b) => Number(primary.includes(b.task)) - Number(primary.includes(a.task)))
+        .map(({ task, fixed }) => (
+          <TaskButton
+            {...props}
+            key={task.name}
+            task={task}
+            fixed={fixed}
+            currency={currencyOfRecord(record)}
+            variant={primary.includes(task) ? "primary" : undefined}
+          />
+        ))}
+    </>
+  );
+}

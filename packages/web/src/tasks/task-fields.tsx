@@ -1,0 +1,129 @@
+/** Renders the fields of a task. */
+import { type AnyField, type AnyTask, applies, type Entries, type Entry } from "@touchmark/tasks";
+import type { ComponentChildren } from "preact";
+import { useId, useState } from "preact/hooks";
+import { valueOfLoad } from "../network/use-load.ts";
+import { useCurrencyCodes } from "../records/currencies.ts";
+import { fileInputOf } from "../records/file-input.ts";
+import { ParticipantField } from "../records/participant-field.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
+import { Checkbox, FileField, Select, TextArea, TextField } from "../ui/forms/fields.tsx";
+import { capitalize } from "../ui/text.ts";
+import { RecordField } from "./record-field.tsx";
+
+interface ControlProps {
+  readonly field: AnyField;
+  readonly entries: readonly Entry[];
+  readonly onChange: (entries: readonly Entry[]) => void;
+  /** The currency of the amounts, if the page knows it. */
+  readonly currency: string | undefined;
+}
+
+function hintOf({ kind: { control }, options: { hint, isList } }: AnyField): string {
+  const notes = [
+    hint,
+    isList && control.kind !== "file" && control.kind !== "choice" && "Write one on each line",
+    control.kind === "duration" && "For example 14d, 12h or 30m",
+  ];
+  return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");
+}
+
+function ChoiceList({ field, entries, onChange, choices }: ControlProps & { readonly choices: readonly string[] }) {
+  const id = useId();
+  return (
+    <fieldset class="stack-tight" aria-describedby={id}>
+      <legend>{field.options.label}</legend>
+      {choices.map((it) => (
+        <Checkbox
+          label={capitalize(it)}
+          value={entries.includes(it)}
+          onChange={(isSet) => onChange(choices.filter((other) => (other === it ? isSet : entries.includes(other))))}
+        />
+      ))}
+      <p id={id} class="muted small">
+        {hintOf(field)}
+      </p>
+    </fieldset>
+  );
+}
+
+function FieldControl(props: ControlProps) {
+  const { field, entries, onChange, currency } = props;
+  const { control } = field.kind;
+  const { label, isRequired: required, isList, defaultText = "" } = field.options;
+  const codes = valueOfLoad(useCurrencyCodes()) ?? [];
+  const shared = { label, hint: hintOf(field), required };
+  const value = entries.filter((it) => typeof it === "string").join("\n");
+  const text = { ...shared, value, onChange: (it: string) => onChange(isList ? it.split("\n") : [it]) };
+  const select = (words: readonly string[], empty: string) => {
+    const options = words.map((it) => ({ value: it, label: capitalize(it) }));
+    const all = defaultText === "" ? [{ value: "", label: empty }, ...options] : options;
+    return <Select {...text} value={value || defaultText} options={all} />;
+  };
+  if (control.kind === "provided") return null;
+  if (control.kind === "file") {
+    const accept = control.accept === undefined ? {} : { accept: control.accept };
+    return <FileField {...shared} {...accept} multiple={!!isList} onChange={(it) => onChange(it.map(fileInputOf))} />;
+  }
+  if (control.kind === "flag")
+    return <Checkbox {...shared} value={value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />;
+  if (control.kind === "choice")
+    return isList ? <ChoiceList {...props} choices={control.choices} /> : select(control.choices, required ? "Choose one" : "Not set");
+  if (control.kind === "currency") return codes.length > 1 ? select(codes, "Automatic") : null;
+  if (isList || control.kind === "paragraph") return <TextArea {...text} />;
+  if (control.kind === "participant") return <ParticipantField {...text} {...(control.role && { withRole: control.role })} />;
+  if (control.kind === "record") return <RecordField {...text} control={control} />;
+  if (control.kind !== "money")
+    return <TextField {...text} example={defaultText} {...(control.kind === "number" && { inputMode: "numeric" })} />;
+  const unit = currency ?? (codes.length === 1 ? codes[0] : undefined) ?? "";
+  return <TextField {...text} example={defaultText} inputMode="decimal" unit={unit} />;
+}
+
+export interface TaskFieldsOptions {
+  /** The entries that the page fixes, such as the id of its record. The form does not show these fields. */
+  readonly fixed?: Entries | undefined;
+  /** The entries that the form starts with. */
+  readonly initial?: Entries | undefined;
+  readonly currency?: string | undefined;
+}
+
+export interface TaskFields {
+  /** Pass these to `performTask`. */
+  readonly entries: Entries;
+  set(name: string, value: Entry | readonly Entry[]): void;
+  /** The controls of these fields, for a page that arranges them itself. */
+  render(...names: readonly string[]): ComponentChildren;
+  /** The controls of all other fields, with their sections collapsed. */
+  renderRest(...except: readonly string[]): ComponentChildren;
+}
+
+/** Holds the entries of a task's form. */
+export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currency }: TaskFieldsOptions = {}): TaskFields {
+  const [entered, setEntered] = useState(initial);
+  const all = { ...entered, ...fixed };
+  const names = Object.keys(task.input).filter((it) => applies(task.input, it, all));
+  const listOf = (name: string): readonly Entry[] => [all[name] ?? []].flat();
+  const set: TaskFields["set"] = (name, value) => setEntered((before) => ({ ...before, [name]: value }));
+  const [chosen] = listOf("currency");
+  const unit = typeof chosen === "string" && chosen !== "" ? chosen : currency;
+  const render = (...shown: readonly string[]) =>
+    shown.map((name) => {
+      const field = task.input[name];
+      if (field === undefined || !names.includes(name) || name in fixed) return null;
+      return <FieldControl key={name} field={field} entries={listOf(name)} currency={unit} onChange={(it) => set(name, it)} />;
+    });
+  const renderRest = (...except: readonly string[]) => {
+    const rest = names.filter((it) => !except.includes(it) && !(it in fixed));
+    return [...Map.groupBy(rest, (it) => task.input[it]?.options.section)].map(([section, members]) =>
+      section === undefined ? (
+        render(...members)
+      ) : (
+        <Disclosure key={section} summary={section} keepsContent>
+          <div class="stack disclosed">{render(...members)}</div>
+        </Disclosure>
+      ),
+    );
+  };
+  const trimmed = (name: string) => listOf(name).map((it) => (typeof it === "string" ? it.trim() : it));
+  return { entries: Object.fromEntries(names.map((it) => [it, trimmed(it)])), set, render, renderRest };
+}

@@ -1,0 +1,79 @@
+/** A maker's assembly orders that are in production, with the state of their parts. */
+
+import { equalBytes, idToText, orders } from "@touchmark/client";
+import { findMine, type WorkflowClient } from "@touchmark/tasks";
+import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/trade";
+import { Boxes } from "lucide-preact";
+import { useClient } from "../account/account.ts";
+import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { ParticipantName } from "../records/links.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Page } from "../ui/page.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { Time } from "../ui/time.tsx";
+import { OrderParts } from "./order-parts.tsx";
+
+async function readAssemblyOrders(client: WorkflowClient) {
+  const found = await findMine(
+    client,
+    orders,
+    (it, me) => it.hasBill === true && isInProduction(it) && equalBytes(it.terms.maker, me),
+  );
+  return await Promise.all(
+    found
+      .toSorted((a, b) => Number(a.record.terms.dueAt - b.record.terms.dueAt))
+      .map(async (it) => ({
+        ...it,
+        title: await describeGoods(client, it.record.terms),
+        parts: await readOrderParts(client, it),
+      })),
+  );
+}
+
+function AssemblyOrders() {
+  const client = useClient();
+  const load = useLoad(() => readAssemblyOrders(client), [client], { live: true });
+  const none = (
+    <Card>
+      <Empty icon={Boxes} title="You have no assemblies in production">
+        An order appears here once you accept it, if its design has a bill of materials.
+      </Empty>
+    </Card>
+  );
+  return (
+    <Loaded load={load}>
+      {(all) =>
+        all.length === 0
+          ? none
+          : all.map(({ id, record: { terms }, title, parts }) => (
+              <Card
+                key={idToText("ordr", id)}
+                title={title}
+                description={
+                  <>
+                    For <ParticipantName id={terms.buyer} />, due <Time value={terms.dueAt} />
+                  </>
+                }
+                actions={
+                  <ButtonLink small href={`/orders/${idToText("ordr", id)}`}>
+                    Open the order
+                  </ButtonLink>
+                }
+              >
+                <OrderParts order={id} parts={parts} canSource />
+              </Card>
+            ))
+      }
+    </Loaded>
+  );
+}
+
+export function AssembliesPage() {
+  return (
+    <Page title="Assemblies" description="The parts that your orders need, and where they come from.">
+      <SignedIn to="see your assemblies">{() => <AssemblyOrders />}</SignedIn>
+    </Page>
+  );
+}

@@ -1,0 +1,154 @@
+/** N-162: challenges a seal's chip, and shows the result on the passport. */
+
+import {
+  bytesToHex,
+  equalBytes,
+  type Id,
+  InputError,
+  idToText,
+  publicSeals,
+  publicUnits,
+} from "@touchmark/client";
+import { checkSeal, type WorkflowClient } from "@touchmark/tasks";
+import { Nfc } from "lucide-preact";
+import { useRoute } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { SignedIn } from "../account/signed-in.tsx";
+import { openPage } from "../network/address.ts";
+import { isDevnet } from "../network/devnet.ts";
+import { saveOwnScan } from "../network/own-scan.ts";
+import { tapInAddress } from "../network/tap-address.ts";
+import { useLoad } from "../network/use-load.ts";
+import { DesignImage } from "../records/design-image.tsx";
+import { parseId } from "../records/ids.ts";
+import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { LoadChips } from "./chip-controls.tsx";
+import { chipsInReach } from "./chips.ts";
+import { PassportLink, SealBadge } from "./labels.tsx";
+import { TagActions } from "./tag-actions.tsx";
+import "../production/production.css";
+
+async function readSubject(client: WorkflowClient, id: Id<"seal">) {
+  const seal = await client.get(publicSeals, id);
+  const unit = seal?.unit && (await client.get(publicUnits, seal.unit));
+  if (seal?.unit === undefined || unit === undefined)
+    throw new InputError("no product has this seal", "Do not accept the item as genuine.", "NOT_FOUND");
+  const chip = (await chipsInReach()).find((it) => equalBytes(it.uid, seal.uid));
+  return { id, seal, unitId: seal.unit, unit, chip };
+}
+
+type Subject = Awaited<ReturnType<typeof readSubject>>;
+
+export function CheckChipPage() {
+  const text = useRoute().params["seal"];
+  const client = useClient();
+  const load = useLoad(() => readSubject(client, parseId("seal", text)), [client, text], { live: true });
+  return (
+    <Page
+      narrow
+      title="Check the chip"
+      description="Anyone can copy a QR code. Only the seal's chip can show that the item is present."
+    >
+      <Loaded load={load}>
+        {(subject) => (
+          <>
+            <Product {...subject} />
+            {subject.seal.profile === "attested" && tapInAddress() === undefined && (
+              <Notice title="This seal is an NFC tag">
+                To check it, hold your phone to the tag and open its link. You need no app and no account.
+              </Notice>
+            )}
+            <SignedIn
+              to={
+                subject.seal.profile === "attested"
+                  ? "activate the seal or confirm receipt"
+                  : "check the chip"
+              }
+            >
+              {() => <Challenge {...subject} />}
+            </SignedIn>
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}
+
+function Product({ seal, unitId, unit }: Subject) {
+  return (
+    <Card>
+      <div class="unit-heading">
+        <DesignImage version={unit.version} />
+        <div>
+          <h2>
+            <DesignTitle version={unit.version} />
+          </h2>
+          <PassportLink unit={unitId} serial={unit.serial} />
+        </div>
+      </div>
+      <Details
+        items={[
+          ["Maker", <ParticipantLink id={unit.maker} />],
+          ["Seal", <SealBadge status={seal.status} />],
+          ["Chip", <code>{bytesToHex(seal.uid)}</code>],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function Challenge({ id, seal, unitId, chip }: Subject) {
+  if (seal.profile === "attested" && (seal.status === "ACTIVE" || seal.status === "BOUND"))
+    return <TagActions seal={id} unit={unitId} status={seal.status} />;
+  if (seal.status !== "ACTIVE")
+    return (
+      <Notice tone="danger" title="This seal is not active, so its chip cannot be checked">
+        Do not accept the item as genuine. <a href={`/p/${idToText("seal", id)}`}>The passport says why.</a>
+      </Notice>
+    );
+  if (chip === undefined)
+    return (
+      <Card
+        title="Load the chip"
+        description="Load the chip file that came with the item. If no file matches the chip above, do not accept the item as genuine."
+      >
+        <div>
+          <LoadChips isPrimary />
+        </div>
+      </Card>
+    );
+  return (
+    <Card
+      title="The chip is available"
+      description="The ledger verifies the chip's answer, and adds your check to the unit's history."
+    >
+      <Notice>
+        This is a software chip.{" "}
+        {isDevnet()
+          ? "On the devnet, every participant can use it."
+          : "The check shows that you hold its file, not the item itself."}
+      </Notice>
+      <div>
+        <ActionButton
+          variant="primary"
+          icon={Nfc}
+          title="Check the chip"
+          success="Opening the result"
+          run={(client) => checkSeal(client, { seal: id, chip })}
+          onDone={(result) => {
+            saveOwnScan(id, result);
+            openPage(`/p/${idToText("seal", id)}`);
+          }}
+        >
+          Check the chip
+        </ActionButton>
+      </div>
+    </Card>
+  );
+}

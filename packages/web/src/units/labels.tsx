@@ -1,0 +1,103 @@
+/** How machines, jobs, inspections, seals and quantities appear. */
+
+import {
+  formatMeasurement,
+  type Id,
+  idToText,
+  type Job,
+  type Machine,
+  type PublicUnit,
+  parseMeasurement,
+  publicMachines,
+  shortId,
+} from "@touchmark/client";
+import { type Found, type UnitSeal } from "@touchmark/tasks";
+import type { ComponentChildren } from "preact";
+import { valueOfLoad } from "../network/use-load.ts";
+import { useCached } from "../records/cache.ts";
+import { Money } from "../records/money.tsx";
+import { Badge, type Tone } from "../ui/badge.tsx";
+import { LoadingText } from "../ui/states.tsx";
+
+type Labels<Key extends string> = Readonly<Record<Key, readonly [string, Tone]>>;
+
+const JOB_LABELS: Labels<Job["status"]> = {
+  OPEN: ["Not started", "warning"],
+  RUNNING: ["Running", "info"],
+  COMPLETED: ["Completed", "success"],
+  ABORTED: ["Aborted", "neutral"],
+};
+
+const QUALITY_LABELS: Labels<PublicUnit["quality"]> = {
+  NONE: ["Not inspected", "neutral"],
+  PASS: ["Passed", "success"],
+  FAIL: ["Failed", "danger"],
+  CONCESSION: ["Deviation accepted", "warning"],
+};
+
+const SEAL_LABELS: Labels<UnitSeal["record"]["status"]> = {
+  PROVISIONED: ["Blank", "info"],
+  BOUND: ["Not activated", "warning"],
+  ACTIVE: ["Active", "success"],
+  SUSPENDED: ["Suspended", "warning"],
+  SUSPECT: ["Suspected clone", "danger"],
+  TAMPERED: ["Tampered", "danger"],
+  RETIRED: ["Retired", "neutral"],
+};
+
+function badgeFor<Key extends string>(labels: Labels<Key>) {
+  return ({ status }: { readonly status: Key }) => (
+    <Badge tone={labels[status][1]}>{labels[status][0]}</Badge>
+  );
+}
+
+export const JobBadge = badgeFor(JOB_LABELS);
+export const QualityBadge = badgeFor(QUALITY_LABELS);
+export const SealBadge = badgeFor(SEAL_LABELS);
+
+export function MachineName({ id }: { readonly id: Id<"mach"> }) {
+  const machine = useCached(`machine ${idToText("mach", id)}`, (client) => client.get(publicMachines, id));
+  if (machine.status === "loading") return <LoadingText />;
+  return <bdi>{valueOfLoad(machine)?.serial ?? shortId("mach", id)}</bdi>;
+}
+
+export function machineOption({ id, record }: Found<"mach", Machine>) {
+  return { value: idToText("mach", id), label: `${record.serial} (${record.model})` };
+}
+
+export function PassportLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial: string }) {
+  return (
+    <a href={`/p/${idToText("unit", unit)}`} aria-label={`Passport of ${serial}`}>
+      <bdi>{serial}</bdi>
+    </a>
+  );
+}
+
+/** For example "150 g". */
+export function quantityText(value: number, unit: string): string {
+  return formatMeasurement(value, unit).replace(/^(-?[\d.]+)(?=[^\d.])/, "$1\u00a0");
+}
+
+/** The unit in which people write values near this one, such as "mm" for a length stored in micrometres. */
+export function familiarUnit(value: number, unit: string): string {
+  try {
+    return parseMeasurement(formatMeasurement(value, unit)).unit;
+  } catch {
+    // A designer can name any unit, also one that cannot be typed.
+    return unit;
+  }
+}
+
+export function OfferPrice({ price }: { readonly price: { amount: number; currency: string } | undefined }) {
+  return price === undefined ? <>Free</> : <Money {...price} />;
+}
+
+/** A table cell with a value and a smaller note under it. */
+export function TwoLines({ first, second }: Readonly<Record<"first" | "second", ComponentChildren>>) {
+  return (
+    <>
+      <div>{first}</div>
+      <div class="muted small">{second}</div>
+    </>
+  );
+}

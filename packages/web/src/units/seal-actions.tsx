@@ -1,0 +1,82 @@
+/** The actions that need chips. Each asks for the chip files first if some are out of reach. */
+
+import { equalBytes } from "@touchmark/client";
+import { type UnitSeal } from "@touchmark/tasks";
+import { type SealedUnit } from "@touchmark/tasks/production";
+import { attachSeals, findBlankSeals } from "@touchmark/tasks/units";
+import type { ComponentChildren } from "preact";
+import { useClient } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { isDevnet } from "../network/devnet.ts";
+import { useLoad } from "../network/use-load.ts";
+import type { ButtonStyle } from "../ui/button.tsx";
+import { Loaded, LoadingText } from "../ui/states.tsx";
+import { countOf } from "../ui/text.ts";
+import { LoadChips } from "./chip-controls.tsx";
+import { chipsInReach } from "./chips.ts";
+
+/** Where a seal sits on its unit. The CLI has the same default, and can seal other slots. */
+const SLOT = "body";
+
+function MissingChips({ children }: { readonly children: ComponentChildren }) {
+  return (
+    <div class="row">
+      <LoadChips />
+      <span class="muted small">{children}</span>
+    </div>
+  );
+}
+
+export function AttachSeals({
+  units,
+  variant,
+}: Pick<ButtonStyle, "variant"> & { readonly units: readonly SealedUnit[] }) {
+  const client = useClient();
+  const countBlanks = async () => (await findBlankSeals(client, await chipsInReach(), units.length)).length;
+  const blanks = useLoad(countBlanks, [client, units.length], { live: true });
+  const ids = units.map((it) => it.id);
+  return (
+    <Loaded load={blanks} loading={<LoadingText />}>
+      {(count) =>
+        count < units.length ? (
+          <MissingChips>
+            You need {countOf(units.length - count, "more blank seal")} from a seal issuer.
+            {isDevnet() && " On the devnet, act as sealer and issue some in the workshop."}
+          </MissingChips>
+        ) : (
+          <ActionButton
+            variant={variant}
+            title={`Attach ${countOf(units.length, "seal")}`}
+            success="You attached the seals."
+            run={async (it) => attachSeals(it, { units: ids, slot: SLOT, chips: await chipsInReach() })}
+          >
+            Attach seals
+          </ActionButton>
+        )
+      }
+    </Loaded>
+  );
+}
+
+interface WithChipsProps {
+  readonly seals: readonly UnitSeal[];
+  readonly children: ComponentChildren;
+}
+
+/** Renders its content once the chip of every seal is available. */
+export function WithChips({ seals, children }: WithChipsProps) {
+  const chips = useLoad(chipsInReach, [], { live: true });
+  // Verifiers report the responses of an attested chip.
+  const scanned = seals.filter(({ record }) => record.profile !== "attested");
+  return (
+    <Loaded load={chips} loading={<LoadingText />}>
+      {(found) => {
+        const missing = scanned.filter(({ record }) => !found.some((it) => equalBytes(it.uid, record.uid)));
+        if (missing.length === 0) return children;
+        return (
+          <MissingChips>{countOf(missing.length, "chip")} must be loaded before you can scan.</MissingChips>
+        );
+      }}
+    </Loaded>
+  );
+}

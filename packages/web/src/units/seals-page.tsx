@@ -1,0 +1,160 @@
+import { bytesToHex, hexToBytes, publicSeals, publicUnits, sealUids } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { issueSeals } from "@touchmark/tasks/units";
+import { Nfc, Plus } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { type Me, useClient } from "../account/account.ts";
+import { ActionPrompt } from "../account/action-controls.tsx";
+import { isDevnet } from "../network/devnet.ts";
+import { useLoad } from "../network/use-load.ts";
+import { LocalPrompt } from "../production/local-prompt.tsx";
+import { Workshop } from "../production/workshop.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { parseCount } from "../ui/forms/form-input.ts";
+import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { HandOverChip, LoadChips } from "./chip-controls.tsx";
+import { chipNamed, deleteChip, storedChips } from "./chips.ts";
+import { devnetChips } from "./devnet-chips.ts";
+import { PassportLink, SealBadge, TwoLines } from "./labels.tsx";
+
+const ISSUE_COUNT_MAX = 100;
+
+interface Row {
+  readonly uid: Uint8Array;
+  readonly location: "In this browser" | "Handed over" | "On the devnet";
+}
+
+export function SealsPage() {
+  return <Workshop>{(me) => <Seals me={me} />}</Workshop>;
+}
+
+async function listChips(): Promise<readonly Row[]> {
+  const stored = (await storedChips()).map(
+    ({ record, isHandedOver }): Row => ({
+      uid: hexToBytes(record.uid) ?? new Uint8Array(),
+      location: isHandedOver ? "Handed over" : "In this browser",
+    }),
+  );
+  const shared = isDevnet() ? await devnetChips() : [];
+  return [...stored, ...shared.map(({ uid }): Row => ({ uid, location: "On the devnet" }))];
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  {
+    header: "Chip",
+    cell: ({ uid, location }) => <TwoLines first={<code>{bytesToHex(uid)}</code>} second={location} />,
+  },
+  { header: "Seal", cell: ({ uid }) => <SealOfChip uid={uid} /> },
+];
+
+const ACTIONS_COLUMN: Column<Row> = {
+  header: "Actions",
+  number: true,
+  cell: ({ uid, location }) =>
+    location !== "On the devnet" && (
+      <div class="row">
+        <HandOverChip uid={uid} />
+        <LocalPrompt
+          small
+          variant="danger"
+          buttonLabel="Delete"
+          title="Delete the chip"
+          submitLabel="Delete the chip"
+          success="You deleted the chip."
+          run={() => deleteChip(uid)}
+        >
+          <p>Unless someone has the chip's file, its seal can never be scanned again.</p>
+        </LocalPrompt>
+      </div>
+    ),
+};
+
+function Seals({ me }: { readonly me: Me }) {
+  const actions = (
+    <>
+      <LoadChips />
+      {me.roles.includes("sealIssuer") && <IssueSeals />}
+    </>
+  );
+  const description = isDevnet()
+    ? "Software chips simulate the chips in seals. On the devnet, all participants share one stock."
+    : "Software chips simulate the chips in seals. They are lost if you clear this browser's data.";
+  const empty = (
+    <Empty icon={Nfc} title="No seals in stock">
+      Ask a seal issuer for blank seals, and load their chip files here.
+    </Empty>
+  );
+  return (
+    <Card title="Seal stock" description={description} actions={actions}>
+      <Loaded load={useLoad(listChips, [], { live: true })}>
+        {(rows) => (
+          <PagedTable
+            label="Chips"
+            columns={
+              rows.every((it) => it.location === "On the devnet") ? COLUMNS : [...COLUMNS, ACTIONS_COLUMN]
+            }
+            rows={rows}
+            keyOf={(it) => bytesToHex(it.uid)}
+            empty={empty}
+          />
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+async function readSeal(client: WorkflowClient, uid: Uint8Array) {
+  const id = await client.get(sealUids, uid);
+  const seal = id && (await client.get(publicSeals, id));
+  return seal && { ...seal, serial: seal.unit && (await client.get(publicUnits, seal.unit))?.serial };
+}
+
+function SealOfChip({ uid }: Pick<Row, "uid">) {
+  const client = useClient();
+  const seal = useLoad(() => readSeal(client, uid), [client, bytesToHex(uid)], { live: true });
+  return (
+    <Loaded load={seal} loading={<LoadingText />}>
+      {(it) => (
+        <div class="row">
+          {it === undefined ? (
+            <Badge tone="warning">Not a registered seal</Badge>
+          ) : (
+            <SealBadge status={it.status} />
+          )}
+          {it?.unit && <PassportLink unit={it.unit} serial={it.serial ?? ""} />}
+        </div>
+      )}
+    </Loaded>
+  );
+}
+
+function IssueSeals() {
+  const [count, setCount] = useState("10");
+  const run = (client: WorkflowClient) =>
+    issueSeals(client, {
+      chips: { count: parseCount("Number of seals", count, 1, ISSUE_COUNT_MAX), chipNamed },
+    });
+  return (
+    <ActionPrompt
+      icon={Plus}
+      variant="primary"
+      buttonLabel="Issue seals"
+      title="Issue seals"
+      success="You issued the seals."
+      run={run}
+    >
+      <TextField
+        label="Number of seals"
+        hint="This creates software chips and registers them as blank seals."
+        inputMode="numeric"
+        required
+        value={count}
+        onChange={setCount}
+      />
+    </ActionPrompt>
+  );
+}

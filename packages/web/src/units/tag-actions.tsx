@@ -1,0 +1,115 @@
+/** N-614: activates an NFC seal, or confirms its receipt, with a tap. */
+
+import { equalBytes, type Id, idToText, ignoreDenial, orders, units } from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { activateByTap, receiveByTap } from "@touchmark/tasks/units";
+import { Nfc } from "lucide-preact";
+import { useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import { ActionButton } from "../account/action-controls.tsx";
+import { openPage } from "../network/address.ts";
+import { reserveNextTap, tapInAddress } from "../network/tap-address.ts";
+import { useLoad } from "../network/use-load.ts";
+import { Button, ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loaded } from "../ui/states.tsx";
+
+interface TagProps {
+  readonly seal: Id<"seal">;
+  readonly unit: Id<"unit">;
+}
+
+export function TagActions({ status, ...tag }: TagProps & { readonly status: "BOUND" | "ACTIVE" }) {
+  return status === "BOUND" ? <Activation {...tag} /> : <Receipt {...tag} />;
+}
+
+function Activation({ seal }: TagProps) {
+  const url = tapInAddress();
+  if (url === undefined)
+    return <Notice title="This seal is not activated">Tap the tag, and choose Activate the seal.</Notice>;
+  return (
+    <Card title="Activate the seal" description="Confirm that the tag that you tapped is on this unit.">
+      <div>
+        <ActionButton
+          variant="primary"
+          icon={Nfc}
+          title="Activate the seal"
+          success="Activated the seal"
+          run={(client) => activateByTap(client, { seal, url })}
+          onDone={() => openPage(`/p/${idToText("seal", seal)}`)}
+        >
+          Activate the seal
+        </ActionButton>
+      </div>
+    </Card>
+  );
+}
+
+/** The order under which the signed-in participant is receiving the unit. */
+async function readArrival(client: WorkflowClient, unit: Id<"unit">) {
+  const id = (await client.get(units, unit).catch(ignoreDenial))?.order;
+  const order = id && (await client.get(orders, id).catch(ignoreDenial));
+  const isArriving = order?.status === "SHIPPED" || order?.status === "DELIVERED";
+  if (id === undefined || !isArriving || !equalBytes(order.terms.buyer, await client.me()))
+    return { href: undefined, isAccepted: false };
+  return {
+    href: `/orders/${idToText("ordr", id)}`,
+    isAccepted: order.received.some((it) => equalBytes(it, unit)),
+  };
+}
+
+function Receipt({ seal, unit }: TagProps) {
+  const client = useClient();
+  const load = useLoad(() => readArrival(client, unit), [client, idToText("unit", unit)], { live: true });
+  return (
+    <Loaded load={load}>
+      {({ href, isAccepted }) => {
+        if (href === undefined) return <Notice>You have no receipt to confirm for this unit.</Notice>;
+        if (isAccepted) return <ReceiptTap seal={seal} orderHref={href} />;
+        return (
+          <Card
+            title="Take custody first"
+            description="Check the tag with a tap. Then take custody only on the order's page, and return here."
+          >
+            <div>
+              <ButtonLink href={href}>Open the order</ButtonLink>
+            </div>
+          </Card>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function ReceiptTap({ seal, orderHref }: { readonly seal: Id<"seal">; readonly orderHref: string }) {
+  const url = tapInAddress();
+  const [isWaiting, setWaiting] = useState(false);
+  const reserve = (): void => {
+    reserveNextTap(seal);
+    setWaiting(true);
+  };
+  return (
+    <Card
+      title="Confirm receipt"
+      description="The payment is released once you have tapped every seal of the order."
+    >
+      {isWaiting && <Notice title="Tap the tag now">Open its link in this browser.</Notice>}
+      <div class="row">
+        {url !== undefined && !isWaiting && (
+          <ActionButton
+            variant="primary"
+            icon={Nfc}
+            title="Confirm receipt"
+            success="Confirmed receipt"
+            run={(client) => receiveByTap(client, { seal, url })}
+            onDone={() => openPage(orderHref)}
+          >
+            Confirm receipt
+          </ActionButton>
+        )}
+        <Button onClick={reserve}>Use my next tap</Button>
+      </div>
+    </Card>
+  );
+}

@@ -1,0 +1,83 @@
+import {
+  advances,
+  fileRequests,
+  type InboxAction,
+  type InboxItem,
+  idToText,
+  receivables,
+  rewardClaims,
+  units,
+} from "@touchmark/client";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { cached } from "../records/cache.ts";
+import { parseId } from "../records/ids.ts";
+
+/** `ID` stands for the record's id. Actions on orders and RFQs link to their record's page. */
+const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
+  "invoice.pay": "/invoices/ID",
+  "job.start": "/workshop/jobs",
+  "job.finish": "/workshop/jobs",
+  "lot.accept": "/workshop/materials",
+  "machine.accept": "/workshop",
+  "unit.accept": "/units",
+  "unit.replace": "/units",
+  "unit.service": "/maintenance/ID",
+  "unit.lifeLimit": "/maintenance/ID",
+  "unit.inspectDamage": "/maintenance/ID",
+  "unit.certifyUsage": "/maintenance/ID",
+  "core.return": "/warranties/cores",
+  "core.review": "/warranties/cores",
+  "core.rule": "/warranties/cores",
+  "warranty.answer": "/warranties",
+  "warranty.review": "/warranties",
+  "warranty.rule": "/warranties",
+  "unit.recalled": "/units",
+  "unit.partRecalled": "/units",
+  "contest.appeal": "/designs/ID",
+  "file.answer": "/files/ID",
+  "file.rekey": "/files",
+  "recall.extend": "/recalls/ID",
+  "participant.verify": "/registrar",
+  "proposal.vote": "/governance/ID",
+  "proposal.memberVote": "/governance/ID",
+};
+
+/** By the kind of the record whose arbiter is drawn. */
+const CASE_PAGES: Readonly<Record<string, string>> = {
+  vers: "/designs/ID",
+  core: "/warranties/cores",
+  wclm: "/warranties",
+};
+
+/** The page on which an item can be resolved. Undefined if that is the record's own page. */
+export async function inboxLink(
+  client: WorkflowClient,
+  { action, record }: InboxItem,
+): Promise<string | undefined> {
+  if (action.startsWith("order.")) return `/orders/${record}`;
+  if (action.startsWith("rfq.")) return `/rfqs/${record}`;
+  if (action.startsWith("contract.")) return `/contracts/${record}`;
+  if (action === "arbiter.reject" && record.startsWith("freq1")) {
+    const read = () => client.require(fileRequests, parseId("freq", record));
+    return `/files/${idToText("file", (await cached(client, `request ${record}`, read)).file)}`;
+  }
+  if (action === "arbiter.reject")
+    return CASE_PAGES[record.slice(0, record.indexOf("1"))]?.replace("ID", record);
+  if (action === "reward.decide") {
+    const read = () => client.require(rewardClaims, parseId("rwcl", record));
+    return `/rewards/${idToText("rwrd", (await cached(client, `claim ${record}`, read)).reward)}`;
+  }
+  if (action.startsWith("receivable.")) {
+    const read = () => client.require(receivables, parseId("rcv", record));
+    return `/invoices/${idToText("inv", (await cached(client, `receivable ${record}`, read)).invoice)}`;
+  }
+  if (action.startsWith("advance.")) {
+    const read = () => client.require(advances, parseId("advn", record));
+    return `/orders/${idToText("ordr", (await cached(client, `advance ${record}`, read)).order)}`;
+  }
+  if (action !== "unit.replace") return PAGES[action]?.replace("ID", record);
+  const unit = await cached(client, `unit of order ${record}`, () =>
+    client.get(units, parseId("unit", record)),
+  );
+  return unit?.order && `/orders/${idToText("ordr", unit.order)}`;
+}

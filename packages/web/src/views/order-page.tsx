@@ -1,0 +1,164 @@
+import { finalDeadline, idToText, orderTotal, shortId } from "@touchmark/client";
+import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
+import { useRoute } from "preact-iso";
+import { useClient, useMe } from "../account/account.ts";
+import { OrderExport, OrderFinance } from "../finance/order-finance.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { ProductionPanel } from "../production/production-panel.tsx";
+import { DesignImage } from "../records/design-image.tsx";
+import { parseId } from "../records/ids.ts";
+import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
+import { OrderDocuments } from "../trade/order-documents.tsx";
+import { NextStep } from "../trade/order-next-step.tsx";
+import { OrderParts } from "../trade/order-parts.tsx";
+import { PendingDecisions, ProposeChange } from "../trade/order-proposals.tsx";
+import { OrderBadge, OrderSteps } from "../trade/order-status.tsx";
+import { OrderTimeline } from "../trade/order-timeline.tsx";
+import { type OrderView, readOrderView } from "../trade/order-view.ts";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+
+const BACK = { href: "/orders", label: "Orders" };
+
+function Payment({ view }: { readonly view: OrderView }) {
+  const { order, outcome, payouts, payoutNotes, ruling } = view;
+  // A ruling replaces the agreed split, and its own card lists the amounts.
+  if (ruling !== undefined) return null;
+  const { currency, arbiterFee, bond } = order.terms;
+  const isOpen = outcome === undefined;
+  return (
+    <Card
+      title={isOpen ? "Agreed payment" : "Paid out"}
+      description={
+        isOpen
+          ? "Who receives what if every unit is delivered on time."
+          : "What each party received for this order in total."
+      }
+    >
+      <dl class="amounts">
+        <PayoutRows payouts={payouts} currency={currency} />
+        <AmountRow isTotal label="Total" amount={payoutTotal(payouts)} currency={currency} />
+        {isOpen && (
+          <AmountRow
+            label="Arbiter reserve"
+            note="held from the buyer"
+            amount={arbiterFee}
+            currency={currency}
+          />
+        )}
+        {order.bond && (
+          <AmountRow label="Bond" note="held from the maker" amount={bond} currency={currency} />
+        )}
+      </dl>
+      {outcome?.kind === "settled" && <Notes notes={payoutNotes} />}
+    </Card>
+  );
+}
+
+function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: OrderView }) {
+  const { terms } = order;
+  const { currency } = terms;
+  const parties = ORDER_PARTIES.map((name) => {
+    const party = terms[name];
+    // An inspector or carrier does not sign the order.
+    const label = name === "inspector" || name === "carrier" ? `Requested ${name}` : humanize(name);
+    return [label, party && <ParticipantLink id={party} />] as const;
+  });
+  return (
+    <Card title="Details">
+      <div class="goods">
+        <DesignImage version={terms.version} />
+        <DesignLink version={terms.version} />
+      </div>
+      <Details
+        items={[
+          ["Quantity", terms.qty],
+          ["Price per unit", <Money amount={terms.unitPrice} currency={currency} />],
+          ["Agreed total", <Money amount={orderTotal(terms)} currency={currency} />],
+          ["Due", <Time value={terms.dueAt} />],
+          ["Final deadline", <Time value={finalDeadline(terms)} />],
+          ...parties,
+          [
+            "Parts for",
+            order.parent && viewer === "buyer" && (
+              <a href={`/orders/${idToText("ordr", order.parent)}`}>{shortId("ordr", order.parent)}</a>
+            ),
+          ],
+          ["Id", <Copyable text={idToText("ordr", id)} shown={shortId("ordr", id)} />],
+        ]}
+      />
+    </Card>
+  );
+}
+
+function LoadedOrder({ view }: { readonly view: OrderView }) {
+  const { id, order, title, termNotes } = view;
+  const description = (
+    <>
+      Ordered by <ParticipantName id={order.terms.buyer} /> from <ParticipantName id={order.terms.maker} /> on{" "}
+      <Time value={order.placedAt} />
+    </>
+  );
+  return (
+    <Page
+      title={title}
+      badge={<OrderBadge status={order.status} />}
+      description={description}
+      back={BACK}
+      actions={<ProposeChange view={view} />}
+    >
+      <div class="with-aside">
+        <div class="stack">
+          <Card>
+            <OrderSteps order={order} />
+            <NextStep view={view} />
+          </Card>
+          <PendingDecisions view={view} />
+          {order.committedAt !== undefined && <ProductionPanel order={id} />}
+          {view.parts.length > 0 && (
+            <Card title="Parts" description="The order ships only when each unit has its parts.">
+              <OrderParts
+                order={id}
+                parts={view.parts}
+                canSource={view.party === "maker" && isInProduction(order)}
+              />
+            </Card>
+          )}
+          <Payment view={view} />
+          <OrderFinance id={id} page={view} />
+          <OrderExport id={id} page={view} />
+          <OrderDocuments view={view} />
+        </div>
+        <div class="stack">
+          <OrderDetails view={view} />
+          <OrderTimeline view={view} />
+          <Card title="Terms">
+            <Notes notes={termNotes} />
+          </Card>
+        </div>
+      </div>
+    </Page>
+  );
+}
+
+export function OrderPage() {
+  const { params } = useRoute();
+  const client = useClient();
+  const me = useMe();
+  const view = useLoad(() => readOrderView(client, parseId("ordr", params["order"]), me?.id), [client], {
+    live: true,
+  });
+  if (view.status === "done") return <LoadedOrder view={view.value} />;
+  return (
+    <Page title="Order" back={BACK}>
+      <Loaded load={view}>{() => null}</Loaded>
+    </Page>
+  );
+}

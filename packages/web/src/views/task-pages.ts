@@ -1,0 +1,2 @@
+/** The pages of the tasks that need a value from the browser, such as a new key, and so have no default form. */
+export const TASK_PAGES: Readonly<Record<string, string>> = {};

@@ -1,0 +1,104 @@
+/** Every task, with its default form. */
+import { InputError } from "@touchmark/client";
+import type { AnyTask, TaskReport } from "@touchmark/tasks";
+import { DOMAINS, findTask } from "@touchmark/tasks/domains";
+import { useState } from "preact/hooks";
+import { useRoute } from "preact-iso";
+import { SignedIn } from "../account/signed-in.tsx";
+import { useLoad } from "../network/use-load.ts";
+import { recordHref } from "../tasks/suggestions.tsx";
+import { TaskForm } from "../tasks/task-controls.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
+import { TASK_PAGES } from "./task-pages.ts";
+
+const BACK = { href: "/tasks", label: "All tasks" };
+
+function readDomains() {
+  return Promise.all(Object.values(DOMAINS).map(async ({ title, load }) => ({ title, tasks: await load() })));
+}
+
+function TaskList({ title, tasks }: { readonly title: string; readonly tasks: readonly AnyTask[] }) {
+  if (tasks.length === 0) return null;
+  return (
+    <Card title={title}>
+      <ul class="items">
+        {tasks
+          .toSorted((a, b) => a.name.localeCompare(b.name))
+          .map((it) => (
+            <li key={it.name}>
+              <a href={TASK_PAGES[it.name] ?? `/tasks/${it.name}`}>{it.title}</a>
+              <p class="muted small">{it.summary}.</p>
+            </li>
+          ))}
+      </ul>
+    </Card>
+  );
+}
+
+export function TasksPage() {
+  const [[search, setSearch], load] = [useState(""), useLoad(readDomains, [])];
+  const words = search.toLowerCase().split(" ");
+  const matches = (it: AnyTask) => words.every((word) => `${it.name} ${it.title} ${it.summary}`.toLowerCase().includes(word));
+  return (
+    <Page title="All tasks" description="Everything that a participant can do on this network." narrow>
+      <TextField label="Search tasks" type="search" value={search} onChange={setSearch} />
+      <Loaded load={load}>
+        {(domains) => domains.map((it) => <TaskList key={it.title} title={it.title} tasks={it.tasks.filter(matches)} />)}
+      </Loaded>
+    </Page>
+  );
+}
+
+function ReportView({ report: { message, fields = {} } }: { readonly report: TaskReport }) {
+  const show = (text: string) => (/^[a-z]+1[a-z0-9]{38}$/.test(text) ? <a href={recordHref(text)}>{text}</a> : text);
+  const items = Object.entries(fields).map(
+    ([name, value]) => [capitalize(name), value !== undefined && show(typeof value === "string" ? value : JSON.stringify(value))] as const,
+  );
+  return (
+    <Card>
+      <Notice tone="success">{message}</Notice>
+      <Details items={items} />
+    </Card>
+  );
+}
+
+function LoadedTask({ task }: { readonly task: AnyTask }) {
+  const [{ query }, [report, setReport]] = [useRoute(), useState<TaskReport>()];
+  const page = TASK_PAGES[task.name];
+  const form = () => (
+    <Card>
+      {page === undefined ? (
+        <TaskForm task={task} initial={query} onDone={setReport} />
+      ) : (
+        <a href={page}>This task has its own page.</a>
+      )}
+    </Card>
+  );
+  return (
+    <Page title={task.title} description={`${task.summary}. ${task.details ?? ""}`} back={BACK} narrow>
+      {report === undefined ? <SignedIn to="do this">{form}</SignedIn> : <ReportView report={report} />}
+    </Page>
+  );
+}
+
+export function TaskPage() {
+  const name = useRoute().params["task"] ?? "";
+  const read = async () => {
+    const task = await findTask(name);
+    if (task !== undefined) return task;
+    throw new InputError("there is no task at this address", "Check that you copied the whole link.", "NOT_FOUND");
+  };
+  const load = useLoad(read, [name]);
+  if (load.status === "done") return <LoadedTask task={load.value} />;
+  return (
+    <Page title="Task" back={BACK}>
+      <Loaded load={load}>{() => null}</Loaded>
+    </Page>
+  );
+}
