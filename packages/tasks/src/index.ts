@@ -28,10 +28,11 @@ export * from "./runtime/summary.ts";
 export {
   type AnyTask,
   performTask,
-  type TaskReport,
   recordFieldOf,
   suggest,
+  suggestedEntries,
   type Task,
+  type TaskReport,
   task,
   tasksIn,
 } from "./runtime/task.ts";

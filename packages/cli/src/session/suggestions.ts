@@ -1,6 +1,7 @@
 /** Prints the tasks that the SDK suggests as commands. */
+
 import { InputError, type Suggestion, shortIdText, TransactionError } from "@touchmark/client";
-import { type AnyField, recordFieldOf } from "@touchmark/tasks";
+import { type AnyField, suggestedEntries } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { CliError } from "../terminal/errors.ts";
 
@@ -34,7 +35,10 @@ function wordsOf(name: string, field: AnyField | undefined, value: string | unde
 export async function suggestedCommand({ task: name, record, values = {} }: Suggestion): Promise<string> {
   const task = await findTask(name);
   // In members mode, an arbiter can read only the public part of a seal, and cannot search seals by prefix.
-  const id = record?.startsWith("seal1") || !/^[a-z]+1[a-z0-9]{38}$/.test(record ?? "") ? record : shortIdText(record ?? "");
+  const id =
+    record?.startsWith("seal1") || !/^[a-z]+1[a-z0-9]{38}$/.test(record ?? "")
+      ? record
+      : shortIdText(record ?? "");
   const known = task === undefined ? values : suggestedEntries(task, { task: name, record: id, values });
   const names = new Set([...Object.keys(task?.input ?? {}), ...Object.keys(known)]);
   return [
@@ -46,7 +50,9 @@ export async function suggestedCommand({ task: name, record, values = {} }: Sugg
 
 /** Adds the command that fixes an error to its advice. `cause` is the error that was thrown. */
 export async function withFix(error: CliError, cause: unknown): Promise<CliError> {
-  const fix = [cause, error.cause].find((it) => it instanceof InputError || it instanceof TransactionError)?.fix;
+  const fix = [cause, error.cause].find(
+    (it) => it instanceof InputError || it instanceof TransactionError,
+  )?.fix;
   if (fix === undefined) return error;
   const advice = `${error.advice}\nRun \`touchmark ${await suggestedCommand(fix)}\`.`.trim();
   return new CliError(error.code, error.exit, error.message, advice, error.cause);

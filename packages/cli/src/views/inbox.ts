@@ -1,10 +1,11 @@
 /** Shows what waits for a participant, with the commands that deal with each item. */
+
 import { type InboxItem, readInbox } from "@touchmark/client";
-import { inboxCommands, inboxSummary } from "@touchmark/tasks/views";
+import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
+import { shellQuote, suggestedCommand } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";

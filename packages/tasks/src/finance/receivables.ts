@@ -11,7 +11,7 @@ import { type SummaryLine, WorkflowClient } from "../runtime/client.ts";
 import { type Values, type Viewer } from "../runtime/field.ts";
 import { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
 import { describeInvoice, requireFinancier, requireNoDefault } from "./debts.ts";
 

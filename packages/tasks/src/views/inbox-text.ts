@@ -1,6 +1,9 @@
 /** Each inbox action in words, and what the user can do about it. */
+
 import type { InboxAction, InboxItem } from "@touchmark/client";
-import { shortIdText } from "@touchmark/client";
+import { type Suggestion } from "@touchmark/client";
+import { loadAllTasks } from "../domains.ts";
+import { type AnyTask, recordFieldOf, suggest } from "../runtime/task.ts";
 
 /** The summary, and the commands that show the record. Tasks name the actions that they deal with themselves. */
 const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...commands: string[]]>> = {
@@ -40,7 +43,11 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "unit.partRecalled": ["Find the recalled part in an assembly", "unit.verify"],
   "recall.extend": ["Extend your recall to newer lots and jobs"],
   "unit.service": ["Have a unit serviced", "service.due"],
-  "unit.lifeLimit": ["Replace a unit that is near or past its life limit", "service.due", "service.meter.show"],
+  "unit.lifeLimit": [
+    "Replace a unit that is near or past its life limit",
+    "service.due",
+    "service.meter.show",
+  ],
   "unit.inspectDamage": ["Have a damaged unit inspected"],
   "unit.certifyUsage": ["Have a certifier establish a unit's usage"],
   "seal.rule": ["Rule on a suspect seal"],
@@ -91,10 +98,16 @@ function takesRecord(task: AnyTask, record: string): boolean {
 const REFUSING_VERBS = ["reject", "cancel", "dispute"];
 
 /** What the user can do about an item. Tasks that refuse something come last. */
-export async function inboxSuggestions({ action, record }: Pick<InboxItem, "action" | "record">): Promise<readonly Suggestion[]> {
+export async function inboxSuggestions({
+  action,
+  record,
+}: Pick<InboxItem, "action" | "record">): Promise<readonly Suggestion[]> {
   const [, ...commands] = ACTIONS[action];
-  const rank = ({ name }: AnyTask) => REFUSING_VERBS.findIndex((it) => name.split(".").at(-1)?.startsWith(it));
-  const tasks = (await loadAllTasks()).filter((it) => it.inbox?.includes(action)).toSorted((a, b) => rank(a) - rank(b));
+  const rank = ({ name }: AnyTask) =>
+    REFUSING_VERBS.findIndex((it) => name.split(".").at(-1)?.startsWith(it));
+  const tasks = (await loadAllTasks())
+    .filter((it) => it.inbox?.includes(action))
+    .toSorted((a, b) => rank(a) - rank(b));
   return [
     ...commands.map((it) => suggest(it, record)),
     ...tasks.map((it) => suggest(it.name, takesRecord(it, record) ? record : undefined)),

@@ -1,7 +1,8 @@
 /** Shows the tasks that the SDK suggests as links. */
+
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
+import { suggestedEntries } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
-import { recordFieldOf } from "@touchmark/tasks";
 import { closeAction } from "../account/action.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 
@@ -29,7 +30,9 @@ async function suggestedLink(suggestion: Suggestion) {
   const { task: name, record } = suggestion;
   const task = await findTask(name);
   if (task === undefined)
-    return record !== undefined && name.endsWith(".show") ? { href: recordHref(record), text: "See the details" } : undefined;
+    return record !== undefined && name.endsWith(".show")
+      ? { href: recordHref(record), text: "See the details" }
+      : undefined;
   const query = new URLSearchParams(suggestedEntries(task, suggestion));
   return { href: `/tasks/${name}?${query}`, text: task.title };
 }

@@ -1,6 +1,7 @@
 import { type InboxItem, readInbox } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
-import { inboxCommands, inboxSummary } from "@touchmark/tasks/views";
+import { type AnyTask, type Entries, suggestedEntries, type WorkflowClient } from "@touchmark/tasks";
+import { findTask } from "@touchmark/tasks/domains";
+import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
 import {
   Bell,
   CircleCheck,
@@ -14,8 +15,9 @@ import {
 import { useClient } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
+import { recordHref } from "../tasks/suggestions.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -23,6 +25,7 @@ import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { inboxLink } from "./inbox-links.ts";
+import { TASK_PAGES } from "./task-pages.ts";
 import "../trade/trade.css";
 
 /** By the first word of the action. */
@@ -72,7 +75,9 @@ function Item({ item }: { readonly item: LinkedItem }) {
     <li class="item-row inbox-item">
       <Icon size={18} />
       <div>
-        <strong><a href={href}>{title}</a></strong>
+        <strong>
+          <a href={href}>{title}</a>
+        </strong>
         <p class="muted small">
           {deadline === undefined ? (
             otherwise
