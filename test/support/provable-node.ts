@@ -36,7 +36,9 @@ if (isRejection(genesis)) throw new Error(`invalid test genesis: ${genesis}`);
 
 export const GENESIS_JSON = toJson(genesisSchema, genesis);
 export const NATIVE = { hasher: nativeHasher, verifier: nativeVerifier };
-export const TRUSTED = trustGenesis(GENESIS_JSON, NATIVE);
+// Each test moves the chain past the time of the worker's earlier tests, which can exceed any trust period.
+const { expiry: _, ...withoutExpiry } = trustGenesis(GENESIS_JSON, NATIVE);
+export const TRUSTED: TrustPoint = withoutExpiry;
 /** Retries at once, but lets a response or an abort arrive first. */
 export const NO_DELAY = {
   sleep: () => new Promise<void>((resolve) => setImmediate(resolve)),
