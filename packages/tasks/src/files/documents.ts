@@ -17,7 +17,7 @@ export function textDocument(text: string): FileInput {
 export async function documentDigest(document: FileInput | undefined): Promise<Digest> {
   return document === undefined
     ? portableHasher.sha256(new Uint8Array())
-    : await digestOfSource(document.source);
+    : (document.digest ?? (await digestOfSource(document.source)));
 }
 
 export interface DocumentResult {
@@ -47,22 +47,39 @@ export async function storeDocument(
   return toId("file", id);
 }
 
+type Plan = (digest: Digest) => Promise<DocumentPlan>;
+type Submitted = DocumentResult & { readonly receipt: StepReceipt };
+
 /** Runs `plan`, which checks the request, then stores the document, and then submits the operations. */
-export async function submitWithDocument(
+export function submitWithDocument(
+  client: WorkflowClient,
+  run: Run,
+  document: FileInput | undefined,
+  plan: Plan,
+): Promise<Submitted>;
+export function submitWithDocument(
   client: WorkflowClient,
   name: string,
   input: { readonly document?: FileInput | undefined },
-  plan: (digest: Digest) => Promise<DocumentPlan>,
-): Promise<DocumentResult & { readonly receipt: StepReceipt }> {
-  const { document } = input;
+  plan: Plan,
+): Promise<Submitted>;
+export async function submitWithDocument(
+  client: WorkflowClient,
+  run: Run | string,
+  given: FileInput | { readonly document?: FileInput | undefined } | undefined,
+  plan: Plan,
+): Promise<Submitted> {
+  const document = given === undefined || "source" in given ? given : given.document;
   const digest = await documentDigest(document);
-  return await client.run(name, { ...input, document: digest }, async (run) => {
-    const receipt = await run.submit(name, async () => {
-      const { readers, ops } = await plan(digest);
-      requireValidOps([ops].flat());
-      await storeDocument(client, run, document, readers);
-      return ops;
-    });
-    return { receipt, file: await storeDocument(client, run, document, []) };
+  if (typeof run === "string")
+    return await client.run(run, { ...given, document: digest }, (it) =>
+      submitWithDocument(client, it, document, plan),
+    );
+  const receipt = await run.submit("with document", async () => {
+    const { readers, ops } = await plan(digest);
+    requireValidOps([ops].flat());
+    await storeDocument(client, run, document, readers);
+    return ops;
   });
+  return { receipt, file: await storeDocument(client, run, document, []) };
 }

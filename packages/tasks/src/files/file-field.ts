@@ -1,0 +1,25 @@
+/** The field that names a stored file. */
+import type { Id } from "@touchmark/core";
+import { type FileRecord, files } from "@touchmark/state";
+import { type RecordOptions, record } from "../fields/records.ts";
+import type { Field } from "../runtime/field.ts";
+import { resolveFile } from "./file-names.ts";
+
+interface FileOptions extends Omit<RecordOptions<"file", FileRecord>, "find"> {
+  /** The task's flag that makes a title mean the design's kit. */
+  readonly kit?: Field<boolean, false>;
+  /** Makes a title mean the version that the user is licensed for. */
+  readonly isLicensed?: boolean;
+}
+
+export function fileField({ kit, isLicensed, ...options }: FileOptions = {}): Field<Id<"file">> {
+  return record(files, {
+    hint: "The file's id, a design's title, or the id of a version, kit or order",
+    ...options,
+    async find(text, context) {
+      const isKit = kit && (await context.valueOf(kit));
+      const licensee = isLicensed ? await context.client.me() : undefined;
+      return { id: await resolveFile(context.client, { text, isKit, licensee }) };
+    },
+  });
+}
