@@ -5,6 +5,9 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { type Order, orders, type Terms } from "@touchmark/state";
 import { type Found, participantName, resolve } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { field } from "../fields/field.ts";
+import type { RecordOptions } from "../fields/records.ts";
+import type { Field } from "../runtime/field.ts";
 
 export type OrderParty = keyof Pick<
   Terms,
@@ -150,4 +153,24 @@ export function nextOrderStep(id: Id<"ordr">, order: Order): OrderStep | undefin
     CANCELLED: undefined,
   };
   return steps[order.status];
+}
+
+/** Takes an order to which the viewer can apply the action. `where` adds a condition. */
+export function orderField(
+  action: OrderAction,
+  { where = () => true, ...options }: RecordOptions<"ordr", Order> = {},
+): Field<Id<"ordr">> {
+  return field.record(orders, {
+    ...options,
+    where: (order, viewer, id) =>
+      action.in.includes(order.status) &&
+      action.by.some((it) => viewer.isMe(order.terms[it])) &&
+      where(order, viewer, id),
+    find(text, { client }, fits) {
+      const where = async (order: Order, id: Id<"ordr">) =>
+        isParty(order, await client.me(), action.by) && (await fits(order, id));
+      const that = `with you as its ${action.by.length === ORDER_PARTIES.length ? "party" : partyText(action.by)}`;
+      return resolve(client, orders, text, { where, that });
+    },
+  });
 }
