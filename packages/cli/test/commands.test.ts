@@ -86,7 +86,7 @@ test("N-66 validator replace uses a node's key file", async () => {
     join(user.directory, ".touchmark/keys/node.json"),
     ["--as", "operator", "--for", ACCOUNT],
   ];
-  const signed = await user.run("validator", "replace", file, ...actorFlags, "--dry-run");
+  const signed = await user.run("validator", "replace", file, ...actorFlags, "--sign-only");
   const decoded = await user.runIn({ input: signed.out }, "tx", "decode", "-", "--json");
   const key = (await user.run("key", "show", "node", "--public")).out.trim();
   const proof = expect.stringMatching(/^[0-9a-f]{128}$/);
@@ -121,8 +121,8 @@ describe("operations and transactions", () => {
     const first = await user.run("tx", "send", file, "--json");
     expect(await user.run("tx", "send", file, "--json")).toEqual(first);
     expect((await user.run("pay", "balance", ACCOUNT)).out).toContain("0.09");
-    const dry = await user.run(...PAY, "--dry-run");
-    expect((await user.runIn({ input: dry.out }, "tx", "decode", "-")).out).toContain("isSigned");
+    const unsent = await user.run(...PAY, "--sign-only");
+    expect((await user.runIn({ input: unsent.out }, "tx", "decode", "-")).out).toContain("isSigned");
   });
 
   test("every operation has a command and appears in op list", async () => {

@@ -192,6 +192,7 @@ export {
   type ParameterName,
   type Participant,
   type PlannedMeter,
+  type Preview,
   type Programme,
   type Proposal,
   type PublicUnit,
@@ -485,6 +486,7 @@ export * from "./workflows/design-publish.ts";
 export { mayRemix, type RemixParent, type Royalty } from "./workflows/design-royalties.ts";
 export * from "./workflows/designs.ts";
 export * from "./workflows/documents.ts";
+export { ALREADY_SIGNED, DryRunStop } from "./workflows/dry-run.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./workflows/fetch-file.ts";
 export { type FileRef, fileOwnerOf, mayReadFile } from "./workflows/file-access.ts";
 export * from "./workflows/file-challenges.ts";
@@ -540,6 +542,7 @@ export * from "./workflows/parked-timers.ts";
 export * from "./workflows/participant-keys.ts";
 export * from "./workflows/participants.ts";
 export * from "./workflows/payments.ts";
+export * from "./workflows/preview.ts";
 export * from "./workflows/production-names.ts";
 export * from "./workflows/profiles.ts";
 export * from "./workflows/programmes.ts";

@@ -78,7 +78,7 @@ export interface BuilderOptions<Key extends AsyncSigner = Signer> {
   readonly now?: () => Nanos;
 }
 
-const DEFAULT_VALIDITY = Duration.of(30n * SECOND);
+export const DEFAULT_VALIDITY = Duration.of(30n * SECOND);
 const NANOS_IN_A_MILLISECOND = 1_000_000n;
 
 /** The latest creation time, by chain id. */

@@ -22,6 +22,7 @@ export * from "./engine/module.ts";
 export { type BusinessTime, pausedUpTo, pauses } from "./engine/outages.ts";
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/parked-timers.ts";
 export { nameKey } from "./engine/participant-names.ts";
+export { type Preview, type PreviewRequest, previewOperations } from "./engine/preview.ts";
 export {
   EVENTS_MAX,
   encodeReceipts,
@@ -52,6 +53,7 @@ export {
   versionAt,
   versionSchedule,
   versions,
+  withdrawn,
 } from "./engine/versions.ts";
 export { CHANGES_MAX, ChangeList } from "./merkle/changes.ts";
 export {

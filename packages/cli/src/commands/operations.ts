@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import {
+  ALREADY_SIGNED,
   bytesToHex,
   fingerprintOf,
   HOUR,
@@ -9,6 +10,7 @@ import {
   type OperationText,
   operationTexts,
   opFromTexts,
+  preview,
   SECOND,
   type SignedTransaction,
   submitOnce,
@@ -17,6 +19,7 @@ import {
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../common/accounts.ts";
 import { withCsv } from "../common/csv.ts";
+import { reportDryRun } from "../common/dry-run.ts";
 import { CliError, EXIT, usageError } from "../common/errors.ts";
 import {
   checkName,
@@ -31,6 +34,7 @@ import { Journal } from "../common/journal.ts";
 import { printOutcome, settle } from "../common/outcomes.ts";
 import { printProofOutcome } from "../common/proof-outcome.ts";
 import type { Session, SessionOf } from "../common/session.ts";
+import { withTask } from "../common/task.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../common/transaction-flags.ts";
 import { describeNoun } from "./nouns.ts";
 
@@ -45,7 +49,7 @@ export interface SubmitFlags {
   readonly spread?: string;
   readonly once?: string;
   /** Print the signed transaction instead of sending it. */
-  readonly dryRun?: boolean;
+  readonly signOnly?: boolean;
 }
 
 const ONCE_KEY_MAX = 128;
@@ -87,13 +91,13 @@ export async function signAndSubmit(
   options: SubmitFlags,
   request: string = fingerprintOf([op]),
 ): Promise<void> {
-  const { once, dryRun } = options;
+  const { once, signOnly } = options;
   const [signing, submitOptions] = [parseSigningFlags(options), parseSubmitFlags(session, options)];
   if (once !== undefined) checkName("--once key", once, ONCE_KEY_MAX);
   const sender = await session.publicKey(options.as);
   const chain = options.chain ?? (await session.chainId());
   const sign = (ops: readonly Op[]) => session.sign(ops, { ...signing, chain });
-  if (dryRun === true) {
+  if (signOnly === true) {
     session.out.value("transaction", bytesToHex((await sign([op])).bytes));
     return;
   }
@@ -115,6 +119,14 @@ export async function signAndSubmit(
       "the same request was sent without --once, and its outcome is not known yet",
       "Run the command without --once to learn that outcome. Nothing new was signed.",
     );
+  if (session.isDryRun) {
+    const isResent = (await outbox.get(once ?? fingerprint)) !== undefined;
+    return await withTask(session, {}, async ({ client, out }) => {
+      const from = { sender: hexToBytes(sender) ?? new Uint8Array(), for: signing.for };
+      const result = isResent ? ALREADY_SIGNED : await preview(client, [op], from);
+      reportDryRun(out, session.isJson, { ops: [op], preview: result });
+    });
+  }
   const services = { outbox, submitter: await session.submitter() };
   const outcome = await submitOnce(
     services,

@@ -49,7 +49,7 @@ async function rotate(session: Session, signer: Signer, options: SubmitFlags): P
 async function replaceInChannel(session: Session, channel: string, signer: Signer, options: SubmitFlags) {
   const isRotated = (await (await session.light())?.read(validators, signer.publicKey))?.value !== undefined;
   if (!isRotated) await rotate(session, signer, options);
-  if (options.dryRun === true) return;
+  if (options.signOnly === true || session.isDryRun) return;
   const id = savedChannelId(session, channel);
   const flags = options.as === undefined ? {} : { as: options.as };
   await withTask(session.on(undefined), flags, async (main) => {

@@ -1,6 +1,12 @@
 import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { bytesToHex, type EncryptionKeyPair, type SecretKey } from "@touchmark/client";
+import {
+  bytesToHex,
+  type EncryptionKeyPair,
+  newEncryptionKeyPair,
+  type SecretKey,
+  signerOf,
+} from "@touchmark/client";
 import {
   createDirectory,
   currentEncryptionKey,
@@ -24,6 +30,8 @@ const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";
 export interface KeyStoreOptions {
   readonly home: string;
   readonly passphraseFile: string | undefined;
+  /** Keeps new keys in memory only. */
+  readonly isDryRun?: boolean;
 }
 
 interface WriteOptions {
@@ -35,10 +43,12 @@ export class KeyStore {
   private readonly directory: string;
   private readonly io: Io;
   private readonly passphraseFile: string | undefined;
+  private readonly isDryRun: boolean;
   /** A command can both sign in and sign a transaction, but asks for the passphrase only once. */
   private readonly unlocked = new Map<string, Promise<SecretKey>>();
 
-  constructor(io: Io, { home, passphraseFile }: KeyStoreOptions) {
+  constructor(io: Io, { home, passphraseFile, isDryRun = false }: KeyStoreOptions) {
+    this.isDryRun = isDryRun;
     this.io = io;
     this.directory = join(home, "keys");
     this.passphraseFile = passphraseFile;
@@ -64,7 +74,9 @@ export class KeyStore {
   }
 
   async publicKey(name: string): Promise<string> {
-    return bytesToHex(await readPublicKey(this.path(name)));
+    const path = this.path(name);
+    const unlocked = this.isDryRun ? await this.unlocked.get(path) : undefined;
+    return bytesToHex(unlocked === undefined ? await readPublicKey(path) : signerOf(unlocked).publicKey);
   }
 
   read(name: string): Promise<SecretKey> {
@@ -77,8 +89,9 @@ export class KeyStore {
   }
 
   /** The newest encryption key of a signing key. Creates one if there is none. */
-  encryptionKey(name: string): Promise<EncryptionKeyPair> {
-    return currentEncryptionKey(encryptionKeyPathOf(this.path(name)));
+  async encryptionKey(name: string): Promise<EncryptionKeyPair> {
+    if (this.isDryRun) return (await this.encryptionKeys(name)).at(-1) ?? newEncryptionKeyPair();
+    return await currentEncryptionKey(encryptionKeyPathOf(this.path(name)));
   }
 
   /** Reads a key file outside the store, such as a node's validator key. */
@@ -100,9 +113,11 @@ export class KeyStore {
   async writeFile(path: string, secret: SecretKey, { isPlain }: WriteOptions, label = path): Promise<void> {
     // A devnet's keys protect nothing, so there is no prompt for a passphrase.
     const isTestKey = this.isDevnet && this.configuredPassphrase() === undefined;
-    const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(label);
-    createDirectory(dirname(path));
-    await writeKeyFile(path, secret, passphrase);
+    if (!this.isDryRun) {
+      const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(label);
+      createDirectory(dirname(path));
+      await writeKeyFile(path, secret, passphrase);
+    }
     this.unlocked.set(path, Promise.resolve(secret));
   }
 

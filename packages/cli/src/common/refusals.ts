@@ -20,6 +20,8 @@ type Details = FailureDetails["details"];
 /** If the details name a currency, these are amounts of it. */
 const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
 
+const NOT_SIGNED = "This transaction was not signed, because a preview found the refusal.";
+
 /** `client` turns ids into names and minor units into decimal money. */
 export async function refusalError(error: TransactionError, client: WorkflowClient): Promise<CliError> {
   const { code, message, operation, details, advice } = error;
@@ -34,7 +36,9 @@ export async function refusalError(error: TransactionError, client: WorkflowClie
   const values = Object.entries(readable).map(([name, value]) => `${name}: ${formatTime(value)}`);
   const subject = operation === undefined ? "" : `the ledger refused ${operation}. `;
   const text = `${subject}${message}${values.length === 0 ? "" : ` (${values.join(", ")})`}`;
-  return new CliError(code, EXIT.refused, text, commandAdvice(code, readable) ?? advice);
+  const fix = commandAdvice(code, readable) ?? advice;
+  const isSigned = error.outcome.txid !== undefined;
+  return new CliError(code, EXIT.refused, text, isSigned ? fix : `${fix}\n${NOT_SIGNED}`.trim());
 }
 
 async function isClosedChannel(client: WorkflowClient): Promise<boolean> {

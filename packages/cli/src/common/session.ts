@@ -48,6 +48,8 @@ export interface GlobalOptions {
   readonly readAs?: string;
   /** Not global, but every command that reads from a node has this flag. */
   readonly as?: string;
+  /** Not global, but every command that signs has this flag. */
+  readonly dryRun?: boolean;
 }
 
 const DEFAULT_NODE_URL = "http://127.0.0.1:7702";
@@ -69,6 +71,8 @@ export class Session {
   readonly keys: KeyStore;
   readonly isJson: boolean;
   readonly isCsv: boolean;
+  /** The command must not sign a transaction or change a file. */
+  readonly isDryRun: boolean;
   readonly timeoutMs: number;
   readonly networks: Networks;
   readonly channels: Channels;
@@ -110,7 +114,8 @@ export class Session {
       main?.isCsv === true ? main.out : new Output(this.io, json, csv ? { out: io.out, table } : undefined);
     this.isCsv = csv;
     this.isJson = json;
-    this.keys = main?.keys ?? new KeyStore(io, { home: this.home, passphraseFile });
+    this.isDryRun = options.dryRun === true;
+    this.keys = main?.keys ?? new KeyStore(io, { home: this.home, passphraseFile, isDryRun: this.isDryRun });
     // The variable names main-chain nodes.
     const fromEnv = this.channel === undefined ? io.env["TOUCHMARK_NODE"] : undefined;
     const configured = node ?? fromEnv?.split(",").filter((it) => it !== "") ?? this.network?.nodes ?? [];

@@ -1,10 +1,14 @@
 /** The shared behaviour of task commands, which parse their flags, call a workflow and print its result. */
 
+import { randomUUID } from "node:crypto";
+import { rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
   type Amount,
   type CurrencyFormat,
   DAY,
+  DryRunStop,
   Duration,
   formatDecimal,
   formatMoney,
@@ -22,6 +26,7 @@ import {
 } from "@touchmark/client";
 import { directorySpool, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
 import type { Command } from "commander";
+import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { CliError, EXIT, usageError } from "./errors.ts";
 import { checkName, parseDuration, withExample } from "./flags.ts";
 import { Journal } from "./journal.ts";
@@ -65,6 +70,7 @@ export class Task {
   readonly client: WorkflowClient;
   private readonly flags: TaskFlags;
   private readonly progress: ProgressLine;
+  private readonly spoolDirectory: string;
   private readonly finished = new Set<string>();
 
   constructor(session: Session, flags: TaskFlags, options: Pick<WorkflowOptions, "trusted" | "for">) {
@@ -72,6 +78,9 @@ export class Task {
     this.session = session;
     this.flags = flags;
     this.progress = new ProgressLine(io);
+    this.spoolDirectory = session.isDryRun
+      ? join(tmpdir(), `touchmark-${randomUUID()}`)
+      : join(home, "spool");
     this.client = new WorkflowClient({
       ...options,
       apis,
@@ -86,7 +95,9 @@ export class Task {
         open: (name) => Journal.workflow(journalHome, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),
       },
-      spool: directorySpool(join(home, "spool")),
+      spool: directorySpool(this.spoolDirectory),
+      preview: true,
+      dryRun: session.isDryRun,
       confirm: (summary) => this.confirm(summary),
       onProgress: (progress) => this.progress.show(progress),
       onWarning: (message) => this.warn(message),
@@ -196,6 +207,7 @@ export class Task {
   async close(): Promise<void> {
     const { io, journalHome } = this.session;
     this.progress.clear();
+    if (this.session.isDryRun) rmSync(this.spoolDirectory, { recursive: true, force: true });
     if ((await io.flush()) !== undefined) return;
     for (const name of this.finished) Journal.workflow(journalHome, name).remove();
   }
@@ -205,12 +217,12 @@ export class Task {
   }
 
   private async confirm(summary: Summary): Promise<boolean> {
-    const { io, isJson } = this.session;
+    const { io, isJson, isDryRun } = this.session;
     this.progress.clear();
-    const isAsked = this.flags.yes !== true;
+    const isAsked = this.flags.yes !== true && !isDryRun;
     // The question goes to standard error, so its summary must too, in case standard output is redirected.
     if (!isJson) (isAsked ? io.err : io.out)(formatSummary(io, summary));
-    else if (isAsked) io.err(`${JSON.stringify({ summary })}\n`);
+    else if (isAsked || isDryRun) io.err(`${JSON.stringify({ summary })}\n`);
     const answer = isAsked ? await io.confirm("Continue?") : true;
     if (answer !== undefined) return answer;
     throw new CliError(
@@ -263,7 +275,7 @@ export function onRead<Args extends readonly unknown[]>(
   );
 }
 
-/** Like `onRead`, for a command that signs. It adds the flags --as, --for, --yes and --once. */
+/** Like `onRead`, for a command that signs. It adds the flags --as, --for, --yes, --once and --dry-run. */
 export function onWrite<Args extends readonly unknown[]>(
   command: Command,
   sessionOf: SessionOf,
@@ -273,8 +285,14 @@ export function onWrite<Args extends readonly unknown[]>(
     .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)")
     .option("--for <participant>", "Act for this participant under a delegation")
     .option("-y, --yes", "Do not ask for confirmation")
-    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice");
-  return onRead(command, sessionOf, handler);
+    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice")
+    .option(...DRY_RUN_FLAG);
+  return onRead(command, sessionOf, (task, ...args: Args) =>
+    handler(task, ...args).catch((error: unknown) => {
+      if (!(error instanceof DryRunStop)) throw error;
+      reportDryRun(task.out, task.session.isJson, error);
+    }),
+  );
 }
 
 function withoutLast<Args extends readonly unknown[]>(args: [...Args, Command]): Args;

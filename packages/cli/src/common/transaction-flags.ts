@@ -1,5 +1,6 @@
 /** The flags of the commands that sign or submit a raw transaction. */
 import { type Command, Option } from "commander";
+import { DRY_RUN_FLAG } from "./dry-run.ts";
 
 export const DEFAULT_VALID_FOR = "30s";
 
@@ -23,8 +24,9 @@ export function withSubmitFlags(command: Command): Command {
 
 /** The flags of a command that signs and submits an operation. */
 export function withTransactionFlags(command: Command): Command {
-  const description = "Print the signed transaction instead of sending it";
+  const signOnly = new Option("--sign-only", "Print the signed transaction instead of sending it");
   return withSubmitFlags(withSigningFlags(command))
     .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice")
-    .option("--dry-run", description);
+    .option(...DRY_RUN_FLAG)
+    .addOption(signOnly.conflicts("dryRun"));
 }

@@ -98,7 +98,7 @@ export function addAgentTask(program: Command, sessionOf: SessionOf): void {
     const machineKeys = await unlockMachines(task, policy);
     if (flags.check) return task.done({ message: "The policy is valid.", next: [`agent ${path}`] });
     const agent = await Agent.open(
-      { ...client.options, key: await client.signer() },
+      { ...client.options, key: await client.signer(), preview: false },
       {
         policy,
         machineKeys,

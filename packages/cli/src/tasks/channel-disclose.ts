@@ -39,6 +39,7 @@ async function discloseRecord(main: Task, channel: Task, text: string, flags: Di
   const subject = await resolveDisclosureSubject(channel.client, text, { maker });
   const request = { subject, include, title: flags.title };
   if (flags.out !== undefined) {
+    main.client.stopDryRunBefore(`write ${flags.out}`);
     saveOutput(flags.out, `${JSON.stringify(await exportDisclosure(clients, request))}\n`);
     return main.done({
       message: `Saved the proof of the ${subject.kind}. Nothing was published.`,

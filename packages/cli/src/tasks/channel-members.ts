@@ -60,6 +60,7 @@ async function add(task: Task, request: ChannelRequest, flags: AddFlags): Promis
   const { client, session } = task;
   const change = await addChannelMember(client, request);
   if (change.kind === "voting") return await reportVotes(task, change);
+  client.stopDryRunBefore("write the invitation");
   if (change.kind === "replacement" && request.node !== undefined) {
     const keys = { key: bytesToHex(request.node.key), replaces: bytesToHex(change.replaces) };
     await callAdmin(session, { kind: "allowReplacement", ...keys }, NODE_ADVICE);

@@ -100,6 +100,7 @@ async function makeRequest(task: Task, channel: string, flags: JoinFlags) {
   const roles = (flags.role ?? []).map(parseRole);
   // An unknown key is reported before the node's keys are created.
   await task.client.me();
+  task.client.stopDryRunBefore("write the keys and files of the channel");
   const node =
     flags.guest === true ? undefined : await new ChannelNode(task.session, channel).describe(flags);
   return await requestChannelMembership(task.client, { channel, roles, node });
@@ -151,6 +152,7 @@ async function joinAsMember(task: Task, invitation: ChannelInvitation, registers
   const node = new ChannelNode(session, name);
   const { secret, peers } = await openInvitation(invitation, await node.encryptionKeys());
   const record = await joinChannel(client, { genesis, validator: await node.signer(), registers });
+  client.stopDryRunBefore("prepare the channel's node");
   const url = await node.prepare(genesis, { secret, peers: await provenPeers(client, genesis, peers) });
   if (savedGenesis(session, name) === undefined)
     session.channels.put(name, { nodes: [url], genesis: objectOf(genesis.json) });
@@ -164,6 +166,7 @@ async function joinAsGuest(
 ): Promise<Channel> {
   const nodes = [new Api({ url }).url];
   const record = await joinChannel(client, { genesis });
+  client.stopDryRunBefore("save the channel");
   session.channels.put(genesis.body.name, { nodes, genesis: objectOf(genesis.json) });
   return record;
 }

@@ -105,12 +105,16 @@ function addGet(file: Command, sessionOf: SessionOf): void {
     checkDestination("--out", out, { mayExist: flags.out !== undefined });
     checkDestination("--save-ciphertext", saveCiphertext, { mayExist: true });
     checkDestination("--save-key", saveKey, { mayExist: false });
+    const saveTo = (path: string) => (bytes: AsyncIterable<Uint8Array>) => {
+      client.stopDryRunBefore(`write ${path}`);
+      return saveStream(path, bytes);
+    };
     const { record, request, key } = await fetchFile(client, {
       file: id,
       machineKeys: await localEncryptionKeys(task),
       machineSigner: flags.machine === undefined ? undefined : await task.signer(flags.machine),
-      save: (bytes) => saveStream(out, bytes),
-      saveCiphertext: saveCiphertext === undefined ? undefined : (bytes) => saveStream(saveCiphertext, bytes),
+      save: saveTo(out),
+      saveCiphertext: saveCiphertext === undefined ? undefined : saveTo(saveCiphertext),
     });
     if (key === undefined && (saveKey ?? saveCiphertext) !== undefined)
       task.warn("the file is public, so it has no key or ciphertext to save");

@@ -13,11 +13,13 @@ import {
   InputError,
   idToText,
   issueSeals,
+  newChipRecord,
   onlyChoice,
   reportSeal,
   resolveSeal,
   ruleOnSeal,
   type SealChip,
+  SoftwareChip,
   sealsOnUnits,
   sealUids,
   shortId,
@@ -43,6 +45,11 @@ import type { SessionOf } from "../common/session.ts";
 import { defineTask, onWrite, shellQuote, type Task } from "../common/task.ts";
 
 const ISSUE_COUNT_MAX = 1_000;
+
+function unsavedChip(): SoftwareChip {
+  const record = newChipRecord(DEFAULT_CHIP_TYPE);
+  return new SoftwareChip(record, (change) => Promise.resolve(change(record)));
+}
 
 function sealsField(seals: readonly Id<"seal">[]) {
   return { seals: seals.map((it) => idToText("seal", it)) };
@@ -74,6 +81,7 @@ function addIssueTask(noun: Command, sessionOf: SessionOf): void {
   onWrite(issue, sessionOf, async (task, flags: IssueFlags) => {
     const directory = flags.out ?? chipDirectory(task.session);
     const chipNamed = (name: string) => {
+      if (task.session.isDryRun) return Promise.resolve(unsavedChip());
       const path = join(directory, `${name}.json`);
       createDirectory(directory);
       return existsSync(path) ? ChipFile.open(path) : ChipFile.create(path, DEFAULT_CHIP_TYPE);

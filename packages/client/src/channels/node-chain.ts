@@ -8,6 +8,8 @@ import { LightClient } from "../light/light-client.ts";
 import { Submitter } from "../submission/submit.ts";
 import { buildTransaction } from "../transaction.ts";
 import type { WorkflowClient } from "../workflows/client.ts";
+import { DryRunStop } from "../workflows/dry-run.ts";
+import { preview } from "../workflows/preview.ts";
 import type { ReadableChain, RelayChain, RelaySource } from "./relay-chain.ts";
 
 function sourceOf(api: Api, signal: AbortSignal): RelaySource {
@@ -65,6 +67,11 @@ export class NodeChain implements RelayChain {
     const { chainId, signal, options } = this.client;
     const { review, timeoutMs } = options;
     const ops = [op];
+    if (options.dryRun === true)
+      throw new DryRunStop(
+        ops,
+        await preview(this.client, ops, { sender: await this.client.publicKey(), for: undefined }),
+      );
     const chosen = await review?.({ ops, signer: undefined, refusal: undefined });
     const signer = chosen ?? (await this.client.signer());
     const transaction = await buildTransaction({ chainId, signer }, ops);

@@ -112,6 +112,11 @@ export class LightClient {
     return this.set.trusted;
   }
 
+  /** The highest height proven so far. No read returns an older state. */
+  get provenHeight(): number {
+    return this.height;
+  }
+
   /** Identifies the trusted validator set, for `acceptCheckpoint` on another computer. */
   get fingerprint(): Digest {
     return this.set.fingerprint;

@@ -1,9 +1,9 @@
 /** Explains why a transaction did not succeed. */
-import { bytesToHex } from "@touchmark/core";
-import { REFUSALS } from "@touchmark/state";
+import { bytesToHex, type IdKind, idToText, type Txid, toId } from "@touchmark/core";
+import { type Op, REFUSALS, type RefusalRecord } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import type { Api } from "../http.ts";
-import type { Outcome } from "./submit.ts";
+import { type Outcome, refusalTitle } from "./submit.ts";
 
 export interface FailureDetails {
   /** The name of the refused operation. */
@@ -11,24 +11,56 @@ export interface FailureDetails {
   readonly details: Readonly<Record<string, string>>;
 }
 
+/** `txid` is undefined if a preview found the refusal, so that nothing was signed. */
+type FailedOutcome = Omit<Outcome, "txid"> & { readonly txid: Txid | undefined };
+
 /** The transaction was refused, rejected or expired. The outcome is proven, but the details are the node's. */
 export class TransactionError extends Error {
   override readonly name = "TransactionError";
-  readonly outcome: Outcome;
+  readonly outcome: FailedOutcome;
   readonly code: string;
   readonly operation: string | undefined;
   readonly details: FailureDetails["details"];
   /** What to do next. */
   readonly advice: string;
 
-  constructor(outcome: Outcome, { operation, details }: FailureDetails) {
-    super(outcome.title ?? `transaction ${bytesToHex(outcome.txid)} failed`);
+  constructor(outcome: FailedOutcome, { operation, details }: FailureDetails) {
+    super(
+      outcome.title ??
+        (outcome.txid ? `transaction ${bytesToHex(outcome.txid)} failed` : "the transaction would fail"),
+    );
     this.outcome = outcome;
     this.code = outcome.code ?? "FAILED";
     this.operation = operation;
     this.details = details;
     this.advice = REFUSALS.find((it) => it.code === outcome.code)?.advice ?? "";
   }
+}
+
+/** A receipt stores an id as bytes. The name of the detail gives its kind. */
+const DETAIL_ID_KINDS: ReadonlyMap<string, IdKind> = new Map([
+  ["account", "acct"],
+  ["participant", "acct"],
+  ["lot", "lot"],
+  ["unit", "unit"],
+  ["standard", "stnd"],
+] as const);
+
+export function detailText({ name, value: { value } }: RefusalRecord["data"][number]): string {
+  if (!(value instanceof Uint8Array)) return String(value);
+  const kind = DETAIL_ID_KINDS.get(name);
+  return kind === undefined ? bytesToHex(value) : idToText(kind, toId(kind, value));
+}
+
+/** The error for a refusal that a preview of these operations found. */
+export function previewError(ops: readonly Op[], { code, opIndex, data }: RefusalRecord): TransactionError {
+  return new TransactionError(
+    { kind: "failed", txid: undefined, code, title: refusalTitle(code), height: undefined, isVerified: true },
+    {
+      operation: opIndex === undefined ? undefined : ops[opIndex]?.kind,
+      details: Object.fromEntries(data.map((it) => [it.name, detailText(it)])),
+    },
+  );
 }
 
 const NO_DETAILS: FailureDetails = { operation: undefined, details: {} };

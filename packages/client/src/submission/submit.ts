@@ -57,7 +57,7 @@ export function refusalTitle(code: string | undefined): string | undefined {
 }
 
 /** N-154: whether signing the same operations again cannot make them execute twice. */
-export function isSafeToSignAgain({ kind, code, isVerified }: Outcome): boolean {
+export function isSafeToSignAgain({ kind, code, isVerified }: Omit<Outcome, "txid">): boolean {
   // After REPLAYED, a twin with the same `at` may have executed. After WRONG_CHAIN, another chain may execute it.
   return isVerified && kind !== "ok" && kind !== "received" && code !== "REPLAYED" && code !== "WRONG_CHAIN";
 }

@@ -25,6 +25,7 @@ import {
   pauses,
   SINGLETON_KEY,
   sessions,
+  storeKey,
   type VersionSchedule,
   versionSchedule,
   versions,
@@ -38,11 +39,13 @@ import { type TrustPoint, withSharedStore } from "../light/trust-point.ts";
 import type { LightCrypto } from "../light/trusted-set.ts";
 import { type CurrencyFormat, formatMoney } from "../money.ts";
 import { ProofBuilder } from "../proof-builder.ts";
-import { failureDetails, TransactionError } from "../submission/failure.ts";
+import { failureDetails, previewError, TransactionError } from "../submission/failure.ts";
 import { isSafeToSignAgain, Submitter } from "../submission/submit.ts";
 import { submitOnce } from "../submission/submit-once.ts";
 import { buildTransaction, requireValidOps } from "../transaction.ts";
+import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
+import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
 import {
   type BuildStep,
@@ -118,6 +121,10 @@ export interface WorkflowOptions {
    * participant, such as a session's. If the step exceeds that key's scope, it is reviewed once more.
    */
   readonly review?: ((step: StepToSign) => Promise<AsyncSigner | undefined>) | undefined;
+  /** Runs each step on proven state first. A step that the ledger would refuse throws before it is signed. */
+  readonly preview?: boolean | undefined;
+  /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
+  readonly dryRun?: boolean | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Receives problems that do not stop the workflow. */
   readonly onWarning?: ((message: string) => void) | undefined;
@@ -139,6 +146,7 @@ const STALE_RETRY_MS = 100;
 const RESUMING_RETRIES_MAX = 7;
 const RESUMING_RETRY_MS = 500;
 const BUSY_WAIT_MS_MAX = 2_000;
+const RECENT_KEYS_MAX = 32;
 /** L-8: the refusals that a session key can get for a step that the participant's key may sign. */
 const SCOPE_REFUSALS: readonly (string | undefined)[] = [
   "SPENDING_LIMIT",
@@ -162,6 +170,8 @@ export class WorkflowClient {
   private account: Id<"acct"> | undefined;
   /** The height of the last step. Reads never return older state. */
   private minHeight = 0;
+  /** The keys of the latest reads. The handlers of a step usually need the entries that its `build` read. */
+  private recentKeys: readonly Uint8Array[] = [];
   /** Whether a step had already been signed by an earlier, interrupted call. */
   hasResumed = false;
 
@@ -179,7 +189,7 @@ export class WorkflowClient {
     this.signal = signal;
     this.spool = options.spool ?? memorySpool();
     this.hasher = options.crypto?.hasher ?? portableHasher;
-    this.store = store;
+    this.store = options.dryRun === true ? dryRunStore(store) : store;
     this.submitter = new Submitter({ apis, trusted, light: options.crypto ?? {} });
   }
 
@@ -214,12 +224,15 @@ export class WorkflowClient {
 
   /** Reads a state entry with a proof. Undefined if it provably does not exist. */
   async get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined> {
-    return (await this.readFresh((options) => this.light.read(space, key, options))).value;
+    const value = await this.getEntry(storeKey(space, key));
+    return value && this.light.decode(space, value);
   }
 
   /** Like `get`, for an encoded key and value. */
   async getEntry(key: Uint8Array): Promise<Uint8Array | undefined> {
-    return (await this.readFresh((options) => this.light.readEntry(key, options))).value;
+    const { value } = await this.readFresh((options) => this.light.readEntry(key, options));
+    this.recentKeys = [key, ...this.recentKeys.slice(0, RECENT_KEYS_MAX - 1)];
+    return value;
   }
 
   private async readFresh<V>(read: (options: ReadOptions) => Promise<Proven<V>>): Promise<Proven<V>> {
@@ -306,6 +319,12 @@ export class WorkflowClient {
     if (this.signal.aborted) throw new ClientError("ABORTED", "the workflow");
   }
 
+  /** Call it before an effect that is not a step, such as writing a file. */
+  stopDryRunBefore(action: string): void {
+    if (this.options.dryRun === true)
+      throw new DryRunStop([], { kind: "unknown", reason: `the next step is to ${action}` });
+  }
+
   /** Throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
   async confirm(summary: Summary): Promise<void> {
     if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
@@ -371,10 +390,13 @@ export class WorkflowClient {
     const { chainId, signal, submitter } = this;
     const { for: actor, timeoutMs, review } = this.options;
     const { outbox, key, signer } = step;
+    if (this.options.dryRun === true && (await outbox.get(key)) !== undefined)
+      throw new DryRunStop([], ALREADY_SIGNED);
     let chosen: AsyncSigner | undefined;
     const sign = async () => {
       const ops = [await step.build()].flat();
       requireValidOps(ops);
+      await this.previewStep(step, ops);
       chosen = await review?.({ ops, signer, refusal });
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
@@ -399,6 +421,21 @@ export class WorkflowClient {
     // Waits until the node that serves reads has the block.
     await this.get(parameters, PARAMETERS.window.number);
     return await StepReceipt.read(this.api, this.light, outcome.txid);
+  }
+
+  private async previewStep({ outbox, key, signer }: StepRequest, ops: readonly Op[]): Promise<void> {
+    const { dryRun, for: actor } = this.options;
+    if (this.options.preview !== true && dryRun !== true) return;
+    const result = await preview(this, ops, {
+      sender: signer?.publicKey ?? (await this.publicKey()),
+      for: signer === undefined ? actor : undefined,
+      account: this.account,
+      likelyKeys: this.recentKeys,
+    });
+    if (dryRun === true) throw new DryRunStop(ops, result);
+    // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
+    if (result.kind === "refused" && (await outbox.get(key)) === undefined)
+      throw previewError(ops, result.refusal);
   }
 
   private requireKey(): AsyncSigner | LockedKey {

@@ -88,6 +88,7 @@ async function unitOfSeal(client: WorkflowClient, seal: Id<"seal">, expected: "B
 }
 
 async function submitSignedTap(client: WorkflowClient, { seal, url }: SealTap, purpose: ProofPurpose) {
+  client.stopDryRunBefore("send the tap to its verifier");
   const step = { ops: [], signer: undefined, refusal: undefined, isAuthorization: true };
   const signer = (await client.options.review?.(step)) ?? (await client.signer());
   const statement = { url, salt: newTapSalt(), purpose };

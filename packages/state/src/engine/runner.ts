@@ -161,7 +161,7 @@ export class Runner {
     this.collector.context.begin(txid, time, actor);
     return ops.flatMap((op, opIndex) => {
       const operation = registry.operation(op.kind);
-      const isPermitted = () => this.checkOperation(operation, op, actor) === undefined;
+      const isPermitted = () => checkOperation(this.deps, operation, op, actor) === undefined;
       return operation.verifiesChip === true
         ? this.collector.collect(operation, op, opIndex, isPermitted)
         : NO_SIGNATURES;
@@ -198,7 +198,7 @@ export class Runner {
     const mark = overlay.mark();
     context.begin(txid, time, actor);
     for (const [opIndex, op] of ops.entries()) {
-      const refusal = this.runOperation(op, opIndex, actor);
+      const refusal = runOperation(this.deps, op, opIndex, actor);
       if (refusal === undefined) continue;
       overlay.revert(mark);
       return refusedReceipt(transaction, time, refusal, opIndex);
@@ -213,29 +213,41 @@ export class Runner {
     this.deps.timers.applyChanges();
     return { kind: "transaction", txid, time, refusal: undefined, events: context.events };
   }
+}
 
-  private runOperation(op: Named, opIndex: number, actor: Actor): Refusal | undefined {
-    const { context, registry } = this.deps;
-    const operation = registry.operation(op.kind);
-    let code: RefusalCode | undefined;
-    context.beginOperation(opIndex, operation.events);
-    // L-50: the permission check calls the operation's `objects`, which can fault too.
-    const refusal = context.runHandler(operation, () => {
-      code = this.checkOperation(operation, op, actor);
-      if (code === undefined) operation.run(context, op);
-    });
-    if (code !== undefined) return new Refusal(code, {});
-    context.endOperation(baseCost(operation, op));
-    return refusal;
-  }
+type OperationDependencies = Pick<RunnerDependencies, "overlay" | "registry" | "context">;
 
-  private checkOperation(operation: Operation, op: Named, actor: Actor): RefusalCode | undefined {
-    const { overlay, registry, context } = this.deps;
-    if (requiredVersion(registry, op) > context.version) return "KIND_NOT_ACTIVE";
-    // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
-    if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
-    return checkPermission(overlay, actor, operation, op);
-  }
+/** Checks and runs one operation. After a refusal, the caller must roll back its writes. */
+export function runOperation(
+  deps: OperationDependencies,
+  op: Named,
+  opIndex: number,
+  actor: Actor,
+): Refusal | undefined {
+  const { context, registry } = deps;
+  const operation = registry.operation(op.kind);
+  let code: RefusalCode | undefined;
+  context.beginOperation(opIndex, operation.events);
+  // L-50: the permission check calls the operation's `objects`, which can fault too.
+  const refusal = context.runHandler(operation, () => {
+    code = checkOperation(deps, operation, op, actor);
+    if (code === undefined) operation.run(context, op);
+  });
+  if (code !== undefined) return new Refusal(code, {});
+  context.endOperation(baseCost(operation, op));
+  return refusal;
+}
+
+function checkOperation(
+  { overlay, registry, context }: OperationDependencies,
+  operation: Operation,
+  op: Named,
+  actor: Actor,
+): RefusalCode | undefined {
+  if (requiredVersion(registry, op) > context.version) return "KIND_NOT_ACTIVE";
+  // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
+  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
+  return checkPermission(overlay, actor, operation, op);
 }
 
 function refusedReceipt(transaction: Transaction, time: Nanos, refusal: Refusal, opIndex?: number): Receipt {

@@ -66,7 +66,7 @@ function entryBytes({ space, entries }: Table, index: number, value: unknown): n
 export const DEFAULT_CACHE_SIZE = 50_000;
 
 export class Overlay implements StateView {
-  private readonly reader: Reader;
+  private readonly reader: Pick<Reader, "get">;
   private readonly cacheSize: number;
   private readonly tables: Table[] = [];
   private readonly tableByNumber: (Table | undefined)[] = [];
@@ -76,7 +76,11 @@ export class Overlay implements StateView {
   private hasBeenFull = false;
   private readFailure: { readonly error: unknown } | undefined;
 
-  constructor(reader: Reader, cacheSize: number = DEFAULT_CACHE_SIZE, secret: HashSecret = NO_SECRET) {
+  constructor(
+    reader: Pick<Reader, "get">,
+    cacheSize: number = DEFAULT_CACHE_SIZE,
+    secret: HashSecret = NO_SECRET,
+  ) {
     this.reader = reader;
     this.cacheSize = cacheSize;
     this.lookupKey = new KeyBytes(secret);

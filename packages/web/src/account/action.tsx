@@ -147,6 +147,7 @@ class Task {
       key: { publicKey: () => client.publicKey(), signer: () => signer.signer(on) },
       spool: databaseSpool(ownerOn(chain.trusted.chainId, idToText("acct", id))),
       signal: this.stopped.signal,
+      preview: true,
       confirm: (summary) => signer.confirm(summary),
       review: async (step) => {
         const key = await signer.review(step, on);

@@ -181,7 +181,11 @@ export function ActionDialog() {
             {step.kind === "failed" &&
               step.error instanceof TransactionError &&
               step.error.outcome.kind === "failed" && (
-                <p class="muted small">The last transaction had no effect, and moved no money.</p>
+                <p class="muted small">
+                  {step.error.outcome.txid === undefined
+                    ? "The last transaction was not signed, and moved no money."
+                    : "The last transaction had no effect, and moved no money."}
+                </p>
               )}
             <Operations label="Signed so far" ops={signed} isOpen={false} />
             <div class="dialog-actions">

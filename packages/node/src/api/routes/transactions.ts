@@ -1,6 +1,7 @@
 import {
   batchRequest,
   batchResponse,
+  detailText,
   statusOfCode,
   submitRequest,
   submitResponse,
@@ -10,17 +11,7 @@ import {
   transactionResponse,
   transactionsResponse,
 } from "@touchmark/client";
-import {
-  bytesToHex,
-  fromJson,
-  type IdKind,
-  idToText,
-  isRejection,
-  type Schema,
-  type Txid,
-  toId,
-  unpackList,
-} from "@touchmark/core";
+import { fromJson, isRejection, type Schema, type Txid, unpackList } from "@touchmark/core";
 import { type RefusalRecord, TRANSACTION_BYTES_MAX, type Transaction } from "@touchmark/state";
 import type { FoundTransaction } from "../../execution/chain-reader.ts";
 import { customKindsField } from "../custom-kinds.ts";
@@ -131,23 +122,8 @@ export const SUBMIT_ROUTES: readonly Route[] = [
   }),
 ];
 
-/** A receipt stores an id as bytes. The name of the detail gives its kind. */
-const DETAIL_ID_KINDS: ReadonlyMap<string, IdKind> = new Map([
-  ["account", "acct"],
-  ["participant", "acct"],
-  ["lot", "lot"],
-  ["unit", "unit"],
-  ["standard", "stnd"],
-] as const);
-
-function detailText(name: string, value: RefusalRecord["data"][number]["value"]["value"]): string {
-  if (!(value instanceof Uint8Array)) return String(value);
-  const kind = DETAIL_ID_KINDS.get(name);
-  return kind === undefined ? bytesToHex(value) : idToText(kind, toId(kind, value));
-}
-
 function failureOf({ code, opIndex, data }: RefusalRecord): TransactionResponse["failure"] {
-  const details = data.map(({ name, value }) => ({ name, value: detailText(name, value.value) }));
+  const details = data.map((it) => ({ name: it.name, value: detailText(it) }));
   return { code, title: titleOf(code), opIndex, details };
 }
 

@@ -1,0 +1,29 @@
+/** Prints the result of --dry-run. */
+import { type DryRunStop, previewError, registry, toJson } from "@touchmark/client";
+import { type Output, objectOf } from "./output.ts";
+
+export const DRY_RUN_FLAG = ["--dry-run", "Check the first transaction, and sign nothing"] as const;
+
+/** Throws the refusal, if there is one. */
+export function reportDryRun(
+  out: Output,
+  isJson: boolean,
+  { ops, preview }: Pick<DryRunStop, "ops" | "preview">,
+): void {
+  const operations = ops.map((it) => objectOf(toJson(registry.operationSchema, it)));
+  const events = preview.kind === "ok" ? preview.events.map((it) => it.kind) : undefined;
+  const reason = preview.kind === "unknown" ? preview.reason : undefined;
+  if (isJson) out.record({ dryRun: preview.kind, reason, operations, events });
+  else
+    for (const { kind, ...fields } of operations) {
+      out.note(`Operation ${kind}`);
+      out.details(fields);
+    }
+  if (preview.kind === "refused") throw previewError(ops, preview.refusal);
+  out.note(
+    events === undefined
+      ? `Dry run: unknown. The result cannot be predicted, because ${reason}.`
+      : `Dry run: ok. The ledger would accept the transaction. Events: ${[...new Set(events)].join(", ") || "none"}.`,
+    "Nothing was signed. If the command has later steps, they were not checked.",
+  );
+}

@@ -1,0 +1,37 @@
+/** A dry run stops before its first signature, and changes no stored data. */
+import type { Op, Preview } from "@touchmark/state";
+import { memoryStore, type WorkflowStore } from "./store.ts";
+
+/** Thrown by a client with the `dryRun` option when it reaches a transaction. */
+export class DryRunStop extends Error {
+  override readonly name = "DryRunStop";
+  readonly ops: readonly Op[];
+  readonly preview: Preview;
+
+  constructor(ops: readonly Op[], preview: Preview) {
+    super("the dry run stopped before its first signature");
+    this.ops = ops;
+    this.preview = preview;
+  }
+}
+
+/** Without a dry run, the stored transaction would be sent again. */
+export const ALREADY_SIGNED: Preview = {
+  kind: "unknown",
+  reason: "an earlier run has already signed this request",
+};
+
+/** Reads the entries of `store`, such as the salt of a bid, and keeps all changes in memory. */
+export function dryRunStore(store: WorkflowStore): WorkflowStore {
+  const changes = memoryStore();
+  return {
+    open(name) {
+      const [stored, changed] = [store.open(name), changes.open(name)];
+      return {
+        get: async (key) => (await changed.get(key)) ?? (await stored.get(key)),
+        replace: async (key, _, entry) => await changed.replace(key, await changed.get(key), entry),
+      };
+    },
+    remove: (name) => changes.remove(name),
+  };
+}

@@ -1,0 +1,151 @@
+/** Runs the ledger's own handlers on proven state before a transaction is signed (ADR 102). */
+import { bytesToKey, equalBytes, type Id, isRegistrableKey } from "@touchmark/core";
+import {
+  KEYSPACE_DEFINITIONS,
+  keys,
+  numberOfKey,
+  type Op,
+  type Preview,
+  type PreviewRequest,
+  participants,
+  pauses,
+  previewOperations,
+  registry,
+  SINGLETON_KEY,
+  storeKey,
+  versions,
+  withdrawn,
+} from "@touchmark/state";
+import { ApiError, ClientError } from "../errors.ts";
+import { certificateVerifier } from "../light/certificate-verifier.ts";
+import { HEAD_KEY, PORTABLE_CRYPTO } from "../light/light-client.ts";
+import { EXCERPT_ENTRIES_MAX } from "../light-schemas.ts";
+import { DEFAULT_VALIDITY } from "../transaction.ts";
+import type { WorkflowClient } from "./client.ts";
+import { isAccessDenied } from "./ledger-reads.ts";
+
+export interface PreviewOptions extends Pick<PreviewRequest, "sender" | "for"> {
+  /** The acting participant, if it is known. */
+  readonly account?: Id<"acct"> | undefined;
+  /** Store keys that the handlers are likely to read. They only save requests. */
+  readonly likelyKeys?: readonly Uint8Array[];
+}
+
+export interface ProvenEntry {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array | undefined;
+  readonly height: number;
+}
+
+/** Reads entries in one request. Undefined if the caller may not read one of them. */
+export type ReadEntries = (keys: readonly Uint8Array[]) => Promise<readonly ProvenEntry[] | undefined>;
+
+const REQUESTS_MAX = 16;
+/** A timer that is due, or a transaction that another node has executed, can still change a refusal. */
+const RECHECK_DELAY_MS = 300;
+
+/** Predicts the result of the operations. The result is "unknown" whenever a refusal is in doubt. */
+export async function preview(
+  client: WorkflowClient,
+  ops: readonly Op[],
+  { sender, for: actor, account, likelyKeys = [] }: PreviewOptions,
+): Promise<Preview> {
+  const crypto = client.options.crypto ?? PORTABLE_CRYPTO;
+  const chain = {
+    ...client.light.chain,
+    verifier: crypto.verifier,
+    isRegistrableKey,
+    certificates: certificateVerifier(crypto),
+  };
+  const request = { registry, chain, sender, for: actor, ops, validFor: DEFAULT_VALIDITY };
+  const attempt = (guesses: readonly Uint8Array[]) =>
+    previewByReading((it) => readProven(client, it), { ...request, now: client.now() }, guesses);
+  try {
+    const first = await attempt([...(account ? [storeKey(participants, account)] : []), ...likelyKeys]);
+    if (first.result.kind !== "refused") return first.result;
+    await client.sleep(RECHECK_DELAY_MS);
+    return (await attempt(first.used)).result;
+  } catch (error) {
+    client.checkAborted();
+    if (!(error instanceof ApiError || error instanceof ClientError)) throw error;
+    return { kind: "unknown", reason: `a read failed with ${error.code}` };
+  }
+}
+
+async function readProven({ api, light, signal }: WorkflowClient, wanted: readonly Uint8Array[]) {
+  const minHeight = light.provenHeight;
+  const proofs = await api
+    .proofs(wanted, { signal })
+    .catch((error: unknown) => (isAccessDenied(error) ? undefined : Promise.reject(error)));
+  if (proofs === undefined) return undefined;
+  for (const [index, key] of wanted.entries()) {
+    const proof = proofs[index];
+    if (proof === undefined || proofs.length > wanted.length) throw light.unproven("wrong number of proofs");
+    if (proof.height < minHeight)
+      throw new ClientError("STALE", api.url, `got height ${proof.height}, expected at least ${minHeight}`);
+    if (equalBytes(key, HEAD_KEY)) light.requireFresh((await light.verifyHead(proof)).header.time);
+    else await light.verify(key, proof);
+  }
+  return proofs;
+}
+
+/**
+ * Runs the handlers, reads the entries that they missed, and repeats. A missing entry counts as absent, so only
+ * the first one of a run is certainly needed. The others are guesses, which share its request.
+ */
+export async function previewByReading(
+  read: ReadEntries,
+  request: PreviewRequest,
+  likelyKeys: readonly Uint8Array[],
+): Promise<{ readonly result: Preview; readonly used: readonly Uint8Array[] }> {
+  const entries = new Map<string, ProvenEntry>();
+  let needed: readonly Uint8Array[] = [HEAD_KEY, storeKey(versions, SINGLETON_KEY)];
+  let guesses = [...usualKeys(request), ...likelyKeys];
+  let wasDenied = false;
+  for (let requests = 0; requests < REQUESTS_MAX && needed.length <= EXCERPT_ENTRIES_MAX; requests++) {
+    const batch = distinct([...needed, ...(wasDenied ? guesses.filter(isOpenToMembers) : guesses)]);
+    const proven = await read(batch.slice(0, EXCERPT_ENTRIES_MAX));
+    if (proven === undefined) {
+      if (wasDenied || batch.length === needed.length)
+        return {
+          result: { kind: "unknown", reason: "the rules need a record that you may not read" },
+          used: [],
+        };
+      wasDenied = true;
+      continue;
+    }
+    for (const entry of proven) entries.set(bytesToKey(entry.key), entry);
+    const { result, used } = runOn(entries, request);
+    const missing = used.filter((it) => !entries.has(bytesToKey(it)));
+    const heights = new Set(used.map((it) => entries.get(bytesToKey(it))?.height));
+    if (missing.length === 0 && (result.kind === "ok" || heights.size === 1)) return { result, used };
+    // Entries from different heights can contradict each other, so a refusal needs all of them from one height.
+    needed = missing.length === 0 ? used : missing.slice(0, 1);
+    guesses = missing;
+  }
+  return { result: { kind: "unknown", reason: "the rules need too many records" }, used: [] };
+}
+
+function runOn(entries: ReadonlyMap<string, ProvenEntry>, request: PreviewRequest) {
+  const used: Uint8Array[] = [];
+  const get = (key: Uint8Array) => {
+    used.push(key);
+    return entries.get(bytesToKey(key))?.value;
+  };
+  const result = previewOperations({ get }, request);
+  return { result, used: distinct(used) };
+}
+
+function usualKeys({ sender }: PreviewRequest): readonly Uint8Array[] {
+  return [storeKey(keys, sender), storeKey(withdrawn, SINGLETON_KEY), storeKey(pauses, "business")];
+}
+
+function isOpenToMembers(key: Uint8Array): boolean {
+  const visibility = KEYSPACE_DEFINITIONS.find((it) => it.number === numberOfKey(key))?.visibility;
+  return visibility === "public" || visibility === "members";
+}
+
+/** Keeps the order of first occurrence. */
+function distinct(all: readonly Uint8Array[]): readonly Uint8Array[] {
+  return [...new Map(all.map((it) => [bytesToKey(it), it])).values()];
+}

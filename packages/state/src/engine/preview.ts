@@ -1,0 +1,131 @@
+/**
+ * Predicts the result of an unsigned transaction by running its handlers. It writes nothing, and a node never
+ * calls it (ADR 102). It does not check quotas and storage budgets, and it runs no timers.
+ */
+import {
+  addNanos,
+  bytesToHex,
+  type Duration,
+  Height,
+  type Id,
+  type IdKind,
+  isRejection,
+  type Nanos,
+  u64ToBytes,
+} from "@touchmark/core";
+import { ZERO_SECRET } from "../merkle/ledger-secret.ts";
+import { isCustomNumber } from "../records/custom.ts";
+import { type ParameterName, type ParameterValue, parameterOf, parameters } from "../records/parameters.ts";
+import { numberOfKey, SINGLETON_KEY } from "../store/keyspace.ts";
+import { Overlay } from "../store/overlay.ts";
+import { type Reader, viewOf } from "../store/store.ts";
+import { resolveActor } from "./actor.ts";
+import { RunContext } from "./context.ts";
+import { ledgerHead } from "./ledger-header.ts";
+import { type Chain, chainDigest } from "./module.ts";
+import { type RefusalRecord, toRefusalRecord } from "./receipt.ts";
+import { Refusal } from "./refusal.ts";
+import type { Named, Registry } from "./registry.ts";
+import { runOperation } from "./runner.ts";
+import type { Envelope } from "./transaction.ts";
+import { firstUnsupportedVersion, versionAt } from "./versions.ts";
+
+export interface PreviewRequest extends Pick<Envelope, "sender" | "for" | "ops"> {
+  readonly registry: Registry;
+  readonly chain: Omit<Chain, "secret">;
+  /** The sender's clock. */
+  readonly now: Nanos;
+  /** How long the transaction will be valid. */
+  readonly validFor: Duration;
+}
+
+export type Preview =
+  /** The ids and times in the events differ from those of the signed transaction. */
+  | { readonly kind: "ok"; readonly events: readonly Named[] }
+  | { readonly kind: "refused"; readonly refusal: RefusalRecord }
+  | { readonly kind: "unknown"; readonly reason: string };
+
+type EntryReader = Pick<Reader, "get">;
+
+/** More blocks than a chain makes while a transaction is valid. */
+const BLOCKS_AHEAD_MAX = 10_000;
+
+export function previewOperations(reader: EntryReader, request: PreviewRequest): Preview {
+  try {
+    return predict(reader, request);
+  } catch (error) {
+    // A state that is incomplete, or that mixes two heights, can make a correct handler fail.
+    return { kind: "unknown", reason: `a handler failed with ${error}` };
+  }
+}
+
+/** The result is "refused" only if the earliest and the latest possible block refuse with the same code. */
+function predict(reader: EntryReader, request: PreviewRequest): Preview {
+  const { registry, ops, now, validFor } = request;
+  // A client can know the format of a custom operation without having its handler.
+  if (ops.some((op) => isCustomNumber(registry.operation(op.kind).number)))
+    return { kind: "unknown", reason: "the operation belongs to a custom module" };
+  const state = viewOf(reader);
+  const header = state.get(ledgerHead, SINGLETON_KEY)?.header;
+  if (header === undefined) return { kind: "unknown", reason: "the chain has no block yet" };
+  if (firstUnsupportedVersion(state) !== undefined)
+    return { kind: "unknown", reason: "the chain has a ledger version that this client does not support" };
+  const time = now > header.time ? now : header.time;
+  const expected = runInBlock(reader, request, header.height + 1, time);
+  if (expected.kind !== "refused") return expected;
+  const { code, opIndex } = expected.refusal;
+  const isCertain = [
+    runInBlock(reader, request, header.height + 1, header.time),
+    runInBlock(reader, request, header.height + BLOCKS_AHEAD_MAX, addNanos(time, validFor)),
+  ].every((it) => it.kind === "refused" && it.refusal.code === code && it.refusal.opIndex === opIndex);
+  return isCertain ? expected : { kind: "unknown", reason: "the result depends on the time of execution" };
+}
+
+function runInBlock(reader: EntryReader, request: PreviewRequest, height: number, time: Nanos): Preview {
+  const { registry, chain, sender, ops } = request;
+  const newIds: string[] = [];
+  // No entry has a new id in its key yet. Timer keys need the ledger secret, and no refusal depends on a timer entry.
+  const isAbsent = (key: Uint8Array) => {
+    const hex = bytesToHex(key);
+    return numberOfKey(key) === registry.timerSpace.number || newIds.some((id) => hex.includes(id));
+  };
+  const overlay = new Overlay({ get: (key) => (isAbsent(key) ? undefined : reader.get(key)) });
+  const context = new PreviewContext(overlay, request, (id) => newIds.push(bytesToHex(id)));
+  context.height = Height.of(height);
+  context.blockHash = chainDigest(chain, "preview-block", u64ToBytes(time));
+  context.version = versionAt(overlay, height);
+  const actor = resolveActor(overlay, time, sender, request.for);
+  if (isRejection(actor)) return refused(new Refusal(actor.code, {}), undefined);
+  context.begin(chainDigest(chain, "preview-transaction", u64ToBytes(time)), time, actor);
+  for (const [opIndex, op] of ops.entries()) {
+    const refusal = runOperation({ overlay, registry, context }, op, opIndex, actor);
+    if (refusal !== undefined) return refused(refusal, opIndex);
+  }
+  return { kind: "ok", events: context.events };
+}
+
+function refused(refusal: Refusal, opIndex: number | undefined): Preview {
+  return { kind: "refused", refusal: toRefusalRecord(refusal, opIndex) };
+}
+
+class PreviewContext extends RunContext {
+  private readonly onNewId: (id: Uint8Array) => void;
+
+  constructor(overlay: Overlay, { registry, chain }: PreviewRequest, onNewId: (id: Uint8Array) => void) {
+    super(overlay, registry, { ...chain, secret: ZERO_SECRET });
+    this.onNewId = onNewId;
+  }
+
+  override newId<Kind extends IdKind>(kind: Kind): Id<Kind> {
+    const id = super.newId(kind);
+    this.onNewId(id);
+    return id;
+  }
+
+  /** The engine loads all parameters at once. A client would need a proof for each of them. */
+  override parameter<Name extends ParameterName>(name: Name): ParameterValue<Name>;
+  override parameter(name: ParameterName): number | bigint {
+    const { number, defaultValue } = parameterOf(name);
+    return this.get(parameters, number)?.value ?? defaultValue;
+  }
+}

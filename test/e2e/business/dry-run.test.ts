@@ -1,0 +1,68 @@
+import { globSync } from "node:fs";
+import { Amount, op, TransactionError, WorkflowClient } from "@touchmark/client";
+import { expect, test, vi } from "vitest";
+import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
+import { scratchFile, sharedDevnet } from "../../support/devnet.ts";
+
+const devnet = await sharedDevnet();
+
+function storedFiles(): readonly string[] {
+  return globSync("{keys,chips,workflows,sent,pending,spool}/**", { cwd: devnet.home }).sort();
+}
+
+test("a dry run reports ok, unknown or refused, and stores and sends nothing", async () => {
+  const [files, balance] = [storedFiles(), await devnet.json("pay balance --as cy")];
+  const design = scratchFile("dry-run.stl", "solid dry-run");
+  for (const line of [
+    `file put ${design} --as cy --once dry-run`,
+    "participant set-recovery-key --key dry-run --as cy",
+    "seal issue --as sealer",
+  ])
+    expect(await devnet.json(`${line} --dry-run`, { typed: [] }), line).toMatchObject({
+      dryRun: expect.stringMatching(/^(?:ok|unknown)$/),
+      operations: [expect.anything()],
+    });
+  expect(await devnet.run("seal issue --as sealer --dry-run")).toMatch(/Dry run: ok.*Events: seal\./);
+  // In members mode, the payer may not read the recipient's balance.
+  expect(await devnet.run("pay transfer ben 0.01 --as cy --dry-run", { typed: [] })).toMatch(
+    /0\.01 EUR.*Operation pay\.transfer.*Dry run: unknown.*not checked/s,
+  );
+  const to = (await devnet.json("participant show ben --as cy"))["id"];
+  const refused = await devnet.attempt(
+    `op pay transfer --to ${to} --currency EUR --amount 999999999999 --as cy --dry-run`,
+  );
+  expect(refused).toMatchObject({ code: EXIT.refused, err: expect.stringContaining("INSUFFICIENT_FUNDS") });
+  expect(refused.err).toMatch(/the ledger refused pay\.transfer.*was not signed/s);
+  expect(storedFiles()).toEqual(files);
+  expect(await devnet.json("pay balance --as cy")).toEqual(balance);
+});
+
+test("a dry run does not use up a --once key, and does not repeat a finished request", async () => {
+  const pay = "pay transfer ben 0.01 --as cy --once dry-run-payment";
+  await devnet.run(`${pay} --dry-run`);
+  expect(await devnet.run(pay)).not.toContain("started earlier");
+  expect(await devnet.run(`${pay} --dry-run`)).toContain("an earlier run has already signed");
+});
+
+test("a preview throws the same refusal as the ledger, before the step is reviewed and signed", async () => {
+  const { options } = await devnet.actors.as("cy");
+  const to = devnet.actors.account("ben");
+  const review = vi.fn(() => Promise.resolve(undefined));
+  const refusalOf = (preview: boolean) =>
+    new WorkflowClient({ ...options, preview, review })
+      .submit("overdraw", {}, () => op("pay.transfer", { to, currency: "EUR", amount: Amount.of(10 ** 12) }))
+      .then(
+        () => Promise.reject(new Error("the transfer succeeded")),
+        (error: unknown) => (error instanceof TransactionError ? error : Promise.reject(error)),
+      );
+  const { code, message, operation, details, outcome } = await refusalOf(true);
+  expect(outcome.txid).toBeUndefined();
+  expect(review).not.toHaveBeenCalled();
+  expect(await refusalOf(false)).toMatchObject({
+    code,
+    message,
+    operation,
+    details,
+    outcome: { height: expect.any(Number) },
+  });
+});
