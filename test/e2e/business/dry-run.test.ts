@@ -29,7 +29,7 @@ test("a dry run reports ok, unknown or refused, and stores and sends nothing", a
   );
   const to = (await devnet.json("participant show ben --as cy"))["id"];
   const refused = await devnet.attempt(
-    `op pay transfer --to ${to} --currency EUR --amount 999999999999 --as cy --dry-run`,
+    `chain op pay transfer --to ${to} --currency EUR --amount 999999999999 --as cy --dry-run`,
   );
   expect(refused).toMatchObject({ code: EXIT.refused, err: expect.stringContaining("INSUFFICIENT_FUNDS") });
   expect(refused.err).toMatch(/the ledger refused pay\.transfer.*was not signed/s);

@@ -1,8 +1,9 @@
 /** Explains why a transaction did not succeed. */
+
 import { bytesToHex, type IdKind, idToText, type Txid, toId } from "@touchmark/core";
 import { type Op, REFUSALS, type RefusalRecord } from "@touchmark/state";
-import { ApiError, ClientError } from "../errors.ts";
-import type { Api } from "../http.ts";
+import { ApiError, ClientError, type Suggestion } from "../errors.ts";
+import { type Api } from "../http.ts";
 import { type Outcome, refusalTitle } from "./submit.ts";
 
 export interface FailureDetails {
@@ -23,6 +24,8 @@ export class TransactionError extends Error {
   readonly details: FailureDetails["details"];
   /** What to do next. */
   readonly advice: string;
+  /** The task that removes the cause. */
+  fix: Suggestion | undefined;
 
   constructor(outcome: FailedOutcome, { operation, details }: FailureDetails) {
     super(
