@@ -1,5 +1,5 @@
 /** Compares previews with the engine's results for the transactions of random walks. */
-import { type Preview, previewByReading, type ReadEntries } from "@touchmark/client";
+import { type Preview } from "@touchmark/client";
 import { Duration, Height, isRejection, must, Nanos, SECOND, toTxid } from "@touchmark/core";
 import {
   allows,
@@ -19,6 +19,7 @@ import {
   TreeCommitment,
   viewOf,
 } from "@touchmark/state";
+import { previewByReading, type ReadEntries } from "@touchmark/tasks";
 import { describe, expect, test } from "vitest";
 import { recordWalk } from "../../packages/state/test/replay/record-walk.ts";
 import { SECRET } from "../../packages/state/test/support/genesis.ts";

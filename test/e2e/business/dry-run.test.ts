@@ -1,5 +1,6 @@
 import { globSync } from "node:fs";
-import { Amount, op, TransactionError, WorkflowClient } from "@touchmark/client";
+import { Amount, op, TransactionError } from "@touchmark/client";
+import { WorkflowClient } from "@touchmark/tasks";
 import { expect, test, vi } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import { scratchFile, sharedDevnet } from "../../support/devnet.ts";

@@ -1,19 +1,41 @@
 import { createHash } from "node:crypto";
-import { ALREADY_SIGNED, bytesToHex, fingerprintOf, HOUR, hexToBytes, isRejection, type Op, type OperationText, operationTexts, opFromTexts, preview, SECOND, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
+import {
+  bytesToHex,
+  fingerprintOf,
+  HOUR,
+  hexToBytes,
+  isRejection,
+  type Op,
+  type OperationText,
+  operationTexts,
+  opFromTexts,
+  SECOND,
+  type SignedTransaction,
+  submitOnce,
+  type Wait,
+} from "@touchmark/client";
+import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
-import { withCsv } from "../terminal/csv.ts";
-import { reportDryRun } from "../common/dry-run.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { checkName, parseDuration, parseId, parseInteger, requiredOption, withExample } from "../terminal/flags.ts";
+import { reportDryRun } from "../session/dry-run.ts";
 import { fullId } from "../session/ids.ts";
+import { withInvocation } from "../session/invocation.ts";
 import { Journal } from "../session/journal.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
-import { printProofOutcome } from "./proof-outcome.ts";
 import { type Session, type SessionOf } from "../session/session.ts";
-import { withInvocation } from "../session/invocation.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import {
+  checkName,
+  parseDuration,
+  parseId,
+  parseInteger,
+  requiredOption,
+  withExample,
+} from "../terminal/flags.ts";
 import { describeNoun, group } from "../terminal/groups.ts";
+import { printProofOutcome } from "./proof-outcome.ts";
 
 /** Generates one command per ledger operation from its schema. */
 

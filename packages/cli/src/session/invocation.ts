@@ -4,20 +4,41 @@ import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Amount, type CurrencyFormat, DAY, DryRunStop, Duration, formatDecimal, formatMoney, hexToBytes, type Id, parseMoney, SECOND, type Signer, signerOf, TransactionError } from "@touchmark/client";
-import { resolveParticipant, type Summary, WorkflowClient, type WorkflowOptions, type TaskReport } from "@touchmark/tasks";
+import {
+  type Amount,
+  type CurrencyFormat,
+  DAY,
+  Duration,
+  formatDecimal,
+  formatMoney,
+  hexToBytes,
+  type Id,
+  parseMoney,
+  SECOND,
+  type Signer,
+  signerOf,
+  TransactionError,
+} from "@touchmark/client";
 import { directorySpool, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
+import {
+  DryRunStop,
+  resolveParticipant,
+  type Summary,
+  type TaskReport,
+  WorkflowClient,
+  type WorkflowOptions,
+} from "@touchmark/tasks";
 import { type Command } from "commander";
-import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { checkName, parseDuration, withExample, commandPath } from "../terminal/flags.ts";
-import { Journal } from "./journal.ts";
-import { type Output, printable, type Row } from "../terminal/output.ts";
-import { refusalError } from "./refusals.ts";
-import { type Session, type SessionOf } from "./session.ts";
-import { ProgressLine, paint } from "../terminal/terminal.ts";
+import { checkName, commandPath, parseDuration, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
+import { type Output, printable, type Row } from "../terminal/output.ts";
+import { ProgressLine, paint } from "../terminal/terminal.ts";
+import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
+import { Journal } from "./journal.ts";
+import { refusalError } from "./refusals.ts";
 import { RENAMED } from "./renamed.ts";
+import { type Session, type SessionOf } from "./session.ts";
 import { suggestedCommand } from "./suggestions.ts";
 
 export interface SigningFlags {

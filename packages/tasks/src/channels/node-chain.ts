@@ -1,11 +1,19 @@
 /** Connects a relayer to a chain's nodes. */
 
+import {
+  type Api,
+  ApiError,
+  BusyRetries,
+  buildTransaction,
+  LightClient,
+  Submitter,
+  systemTimer,
+} from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { type Op } from "@touchmark/state";
-import { BusyRetries, systemTimer, ApiError, type Api, LightClient, Submitter, buildTransaction } from "@touchmark/client";
 import { type WorkflowClient } from "../runtime/client.ts";
-import { DryRunStop } from "../workflows/dry-run.ts";
-import { preview } from "../workflows/preview.ts";
+import { DryRunStop } from "../runtime/dry-run.ts";
+import { preview } from "../runtime/preview.ts";
 import { type ReadableChain, type RelayChain, type RelaySource } from "./relay-chain.ts";
 
 function sourceOf(api: Api, signal: AbortSignal): RelaySource {

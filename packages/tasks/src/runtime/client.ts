@@ -1,14 +1,75 @@
 /** Everything that a workflow needs to act for one participant. */
 
-import { addNanos, type Duration, type Id, MILLISECOND, Nanos, portableHasher, type StreamHasher } from "@touchmark/core";
-import { type BusinessTime, currencies, type Entity, isCurrencyCode, type Keyspace, keys, machines, type Op, PARAMETERS, type ParameterName, type ParameterValue, parameters, pausedUpTo, pauses, SINGLETON_KEY, sessions, storeKey, type VersionSchedule, versionSchedule, versions } from "@touchmark/state";
-import { systemTimer, ApiError, ClientError, InputError, type Api, type AsyncSigner, LightClient, type Proven, type ReadOptions, type TrustPoint, withSharedStore, type LightCrypto, type CurrencyFormat, formatMoney, ProofBuilder, failureDetails, TransactionError, isSafeToSignAgain, Submitter, submitOnce, buildTransaction, requireValidOps, memorySpool, type Spool } from "@touchmark/client";
-import { previewError } from "../submission/failure.ts";
+import {
+  type Api,
+  ApiError,
+  type AsyncSigner,
+  buildTransaction,
+  ClientError,
+  type CurrencyFormat,
+  failureDetails,
+  formatMoney,
+  InputError,
+  isSafeToSignAgain,
+  LightClient,
+  type LightCrypto,
+  memorySpool,
+  ProofBuilder,
+  type Proven,
+  previewError,
+  type ReadOptions,
+  requireValidOps,
+  type Spool,
+  Submitter,
+  submitOnce,
+  systemTimer,
+  TransactionError,
+  type TrustPoint,
+  withSharedStore,
+} from "@touchmark/client";
+import {
+  addNanos,
+  type Duration,
+  type Id,
+  MILLISECOND,
+  Nanos,
+  portableHasher,
+  type StreamHasher,
+} from "@touchmark/core";
+import {
+  type BusinessTime,
+  currencies,
+  type Entity,
+  isCurrencyCode,
+  type Keyspace,
+  keys,
+  machines,
+  type Op,
+  PARAMETERS,
+  type ParameterName,
+  type ParameterValue,
+  parameters,
+  pausedUpTo,
+  pauses,
+  SINGLETON_KEY,
+  sessions,
+  storeKey,
+  type VersionSchedule,
+  versionSchedule,
+  versions,
+} from "@touchmark/state";
 import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
 import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
-import { type BuildStep, RUN_REQUEST_KEY, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import {
+  type BuildStep,
+  RUN_REQUEST_KEY,
+  Run,
+  type StepOptions,
+  type StepRequest,
+  storageName,
+} from "./run.ts";
 import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
 
 /** A key that is unlocked only if something must be signed. */

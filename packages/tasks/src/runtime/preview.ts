@@ -1,4 +1,14 @@
 /** Runs the ledger's own handlers on proven state before a transaction is signed (ADR 102). */
+
+import {
+  ApiError,
+  ClientError,
+  certificateVerifier,
+  DEFAULT_VALIDITY,
+  EXCERPT_ENTRIES_MAX,
+  HEAD_KEY,
+  PORTABLE_CRYPTO,
+} from "@touchmark/client";
 import { bytesToKey, equalBytes, type Id, isRegistrableKey } from "@touchmark/core";
 import {
   KEYSPACE_DEFINITIONS,
@@ -16,11 +26,6 @@ import {
   versions,
   withdrawn,
 } from "@touchmark/state";
-import { ApiError, ClientError } from "../errors.ts";
-import { certificateVerifier } from "../light/certificate-verifier.ts";
-import { HEAD_KEY, PORTABLE_CRYPTO } from "../light/light-client.ts";
-import { EXCERPT_ENTRIES_MAX } from "../light-schemas.ts";
-import { DEFAULT_VALIDITY } from "../transaction.ts";
 import type { WorkflowClient } from "./client.ts";
 import { isAccessDenied } from "./ledger-reads.ts";
 
