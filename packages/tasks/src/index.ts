@@ -9,6 +9,8 @@ export * from "./records/production-names.ts";
 export * from "./records/record-names.ts";
 export * from "./records/related.ts";
 export * from "./runtime/client.ts";
+export { ALREADY_SIGNED, DryRunStop } from "./runtime/dry-run.ts";
+export * from "./runtime/preview.ts";
 export type { AnyField, Control, Entry, Field, Fields, Input, Viewer } from "./runtime/field.ts";
 export { type RecordControl } from "./runtime/field.ts";
 export * from "./runtime/ids.ts";

@@ -1,47 +1,27 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  ClientError,
-  DEFAULT_CHIP_TYPE,
-  equalBytes,
-  type Id,
-  InputError,
-  idToText,
-  type SealChip,
-  sealUids,
-  shortId,
-} from "@touchmark/client";
-import { ChipFile, createDirectory } from "@touchmark/client/native";
+import { activateSeals, attachSeals, changeSeal, issueSeals, reportSeal, ruleOnSeal } from "@touchmark/tasks/units";
+import { ClientError, DEFAULT_CHIP_TYPE, equalBytes, type Id, InputError, idToText, newChipRecord, type SealChip, SoftwareChip, sealUids, shortId } from "@touchmark/client";
 import { checkSeal, chipOf, onlyChoice, resolveSeal, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
-import {
-  activateSeals,
-  attachSeals,
-  changeSeal,
-  issueSeals,
-  reportSeal,
-  ruleOnSeal,
-} from "@touchmark/tasks/units";
+import { ChipFile, createDirectory } from "@touchmark/client/native";
 import { type Command, Option } from "commander";
+import { printAuthenticity } from "./authenticity-output.ts";
 import { type ChipFlags, chipDirectory, chipOption, loadChips } from "../session/chips.ts";
-import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
-import {
-  fileField,
-  findUnit,
-  findUnits,
-  makerOption,
-  type UnitFlags,
-  type UnitsFlags,
-  withUnitsFlags,
-} from "../session/production.ts";
-import type { SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
+import { fileField, findUnit, findUnits, makerOption, type UnitFlags, type UnitsFlags, withUnitsFlags } from "../session/production.ts";
+import { type SessionOf } from "../session/session.ts";
+import { onWrite, defineCommand, type Invocation } from "../session/invocation.ts";
+import { shellQuote } from "../session/suggestions.ts";
 import { group } from "../terminal/groups.ts";
-import { printAuthenticity } from "./authenticity-output.ts";
 
 const ISSUE_COUNT_MAX = 1_000;
+
+function unsavedChip(): SoftwareChip {
+  const record = newChipRecord(DEFAULT_CHIP_TYPE);
+  return new SoftwareChip(record, (change) => Promise.resolve(change(record)));
+}
 
 function sealsField(seals: readonly Id<"seal">[]) {
   return { seals: seals.map((it) => idToText("seal", it)) };
@@ -73,6 +53,7 @@ function addIssueCommands(noun: Command, sessionOf: SessionOf): void {
   onWrite(issue, sessionOf, async (cli, flags: IssueFlags) => {
     const directory = flags.out ?? chipDirectory(cli.session);
     const chipNamed = (name: string) => {
+      if (cli.session.isDryRun) return Promise.resolve(unsavedChip());
       const path = join(directory, `${name}.json`);
       createDirectory(directory);
       return existsSync(path) ? ChipFile.open(path) : ChipFile.create(path, DEFAULT_CHIP_TYPE);
