@@ -192,6 +192,7 @@ export {
   type ParameterName,
   type Participant,
   type PlannedMeter,
+  type Preview,
   type Programme,
   type Proposal,
   type PublicUnit,

@@ -2,48 +2,25 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  Api,
-  type Channel,
-  ClientError,
-  equalBytes,
-  InputError,
-  idToText,
-  type Json,
-} from "@touchmark/client";
-import { readPublicKey } from "@touchmark/client/native";
+import { Api, type Channel, ClientError, equalBytes, InputError, idToText, type Json } from "@touchmark/client";
+import { type ChannelGenesis, type ChannelInvitation, type ChannelPlan, type ChannelRequest, channelGenesisOf, isRetiredChannelKey, joinChannel, openInvitation, parseInvitation, planChannel, provenPeers, requestChannelMembership, requireChannelName, verifyChannelRequest } from "@touchmark/tasks/channels";
 import { participantName, storageName } from "@touchmark/tasks";
-import {
-  type ChannelGenesis,
-  type ChannelInvitation,
-  type ChannelPlan,
-  type ChannelRequest,
-  channelGenesisOf,
-  isRetiredChannelKey,
-  joinChannel,
-  openInvitation,
-  parseInvitation,
-  planChannel,
-  provenPeers,
-  requestChannelMembership,
-  requireChannelName,
-  verifyChannelRequest,
-} from "@touchmark/tasks/channels";
-import type { Command } from "commander";
-import { onMainChain } from "../session/find-channel.ts";
-import { defineCommand, type Invocation, onWrite, parsePeriod } from "../session/invocation.ts";
-import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
-import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import { readNewModules } from "../session/new-modules.ts";
-import { parseRole } from "../session/roles.ts";
-import type { Session, SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
+import { readPublicKey } from "@touchmark/client/native";
+import { type Command } from "commander";
+import { ChannelNode, type ChannelNodeFlags } from "./channel-node.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson, writeDurably } from "../terminal/files.ts";
+import { onMainChain } from "../session/find-channel.ts";
 import { collect, requiredOption } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
+import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
+import { readNewModules } from "../session/new-modules.ts";
 import { objectOf } from "../terminal/output.ts";
-import { ChannelNode, type ChannelNodeFlags } from "./channel-node.ts";
+import { type Session, type SessionOf } from "../session/session.ts";
+import { onWrite, parsePeriod, defineCommand, type Invocation } from "../session/invocation.ts";
+import { shellQuote } from "../session/suggestions.ts";
+import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
+import { parseRole } from "../session/roles.ts";
+import { group } from "../terminal/groups.ts";
 
 interface RequestFlags extends ChannelNodeFlags {
   readonly role?: readonly string[];
@@ -108,6 +85,7 @@ async function makeRequest(cli: Invocation, channel: string, flags: JoinFlags) {
   const roles = (flags.role ?? []).map(parseRole);
   // An unknown key is reported before the node's keys are created.
   await cli.client.me();
+  cli.client.stopDryRunBefore("write the keys and files of the channel");
   const node = flags.guest === true ? undefined : await new ChannelNode(cli.session, channel).describe(flags);
   return await requestChannelMembership(cli.client, { channel, roles, node });
 }
@@ -162,6 +140,7 @@ async function joinAsMember(
   const node = new ChannelNode(session, name);
   const { secret, peers } = await openInvitation(invitation, await node.encryptionKeys());
   const record = await joinChannel(client, { genesis, validator: await node.signer(), registers });
+  client.stopDryRunBefore("prepare the channel's node");
   const url = await node.prepare(genesis, { secret, peers: await provenPeers(client, genesis, peers) });
   if (savedGenesis(session, name) === undefined)
     session.channels.put(name, { nodes: [url], genesis: objectOf(genesis.json) });
@@ -175,6 +154,7 @@ async function joinAsGuest(
 ): Promise<Channel> {
   const nodes = [new Api({ url }).url];
   const record = await joinChannel(client, { genesis });
+  client.stopDryRunBefore("save the channel");
   session.channels.put(genesis.body.name, { nodes, genesis: objectOf(genesis.json) });
   return record;
 }
