@@ -440,3 +440,4 @@ export * from "./transfer/upload.ts";
 export * from "./web/config.ts";
 export * from "./web/static-passport.ts";
 export * from "./web-crypto-signer.ts";
+export * from "./digital-link.ts";

@@ -7,14 +7,7 @@ export {
   linksetJson,
   wantsLinkset,
 } from "./digital-link/linkset.ts";
-export {
-  type DigitalLink,
-  digitalLinkPath,
-  parseDigitalLinkPath,
-  type SerialisedGtin,
-  serialisedGtinIn,
-  unitUrl,
-} from "./digital-link/uri.ts";
+export { digitalLinkPath, unitUrl } from "./digital-link/uri.ts";
 export { epcisEventsOf, validateEpcisDocument } from "./epcis/document.ts";
 export { epcisEventHash, ignoredFieldsOf } from "./epcis/event-hash.ts";
 export type { LedgerFacts } from "./epcis/event-parts.ts";

@@ -34,6 +34,7 @@ import { checkName, commandPath, parseDuration, withExample } from "../terminal/
 import { group } from "../terminal/groups.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
+import { type ChipFlags, loadChips } from "./chips.ts";
 import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { Journal } from "./journal.ts";
 import { refusalError } from "./refusals.ts";
@@ -41,7 +42,7 @@ import { RENAMED } from "./renamed.ts";
 import { type Session, type SessionOf } from "./session.ts";
 import { suggestedCommand } from "./suggestions.ts";
 
-export interface SigningFlags {
+export interface SigningFlags extends ChipFlags {
   readonly as?: string;
   readonly for?: string;
   readonly once?: string;
@@ -91,6 +92,7 @@ export class Invocation {
         signer: () => this.signer(session.keyName(flags.as)),
       },
       localKey: (publicKey) => this.signerIfUnlocked(publicKey),
+      chips: () => loadChips(session, flags),
       store: {
         open: (name) => Journal.workflow(journalHome, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),

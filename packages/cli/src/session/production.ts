@@ -3,7 +3,6 @@
 import {
   equalBytes,
   type FileInput,
-  findUnitByGtin,
   type Id,
   InputError,
   idToText,
@@ -118,22 +117,7 @@ export async function findUnit(
   flags: UnitFlags = {},
 ): Promise<Found<"unit", PublicUnit>> {
   const maker = flags.maker === undefined ? undefined : await cli.participant(flags.maker);
-  return await resolveUnit(cli.client, maker === undefined ? await followDigitalLink(cli, text) : text, {
-    maker,
-  });
-}
-
-/** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
-async function followDigitalLink({ client }: Invocation, text: string): Promise<string> {
-  const link = /^https?:\/\//.test(text) && (await import("@touchmark/standards")).serialisedGtinIn(text);
-  if (!link) return text;
-  const unit = await findUnitByGtin(client, link);
-  if (unit !== undefined) return idToText("unit", unit);
-  throw new InputError(
-    `no unit has the GTIN ${link.gtin} and the serial number ${link.serial}`,
-    "Check that you are using the right network. If you are, do not accept the item as genuine.",
-    "NOT_FOUND",
-  );
+  return await resolveUnit(cli.client, text, { maker });
 }
 
 export interface UnitsFlags extends UnitFlags {

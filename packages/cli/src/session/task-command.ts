@@ -8,6 +8,7 @@ import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";
 import { collect, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
+import { chipOption } from "./chips.ts";
 import { defineCommand, type Invocation, onWrite } from "./invocation.ts";
 import type { SessionOf } from "./session.ts";
 import { commandOf, flagOf } from "./suggestions.ts";
@@ -91,6 +92,7 @@ export function addTaskCommand(
   const fields = Object.entries(task.input)
     .filter(([name, { kind }]) => kind.control.kind !== "provided" && !local?.omit?.includes(name))
     .map(([name, field]) => ({ name, field, read: addField(command, name, field) }));
+  if (task.usesChips) command.addOption(chipOption());
   return onWrite(command, sessionOf, async (cli) => {
     const entries: Record<string, Entry[]> = {};
     for (const { name, field, read } of fields)

@@ -1,21 +1,21 @@
 /** Resolves GS1 Digital Links with proven, anonymous reads. */
 import {
+  type DigitalLink,
   findLotByGtin,
   findUnitByGtin,
   idToText,
+  parseDigitalLinkPath,
   parseDisclosureId,
   parseSubject,
   passportUrl,
 } from "@touchmark/client";
 import {
   chooseLink,
-  type DigitalLink,
   digitalLinkPath,
   GS1_VOCABULARY,
   LINKSET_MEDIA_TYPE,
   type LinkContext,
   linksetJson,
-  parseDigitalLinkPath,
   wantsLinkset,
 } from "@touchmark/standards";
 import { type WorkflowClient } from "@touchmark/tasks";

@@ -1,7 +1,7 @@
-import { idToText, toId } from "@touchmark/client";
+import { idToText, parseDigitalLinkPath, serialisedGtinIn, toId } from "@touchmark/client";
 import { expect, test } from "vitest";
 import { baseUrlOf } from "../../src/digital-link/uri.ts";
-import { digitalLinkPath, parseDigitalLinkPath, serialisedGtinIn, unitUrl } from "../../src/index.ts";
+import { digitalLinkPath, unitUrl } from "../../src/index.ts";
 
 const GTIN = "09521234000013";
 const id = toId("unit", new Uint8Array(20).fill(7));

@@ -43,6 +43,8 @@ export interface RecordOptions<Kind extends IdKind, V> {
   readonly hint?: string;
   /** Whether the viewer can use this record. It chooses among records with one name, and decides which buttons appear. */
   readonly where?: (record: V, viewer: Viewer, id: Id<Kind>) => boolean | Promise<boolean>;
+  /** The default is the short id. */
+  readonly display?: (id: Id<Kind>, context: FieldContext) => string | Promise<string>;
   /** Replaces the lookup by id, id prefix or name. `fits` is `where` for the user. */
   readonly find?: (
     text: string,
@@ -60,6 +62,7 @@ export function record<Kind extends IdKind, V>(
     label = noun.replace(/^./, (it) => it.toUpperCase()),
     hint = `The ${noun}'s id or id prefix${isTitledKind(kind) ? ", or the title of its design" : isNamedKind(kind) ? ", or its name" : ""}`,
     where = () => true,
+    display = (id) => shortId(kind, id),
     find = (text, { client }, fits) => resolve(client, entity, text, { where: fits }),
   } = options;
   return parsed<Id<Kind>>(label, hint, {
@@ -72,6 +75,6 @@ export function record<Kind extends IdKind, V>(
         const fitting = find(text, context, (it, id) => where(it, viewer, id));
         return (await preferring(fitting, () => find(text, context, () => true))).id;
       }),
-    display: (id) => shortId(kind, id),
+    display,
   });
 }

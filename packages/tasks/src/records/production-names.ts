@@ -1,7 +1,7 @@
 /** Finds standards, units, lots and seals by their public records. */
 
-import { InputError } from "@touchmark/client";
-import { type Id, utf8Length } from "@touchmark/core";
+import { findUnitByGtin, InputError, serialisedGtinIn } from "@touchmark/client";
+import { type Id, idToText, utf8Length } from "@touchmark/core";
 import {
   type Entity,
   type PublicLot,
@@ -34,25 +34,41 @@ export interface UnitPreference extends Preference<"unit", PublicUnit> {
   readonly maker?: Id<"acct"> | undefined;
 }
 
-/** Finds a unit by id, id prefix or serial number. It reads only public records, so it needs no key. */
+/** The public records of units, with the noun that messages use. */
+export const namedUnits: Entity<Id<"unit">, PublicUnit> = {
+  ...publicUnits,
+  noun: "unit",
+  path: "units",
+  idKind: "unit",
+};
+
+/** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
+async function followDigitalLink(client: WorkflowClient, text: string): Promise<string> {
+  const link = /^https?:\/\//.test(text) && serialisedGtinIn(text);
+  if (!link) return text;
+  const unit = await findUnitByGtin(client, link);
+  if (unit !== undefined) return idToText("unit", unit);
+  throw new InputError(
+    `no unit has the GTIN ${link.gtin} and the serial number ${link.serial}`,
+    "Check that you are using the right network. If you are, do not accept the item as genuine.",
+    "NOT_FOUND",
+  );
+}
+
+/** Finds a unit by id, id prefix, serial number or GTIN. It reads only public records, so it needs no key. */
 export async function resolveUnit(
   client: WorkflowClient,
   text: string,
   { maker, ...preference }: UnitPreference = {},
 ): Promise<Found<"unit", PublicUnit>> {
-  const entity: Entity<Id<"unit">, PublicUnit> = {
-    ...publicUnits,
-    noun: "unit",
-    path: "units",
-    idKind: "unit",
-  };
-  if (maker === undefined) return await resolve(client, entity, text, preference);
+  if (maker === undefined)
+    return await resolve(client, namedUnits, await followDigitalLink(client, text), preference);
   const isSerial = text !== "" && utf8Length(text) <= SERIAL_BYTES_MAX;
   const id = isSerial ? await client.get(unitSerials, { maker, serial: text }) : undefined;
-  if (id !== undefined) return { id, record: await client.require(entity, id) };
+  if (id !== undefined) return { id, record: await client.require(namedUnits, id) };
   throw new InputError(
     `${await participantName(client, maker)} has made no unit with the serial number ${JSON.stringify(text)}`,
-    "Check the spelling and the case. With a unit's id, leave out --maker.",
+    "Check the spelling and the case. With a unit's id, leave out the maker.",
     "NOT_FOUND",
   );
 }

@@ -19,6 +19,7 @@ import {
   previewError,
   type ReadOptions,
   requireValidOps,
+  type SealChip,
   type Spool,
   Submitter,
   submitOnce,
@@ -122,6 +123,8 @@ export interface WorkflowOptions {
   readonly key?: AsyncSigner | LockedKey | undefined;
   /** Unlocks a local key by its public key. A replaced participant key still opens its copies of file keys. */
   readonly localKey?: ((publicKey: Uint8Array) => Promise<AsyncSigner | undefined>) | undefined;
+  /** The seal chips that the host can scan. The default is none. */
+  readonly chips?: (() => Promise<readonly SealChip[]>) | undefined;
   /** The participant to act for, under a delegation. */
   readonly for?: Id<"acct"> | undefined;
   /** The default is in memory, so an interrupted process cannot resume and loses its bid salts. */
@@ -342,6 +345,10 @@ export class WorkflowClient {
   /** Throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
   async confirm(summary: Summary): Promise<void> {
     if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
+  }
+
+  async chips(): Promise<readonly SealChip[]> {
+    return (await this.options.chips?.()) ?? [];
   }
 
   progress(progress: Progress): void {

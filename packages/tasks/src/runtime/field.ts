@@ -67,6 +67,8 @@ export interface FieldOptions {
   readonly flag?: string;
   /** The heading under which the help lists the field. A form shows these sections collapsed. */
   readonly section?: string;
+  /** A form hides the field if its page has fixed one of these fields. */
+  readonly hiddenBy?: readonly string[];
   /** The field applies only if another field has one of these texts. */
   readonly condition?: { readonly field: string; readonly texts: readonly string[] };
 }
@@ -100,6 +102,11 @@ export class Field<V, IsRequired extends boolean = true> {
 
   under(section: string): Field<V, IsRequired> {
     return this.with({ section });
+  }
+
+  /** For a field that only helps to find the value of other fields, or that replaces them. */
+  hiddenBy(...fields: readonly string[]): Field<V, IsRequired> {
+    return this.with({ hiddenBy: fields });
   }
 
   /** Shows and accepts the field only if the field named `field` has one of these texts. Call it last. */

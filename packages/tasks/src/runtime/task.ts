@@ -40,6 +40,8 @@ export interface AnyTask {
   readonly examples: readonly [string, ...string[]];
   /** The first record field is the task's record. Its page shows a button if the record fits the field. */
   readonly input: Fields;
+  /** The task reads `client.chips()`, so its command has a flag for chip files. */
+  readonly usesChips?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
 }

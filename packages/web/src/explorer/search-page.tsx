@@ -1,5 +1,4 @@
-import { bytesToHex, entityOfId, findUnitByGtin, idToText } from "@touchmark/client";
-import { serialisedGtinIn } from "@touchmark/standards";
+import { bytesToHex, entityOfId, findUnitByGtin, idToText, serialisedGtinIn } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";

@@ -1,5 +1,5 @@
-import { parseDisclosureId, parseSubject } from "@touchmark/client";
-import { digitalLinkPath, serialisedGtinIn } from "@touchmark/standards";
+import { parseDisclosureId, parseSubject, serialisedGtinIn } from "@touchmark/client";
+import { digitalLinkPath } from "@touchmark/standards";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";

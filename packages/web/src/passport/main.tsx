@@ -1,6 +1,6 @@
 /** The passport that a node serves at /p/{id of a unit, seal or disclosure}, and at /01/{GTIN}/21/{serial}. */
-import { idToText } from "@touchmark/client";
-import { serialisedGtinIn, unitUrl } from "@touchmark/standards";
+import { idToText, serialisedGtinIn } from "@touchmark/client";
+import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useState } from "preact/hooks";
 import { loadNetwork, network } from "../network/network.ts";

@@ -6,9 +6,10 @@ import {
   parseSubject,
   STATIC_CONFIG_ID,
   type StaticPassportConfig,
+  serialisedGtinIn,
   staticPassportConfig,
 } from "@touchmark/client";
-import { serialisedGtinIn, unitUrl } from "@touchmark/standards";
+import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { withTrustStore } from "../network/trust-store.ts";

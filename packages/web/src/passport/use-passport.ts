@@ -1,3 +1,4 @@
+import type { SerialisedGtin } from "@touchmark/client";
 import {
   ApiError,
   type Authenticity,
@@ -15,7 +16,6 @@ import {
   subjectToText,
   type TrustPoint,
 } from "@touchmark/client";
-import type { SerialisedGtin } from "@touchmark/standards";
 import { useEffect, useState } from "preact/hooks";
 
 /** What the page's address names. */

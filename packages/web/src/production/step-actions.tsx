@@ -14,8 +14,8 @@ import {
 import { activateSeals, disposeOfUnit, reworkUnit } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { chipsInReach } from "../account/chips.ts";
 import { TextArea } from "../ui/forms/fields.tsx";
-import { chipsInReach } from "../units/chips.ts";
 import { AttachSeals, WithChips } from "../units/seal-actions.tsx";
 import { InspectUnits } from "./inspect-units.tsx";
 import { JobActions } from "./job-actions.tsx";

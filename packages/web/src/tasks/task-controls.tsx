@@ -6,8 +6,8 @@ import {
   currencyOfRecord,
   type Entries,
   performTask,
-  type TaskReport,
   recordFieldOf,
+  type TaskReport,
   viewerOf,
   WorkflowClient,
 } from "@touchmark/tasks";
@@ -19,7 +19,7 @@ import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Button, type ButtonStyle } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Form, RadioGroup } from "../ui/forms/fields.tsx";
-import { type TaskFieldsOptions, useTaskFields } from "./task-fields.tsx";
+import { isShown, type TaskFieldsOptions, useTaskFields } from "./task-fields.tsx";
 
 export interface StartOptions {
   /** Supplies the values that users do not enter, such as a new key. */
@@ -74,7 +74,7 @@ export function TaskButton({ task: offered, children, ...props }: TaskButtonProp
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
   const [{ fixed = {} }, [first], open] = [props, tasks, tasks.find((it) => it.name === openName)];
   const hasForm = Object.entries(first.input).some(
-    ([name, it]) => !(name in fixed) && it.kind.control.kind !== "provided",
+    ([name, it]) => isShown(first, name, fixed) && it.kind.control.kind !== "provided",
   );
   const close = () => setOpenName(undefined);
   const onDone = (report: TaskReport): void => {

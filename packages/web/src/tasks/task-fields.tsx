@@ -97,6 +97,11 @@ export interface TaskFields {
   renderRest(...except: readonly string[]): ComponentChildren;
 }
 
+/** Whether a form shows the field, given the entries that its page has fixed. */
+export function isShown(task: AnyTask, name: string, fixed: Entries): boolean {
+  return ![name, ...(task.input[name]?.options.hiddenBy ?? [])].some((it) => it in fixed);
+}
+
 /** Holds the entries of a task's form. */
 export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currency }: TaskFieldsOptions = {}): TaskFields {
   const [entered, setEntered] = useState(initial);
@@ -109,11 +114,11 @@ export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currenc
   const render = (...shown: readonly string[]) =>
     shown.map((name) => {
       const field = task.input[name];
-      if (field === undefined || !names.includes(name) || name in fixed) return null;
+      if (field === undefined || !names.includes(name) || !isShown(task, name, fixed)) return null;
       return <FieldControl key={name} field={field} entries={listOf(name)} currency={unit} onChange={(it) => set(name, it)} />;
     });
   const renderRest = (...except: readonly string[]) => {
-    const rest = names.filter((it) => !except.includes(it) && !(it in fixed));
+    const rest = names.filter((it) => !except.includes(it) && isShown(task, it, fixed));
     return [...Map.groupBy(rest, (it) => task.input[it]?.options.section)].map(([section, members]) =>
       section === undefined ? (
         render(...members)

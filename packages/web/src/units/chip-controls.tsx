@@ -2,11 +2,11 @@
 import { bytesToHex } from "@touchmark/client";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
+import { handOverChip, loadChipFile, storedChip } from "../account/chips.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { LocalPrompt } from "../production/local-prompt.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { FileField } from "../ui/forms/fields.tsx";
-import { handOverChip, loadChipFile, storedChip } from "./chips.ts";
 
 export function LoadChips({
   isPrimary,

@@ -7,13 +7,13 @@ import { attachSeals, findBlankSeals } from "@touchmark/tasks/units";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
+import { chipsInReach } from "../account/chips.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { countOf } from "../ui/text.ts";
 import { LoadChips } from "./chip-controls.tsx";
-import { chipsInReach } from "./chips.ts";
 
 /** Where a seal sits on its unit. The CLI has the same default, and can seal other slots. */
 const SLOT = "body";

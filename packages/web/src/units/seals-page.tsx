@@ -5,6 +5,8 @@ import { Nfc, Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
 import { ActionPrompt } from "../account/action-controls.tsx";
+import { chipNamed, deleteChip, storedChips } from "../account/chips.ts";
+import { devnetChips } from "../account/devnet-chips.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import { LocalPrompt } from "../production/local-prompt.tsx";
@@ -17,8 +19,6 @@ import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { HandOverChip, LoadChips } from "./chip-controls.tsx";
-import { chipNamed, deleteChip, storedChips } from "./chips.ts";
-import { devnetChips } from "./devnet-chips.ts";
 import { PassportLink, SealBadge, TwoLines } from "./labels.tsx";
 
 const ISSUE_COUNT_MAX = 100;

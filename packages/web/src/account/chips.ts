@@ -15,10 +15,10 @@ import {
   sealUids,
 } from "@touchmark/client";
 import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
-import { DURABLE } from "../account/database.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { equipmentStore, type StoredChip } from "../production/equipment-store.ts";
 import { download } from "../ui/download.ts";
+import { DURABLE } from "./database.ts";
 import { devnetChipNamed, devnetChips } from "./devnet-chips.ts";
 
 const CHIP_FILE_BYTES_MAX = 4_096;

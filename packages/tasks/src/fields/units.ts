@@ -1,0 +1,102 @@
+/** Fields that name one unit, or several. */
+
+import { InputError } from "@touchmark/client";
+import { assert, type Id, idFromText, idToText, isRejection, utf8ToBytes } from "@touchmark/core";
+import { type Order, orders, type PublicUnit, type Unit, units } from "@touchmark/state";
+import { resolve } from "../records/names.ts";
+import { namedUnits, resolveUnit } from "../records/production-names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
+import { participant, type RecordOptions, record } from "./records.ts";
+
+type UnitOptions = Omit<RecordOptions<"unit", PublicUnit>, "find">;
+
+export const makerField = participant(
+  "Maker",
+  "The unit's maker. Different makers can use the same serial number",
+)
+  .optional()
+  .hiddenBy("unit", "units", "order");
+
+/** Makes a `where` from a condition on the unit's private record. A unit that the viewer may not read does not fit. */
+export function wherePrivate(fits: (unit: Unit, viewer: Viewer, id: Id<"unit">) => boolean | Promise<boolean>) {
+  return async (_: PublicUnit, viewer: Viewer, id: Id<"unit">): Promise<boolean> => {
+    const unit = await getIfReadable(viewer.client, units, id);
+    return unit !== undefined && (await fits(unit, viewer, id));
+  };
+}
+
+/** A unit, shown as its serial number. With `maker`, the task must also have that field. */
+export function unitField(options: UnitOptions = {}, maker?: typeof makerField) {
+  return record(namedUnits, {
+    hint: "The unit's serial number, id, GTIN/SERIAL or Digital Link",
+    ...options,
+    find: async (text, context, where) =>
+      await resolveUnit(context.client, text, { where, maker: maker && (await context.valueOf(maker)) }),
+    display: async (id, { client }) => (await client.require(namedUnits, id)).serial,
+  });
+}
+
+/** The first fields of a task for one unit. */
+export function unitFields(options?: UnitOptions) {
+  return { unit: unitField(options, makerField).positional(), maker: makerField };
+}
+
+function isWithMaker({ status, terms }: Order, { isMe }: Viewer): boolean {
+  return (status === "MAKING" || status === "READY") && [terms.maker, terms.inspector, terms.buyer].some(isMe);
+}
+
+function isUnderway({ status }: Order): boolean {
+  return status === "MAKING" || status === "READY" || status === "SHIPPED" || status === "DELIVERED";
+}
+
+const orderOfUnits = record(orders, {
+  hint: "Use all units of this order, by its design's title or id",
+  where: isWithMaker,
+  find: (text, { client }, fits) => {
+    const that = "in production or delivery";
+    const where = (order: Order, id: Id<"ordr">) => isUnderway(order) && fits(order, id);
+    return resolve(client, orders, text, { where, that });
+  },
+});
+
+/** The first fields of a task for several units, or for all units of an order. Read them with `selectedUnits`. */
+export function unitsFields(options?: UnitOptions) {
+  const hint = "Each unit's serial number or id";
+  return {
+    units: unitField({ label: "Units", hint, ...options }, makerField).list().optional().positional().hiddenBy("order"),
+    order: orderOfUnits.optional().hiddenBy("units"),
+    maker: makerField,
+  };
+}
+
+interface UnitSelection {
+  readonly units: readonly Id<"unit">[] | undefined;
+  readonly order: Id<"ordr"> | undefined;
+}
+
+/** The units without duplicates. A resumed run gets the same units, even if their order has changed since. */
+export async function selectedUnits(
+  client: WorkflowClient,
+  { units: named, order }: UnitSelection,
+  run: Run,
+): Promise<readonly Id<"unit">[]> {
+  if ((order === undefined) === (named === undefined))
+    throw new InputError("name the units or their order", "Give serial numbers or an order, but not both.");
+  if (order === undefined) return [...new Map(named?.map((it) => [idToText("unit", it), it])).values()];
+  const saved = await run.remember("units", async () => {
+    const { units: made } = await client.require(orders, order);
+    if (made.length > 0) return utf8ToBytes(made.map((it) => idToText("unit", it)).join(" "));
+    throw new InputError("the order has no units yet", "Its maker must finish a job first.", "WRONG_STATUS", {
+      fix: suggest("order.show", idToText("ordr", order)),
+    });
+  });
+  return new TextDecoder().decode(saved).split(" ").map((text) => {
+    const id = idFromText("unit", text);
+    assert(!isRejection(id), "a saved unit has a valid id");
+    return id;
+  });
+}
