@@ -1,5 +1,5 @@
 /** Compares previews with the engine's results for the transactions of random walks. */
-import { type Preview } from "@touchmark/client";
+import type { Preview } from "@touchmark/client";
 import { Duration, Height, isRejection, must, Nanos, SECOND, toTxid } from "@touchmark/core";
 import {
   allows,

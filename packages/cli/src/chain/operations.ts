@@ -22,7 +22,7 @@ import { fullId } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { Journal } from "../session/journal.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
-import { type Session, type SessionOf } from "../session/session.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

@@ -1,7 +1,7 @@
 /** Prints the result of --dry-run. */
 
 import { previewError, registry, toJson } from "@touchmark/client";
-import { type DryRunStop } from "@touchmark/tasks";
+import type { DryRunStop } from "@touchmark/tasks";
 import { type Output, objectOf } from "../terminal/output.ts";
 
 export const DRY_RUN_FLAG = ["--dry-run", "Check the first transaction, and sign nothing"] as const;

@@ -28,7 +28,7 @@ import {
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/tasks";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, commandPath, parseDuration, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
@@ -38,7 +38,7 @@ import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { Journal } from "./journal.ts";
 import { refusalError } from "./refusals.ts";
 import { RENAMED } from "./renamed.ts";
-import { type Session, type SessionOf } from "./session.ts";
+import type { Session, SessionOf } from "./session.ts";
 import { suggestedCommand } from "./suggestions.ts";
 
 export interface SigningFlags {
