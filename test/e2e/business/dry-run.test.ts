@@ -15,15 +15,15 @@ test("a dry run reports ok, unknown or refused, and stores and sends nothing", a
   const [files, balance] = [storedFiles(), await devnet.json("pay balance --as cy")];
   const design = scratchFile("dry-run.stl", "solid dry-run");
   for (const line of [
-    `file put ${design} --as cy --once dry-run`,
+    `file create ${design} --as cy --once dry-run`,
     "participant set-recovery-key --key dry-run --as cy",
-    "seal issue --as sealer",
+    "unit seal create --as sealer",
   ])
     expect(await devnet.json(`${line} --dry-run`, { typed: [] }), line).toMatchObject({
       dryRun: expect.stringMatching(/^(?:ok|unknown)$/),
       operations: [expect.anything()],
     });
-  expect(await devnet.run("seal issue --as sealer --dry-run")).toMatch(/Dry run: ok.*Events: seal\./);
+  expect(await devnet.run("unit seal create --as sealer --dry-run")).toMatch(/Dry run: ok.*Events: seal\./);
   // In members mode, the payer may not read the recipient's balance.
   expect(await devnet.run("pay transfer ben 0.01 --as cy --dry-run", { typed: [] })).toMatch(
     /0\.01 EUR.*Operation pay\.transfer.*Dry run: unknown.*not checked/s,

@@ -1,8 +1,22 @@
 /** `channel add` and `channel remove`. */
 
 import { join } from "node:path";
-import { addChannelMember, type ChannelRequest, channelPeers, type MembershipChange, removeChannelMember, sealInvitation } from "@touchmark/tasks/channels";
-import { bytesToHex, fromJson, idToText, isRejection, type Json, ledgerSecretFromText } from "@touchmark/client";
+import {
+  addChannelMember,
+  type ChannelRequest,
+  channelPeers,
+  type MembershipChange,
+  removeChannelMember,
+  sealInvitation,
+} from "@touchmark/tasks/channels";
+import {
+  bytesToHex,
+  fromJson,
+  idToText,
+  isRejection,
+  type Json,
+  ledgerSecretFromText,
+} from "@touchmark/client";
 import { participantName } from "@touchmark/tasks";
 import { type Command } from "commander";
 import { callAdmin } from "../session/admin-call.ts";
@@ -11,7 +25,13 @@ import { usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { onMainChain } from "../session/find-channel.ts";
 import { type Session, type SessionOf } from "../session/session.ts";
-import { onWrite, defineCommand, type Invocation, type SigningFlags, withInvocation } from "../session/invocation.ts";
+import {
+  onWrite,
+  defineCommand,
+  type Invocation,
+  type SigningFlags,
+  withInvocation,
+} from "../session/invocation.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { channelFileName, readChannelRequest, writeJson } from "./channel-setup.ts";
 import { group } from "../terminal/groups.ts";

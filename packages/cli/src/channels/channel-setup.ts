@@ -2,8 +2,31 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Api, type Channel, ClientError, equalBytes, InputError, idToText, type Json } from "@touchmark/client";
-import { type ChannelGenesis, type ChannelInvitation, type ChannelPlan, type ChannelRequest, channelGenesisOf, isRetiredChannelKey, joinChannel, openInvitation, parseInvitation, planChannel, provenPeers, requestChannelMembership, requireChannelName, verifyChannelRequest } from "@touchmark/tasks/channels";
+import {
+  Api,
+  type Channel,
+  ClientError,
+  equalBytes,
+  InputError,
+  idToText,
+  type Json,
+} from "@touchmark/client";
+import {
+  type ChannelGenesis,
+  type ChannelInvitation,
+  type ChannelPlan,
+  type ChannelRequest,
+  channelGenesisOf,
+  isRetiredChannelKey,
+  joinChannel,
+  openInvitation,
+  parseInvitation,
+  planChannel,
+  provenPeers,
+  requestChannelMembership,
+  requireChannelName,
+  verifyChannelRequest,
+} from "@touchmark/tasks/channels";
 import { participantName, storageName } from "@touchmark/tasks";
 import { readPublicKey } from "@touchmark/client/native";
 import { type Command } from "commander";
