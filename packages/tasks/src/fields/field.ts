@@ -93,7 +93,7 @@ function currency(hint = "Needed only if the network has several"): Field<string
     parse: async (_, context) => (await context.currency()).code,
     display: (it) => it,
   });
-  return new Field<string, false>(kind, { ...options, isRequired: false });
+  return new Field<string, false>(kind, { ...options, isRequired: false, isInferred: true });
 }
 
 /** A length of time, such as "14d". A deadline is also a duration, so that a retry is the same request. */

@@ -61,6 +61,8 @@ export interface FieldOptions {
   readonly isRequired: boolean;
   /** Parsed if the value is left out. */
   readonly defaultText?: string;
+  /** A currency field that is left out gets the currency of the task, unless it is optional. */
+  readonly isInferred?: boolean;
   readonly isList?: boolean;
   readonly isPositional?: boolean;
   /** The command's flag, without dashes. The default is the field's name with hyphens. */
@@ -82,7 +84,7 @@ export class Field<V, IsRequired extends boolean = true> {
 
   /** The value is undefined if it is left out. Say in the hint what that means. */
   optional(): Field<V | undefined, false> {
-    return new Field<V | undefined, false>(this.kind, { ...this.options, isRequired: false });
+    return new Field<V | undefined, false>(this.kind, { ...this.options, isRequired: false, isInferred: false });
   }
 
   default(defaultText: string): Field<V, false> {

@@ -14,6 +14,7 @@ import { endJob, finishJob, materialKindsOf, serialPrefixOf, startJob } from "@t
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { hasMachineKey, machineKeys } from "../account/machine-keys.ts";
 import { useLoad } from "../network/use-load.ts";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { TextArea, TextField } from "../ui/forms/fields.tsx";
@@ -21,7 +22,6 @@ import { parseCount, parseList } from "../ui/forms/form-input.ts";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { familiarUnit, quantityText } from "../units/labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
-import { hasMachineKey, machineKeys } from "./machine-keys.ts";
 
 interface JobProps {
   readonly job: Found<"job", Job>;

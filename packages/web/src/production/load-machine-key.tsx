@@ -1,8 +1,8 @@
 import type { Machine } from "@touchmark/client";
 import { useState } from "preact/hooks";
+import { loadMachineKey } from "../account/machine-keys.ts";
 import { FileField, TextField } from "../ui/forms/fields.tsx";
 import { LocalPrompt } from "./local-prompt.tsx";
-import { loadMachineKey } from "./machine-keys.ts";
 
 interface LoadMachineKeyProps {
   readonly machine: Machine;

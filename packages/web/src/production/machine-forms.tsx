@@ -4,10 +4,10 @@ import { calibrateMachine, registerMachine } from "@touchmark/tasks/production";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { ActionPrompt } from "../account/action-controls.tsx";
+import { newMachineKey } from "../account/machine-keys.ts";
 import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
 import { Select, TextField } from "../ui/forms/fields.tsx";
 import { parseList } from "../ui/forms/form-input.ts";
-import { newMachineKey } from "./machine-keys.ts";
 
 const MACHINE_TYPES = [
   { value: "fabricator", label: "Fabricator" },

@@ -4,6 +4,7 @@ import { acceptMachine, changeMachine, rotateMachineKey } from "@touchmark/tasks
 import { Printer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { hasMachineKey, newMachineKey } from "../account/machine-keys.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { isMe, useProven } from "../records/own-records.tsx";
@@ -17,7 +18,6 @@ import { dateOf, Time } from "../ui/time.tsx";
 import { TwoLines } from "../units/labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { Calibrate, RegisterMachine } from "./machine-forms.tsx";
-import { hasMachineKey, newMachineKey } from "./machine-keys.ts";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"mach", Machine>;

@@ -13,13 +13,13 @@ import { ownFabricators } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { ActionPrompt } from "../account/action-controls.tsx";
+import { hasMachineKey, machineKeys } from "../account/machine-keys.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Checkbox, Select, TextField } from "../ui/forms/fields.tsx";
 import { parseCount } from "../ui/forms/form-input.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { machineOption, quantityText } from "../units/labels.tsx";
-import { hasMachineKey, machineKeys } from "./machine-keys.ts";
 
 interface StartJobProps {
   readonly order: Id<"ordr">;

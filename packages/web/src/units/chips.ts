@@ -16,8 +16,8 @@ import {
 } from "@touchmark/client";
 import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import { DURABLE } from "../account/database.ts";
+import { equipmentStore, type StoredChip } from "../account/equipment-store.ts";
 import { isDevnet } from "../network/devnet.ts";
-import { equipmentStore, type StoredChip } from "../production/equipment-store.ts";
 import { download } from "../ui/download.ts";
 import { devnetChipNamed, devnetChips } from "./devnet-chips.ts";
 

@@ -17,8 +17,8 @@ import {
   type WebCryptoKey,
   webCryptoSigner,
 } from "@touchmark/client";
-import { DURABLE } from "../account/database.ts";
 import { callEquipment, isDevnet } from "../network/devnet.ts";
+import { DURABLE } from "./database.ts";
 import { equipmentStore } from "./equipment-store.ts";
 
 async function storeKey(key: WebCryptoKey): Promise<AsyncSigner> {

@@ -1,0 +1,33 @@
+/** The fields for machines, standards, lots and measurements, which several domains take. */
+
+/** Among machines with one serial number, the default prefers those that the caller owns or is offered. */
+export function machineField(options: RecordOptions<"mach", Machine> = {}) {
+  return field.record(machines, {
+    hint: "The machine's serial number or id",
+    where: (it, { isMe }) => it.status !== "RETIRED" && (isMe(it.owner) || isMe(it.offer)),
+    ...options,
+  });
+}
+
+/** A code refers to the standard's latest edition. */
+export function standardField(options: RecordOptions<"stnd", Standard> = {}) {
+  return field.record(standards, {
+    hint: "The standard's code or id",
+    find: (text, { client }) => resolveStandard(client, text),
+    ...options,
+  });
+}
+
+/** A number with its unit, such as "25kg". */
+export function measurementField(label: string, hint?: string) {
+  return field.parsed<Measurement>(label, hint, { argument: "quantity", parse: parseMeasurement });
+}
+
+/** Values such as "width=40.02mm". The command's flag is --measure. */
+export function measurementsField(label: string, hint?: string) {
+  return field
+    .parsed<NamedMeasurement>(label, hint, { argument: "name=value", parse: parseNamedMeasurement })
+    .list()
+    .optional()
+    .flag("measure");
+}
