@@ -1,4 +1,9 @@
 /** The fields for machines, standards, lots and measurements, which several domains take. */
+import { type Measurement, type NamedMeasurement, parseMeasurement, parseNamedMeasurement } from "@touchmark/client";
+import { type Machine, machines, type Standard, standards } from "@touchmark/state";
+import { resolveStandard } from "../records/production-names.ts";
+import { field } from "./field.ts";
+import type { RecordOptions } from "./records.ts";
 
 /** Among machines with one serial number, the default prefers those that the caller owns or is offered. */
 export function machineField(options: RecordOptions<"mach", Machine> = {}) {

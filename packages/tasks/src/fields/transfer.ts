@@ -1,4 +1,8 @@
 /** The terms of an offer to transfer a lot or a unit. */
+import type { Price } from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
+import { field, parseAmount } from "./field.ts";
 
 /** An amount with its currency. A task that has only optional prices needs no currency without one. */
 export function priceField(label: string, hint?: string) {

@@ -120,7 +120,7 @@ export interface WorkflowOptions {
   readonly crypto?: (LightCrypto & { readonly hasher: StreamHasher }) | undefined;
   /** Not needed for reading. */
   readonly key?: AsyncSigner | LockedKey | undefined;
-  /** Unlocks a local key by its public key. A replaced participant key still opens its copies of file keys. */
+  /** Unlocks a local key by its public key: a machine's, or a replaced one that still opens copies of file keys. */
   readonly localKey?: ((publicKey: Uint8Array) => Promise<AsyncSigner | undefined>) | undefined;
   /** The participant to act for, under a delegation. */
   readonly for?: Id<"acct"> | undefined;

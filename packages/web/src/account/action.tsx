@@ -145,6 +145,7 @@ class Task {
       apis: [nodeApi(chain, async (need) => (await tokens(need)) ?? (await ownTokens(need)))],
       key: { publicKey: () => client.publicKey(), signer: () => signer.signer(on) },
       spool: databaseSpool(ownerOn(chain.trusted.chainId, idToText("acct", id))),
+      localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),
       signal: this.stopped.signal,
       preview: true,
       confirm: (summary) => signer.confirm(summary),
