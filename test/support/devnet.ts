@@ -46,46 +46,21 @@ function runDevnetCommand(
   return user.runIn({ hasRealNodes: true, ...options, env }, "devnet", ...flags);
 }
 
-/** A devnet whose `touchmark devnet` command runs in this process. Its node is a child process. */
-export class TestDevnet {
+/** Runs commands against a devnet, in this process. */
+export class DevnetCli {
   /** The devnet's directory, which is also the home of its commands. */
   readonly home: string;
   /** The node's API. */
   readonly url: string;
   /** Runs workflows as the devnet's participants, which is faster than the CLI. */
   readonly actors: Actors;
-  private readonly user = new TestUser(inject("runDirectory"));
-  private readonly nodeEnv: NodeEnv;
-  private running: { readonly interrupt: AbortController; readonly ended: Promise<RunResult> } | undefined;
+  protected readonly user = new TestUser(inject("runDirectory"));
 
-  constructor(home: string, nodeEnv: NodeEnv = {}) {
+  constructor(home: string) {
     const devnet = existingDevnet(home);
     this.home = home;
-    this.nodeEnv = nodeEnv;
     this.url = `http://127.0.0.1:${devnet.portBase + 2}`;
     this.actors = new Actors(devnet, new AbortController().signal);
-  }
-
-  /** Starts or resumes the devnet. `flags` are passed to `touchmark devnet`. Returns its output so far. */
-  start(...flags: readonly string[]): Promise<string> {
-    const interrupt = new AbortController();
-    return new Promise((resolve, reject) => {
-      let output = "";
-      const onOut = (text: string) => {
-        output += text;
-        if (text.includes("Press Ctrl-C")) resolve(output);
-      };
-      const options = { interrupted: interrupt.signal, onOut, env: this.nodeEnv };
-      const ended = runDevnetCommand(this.user, ["--home", this.home, ...flags], options);
-      this.running = { interrupt, ended };
-      ended.then(({ out, err }) => reject(new Error(`the devnet exited:\n${out}${err}`)), reject);
-    });
-  }
-
-  async stop(): Promise<void> {
-    this.running?.interrupt.abort("SIGINT");
-    await this.running?.ended;
-    this.running = undefined;
   }
 
   /** Runs a `touchmark` command, and confirms its summaries unless `options.typed` says otherwise. */
@@ -117,6 +92,39 @@ export class TestDevnet {
     const result = await this.attempt(line, options);
     if (result.code === 0) return result;
     throw new Error(`touchmark ${line}\nexited with ${result.code}:\n${result.out}${result.err}`);
+  }
+}
+
+/** A devnet whose `touchmark devnet` command runs in this process. Its node is a child process. */
+export class TestDevnet extends DevnetCli {
+  private readonly nodeEnv: NodeEnv;
+  private running: { readonly interrupt: AbortController; readonly ended: Promise<RunResult> } | undefined;
+
+  constructor(home: string, nodeEnv: NodeEnv = {}) {
+    super(home);
+    this.nodeEnv = nodeEnv;
+  }
+
+  /** Starts or resumes the devnet. `flags` are passed to `touchmark devnet`. Returns its output so far. */
+  start(...flags: readonly string[]): Promise<string> {
+    const interrupt = new AbortController();
+    return new Promise((resolve, reject) => {
+      let output = "";
+      const onOut = (text: string) => {
+        output += text;
+        if (text.includes("Press Ctrl-C")) resolve(output);
+      };
+      const options = { interrupted: interrupt.signal, onOut, env: this.nodeEnv };
+      const ended = runDevnetCommand(this.user, ["--home", this.home, ...flags], options);
+      this.running = { interrupt, ended };
+      ended.then(({ out, err }) => reject(new Error(`the devnet exited:\n${out}${err}`)), reject);
+    });
+  }
+
+  async stop(): Promise<void> {
+    this.running?.interrupt.abort("SIGINT");
+    await this.running?.ended;
+    this.running = undefined;
   }
 }
 

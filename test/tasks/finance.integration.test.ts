@@ -1,0 +1,122 @@
+/**
+ * The stories of the finance domain. Every domain has such a file, which runs the help example of each of its tasks.
+ *
+ * How to write a story:
+ *
+ * - Each story gets a new devnet in this process, in members mode, with the participants, money, machines and lots of
+ *   `touchmark devnet`. Start another story when a title such as "Wheel hub" would become ambiguous.
+ * - `story.run(line)`, `story.json(line)` and `story.failure(line)` run a command and confirm its summaries. The models,
+ *   documents and images that it names are created in the working directory. `story.as("mia")` is an SDK client.
+ * - `story.example(task)` runs the task's first help example, and returns the result of --json. It interrupts the
+ *   command after each transaction, repeats it, and fails if a step is signed twice or the last run does not resume.
+ *   `story.example(task, { "hold1…": id })` replaces a placeholder. `story.interrupted(line)` does the same for any command.
+ * - Time stands still, except that an interruption takes one second and a command that waits skips its wait.
+ *   `story.advance("3d")` moves the time of the chain and the clients, and runs the timers that become due.
+ * - Check the effect of the examples, above all on money. `story.balance` and `story.watchBalances` help with that.
+ * - The last test fails if no story has passed some task of the domain to `example`.
+ * - Pass `{ validators: 4 }` after the stories if they need several operators or custodians.
+ */
+import { expect } from "vitest";
+import { type Story, taskStories } from "./support/story.ts";
+
+const task = (name: string, example: string) => ({ name, examples: [`"Wheel hub" ${example}`] });
+const finance = {
+  payInvoice: task("invoice.pay", "--as cy"),
+  transferReceivable: task("receivable.transfer", "--to sue --amount 20.00 --as mia"),
+  sellReceivable: task("receivable.sell", "--to financier --price 48.00 --as mia"),
+  pledgeReceivable: task("receivable.pledge", "--to financier --loan 40.00 --repayment 41.00 --as mia"),
+  acceptReceivable: task("receivable.accept", "--max-price 48.00 --as financier"),
+  rescindReceivable: task("receivable.rescind", "--as mia"),
+  redeemReceivable: task("receivable.redeem", "--as mia"),
+  waiveReceivable: task("receivable.waive", "--as financier"),
+  claimRecourse: task("receivable.claim", "--as financier"),
+  requestAdvance: task("advance.request", "--from financier --amount 40.00 --repayment 41.00 --as mia"),
+  fundAdvance: task("advance.fund", "--as financier"),
+  cancelAdvance: task("advance.cancel", "--as mia"),
+  consentToChange: task("advance.consent", "--as financier"),
+  repayAdvance: task("advance.repay", "--as mia"),
+};
+
+/** Mia accepts Cy's order of a wheel hub for 100.00 EUR. */
+async function acceptOrder(story: Story, flags = ""): Promise<void> {
+  await story.run('design publish hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
+  await story.run(`order place "Wheel hub" --maker mia --price 100.00 ${flags} --as cy`);
+  await story.run('order accept "Wheel hub" --as mia');
+}
+
+/** Cy owes Mia 97.50 EUR in 60 days. The royalty and the fees were paid from escrow. */
+async function issueInvoice(story: Story): Promise<void> {
+  await acceptOrder(story, "--payment-terms 60d");
+  for (const step of ["job start", "job finish", "order ship"])
+    await story.run(`${step} "Wheel hub" --as mia`);
+  await story.run('order receive "Wheel hub" --as cy');
+}
+
+async function defaultOnInvoice(story: Story): Promise<void> {
+  await story.run(`pay transfer ben ${((await story.balance("cy")) / 100).toFixed(2)} --as cy`);
+  story.advance("59d");
+  expect(await story.run('invoice show "Wheel hub" --as cy')).toMatch(/status +OPEN/);
+  story.advance("2d");
+  expect(await story.run('invoice show "Wheel hub" --as cy')).toMatch(/status +DEFAULTED/);
+}
+
+taskStories("finance", Object.values(finance), {
+  async "a maker pledges, splits and sells a receivable, and one payment reaches every holder"(story) {
+    await issueInvoice(story);
+    const changes = await story.watchBalances("cy", "mia", "sue", "financier");
+    await story.example(finance.pledgeReceivable);
+    await story.example(finance.acceptReceivable);
+    await story.example(finance.redeemReceivable);
+    expect(await changes()).toEqual({ cy: 0, mia: -100, sue: 0, financier: 100 });
+
+    await story.example(finance.transferReceivable);
+    await story.run('receivable accept "Wheel hub" --as sue');
+    await story.example(finance.sellReceivable);
+    await story.example(finance.rescindReceivable);
+    await story.example(finance.sellReceivable);
+    await story.example(finance.acceptReceivable);
+    expect(await changes()).toEqual({ cy: 0, mia: 4_800, sue: 0, financier: -4_800 });
+
+    await story.example(finance.payInvoice);
+    expect(await changes()).toEqual({ cy: -9_750, mia: 0, sue: 2_000, financier: 7_750 });
+  },
+
+  async "after a default, the buyer of a receivable claims recourse from the seller"(story) {
+    await issueInvoice(story);
+    await story.run('receivable sell "Wheel hub" --to financier --price 48.00 --recourse --as mia');
+    const { receivable } = await story.example<{ receivable: string }>(finance.acceptReceivable);
+    await defaultOnInvoice(story);
+    // The claim creates a second receivable with the same title.
+    const { invoice } = await story.example(finance.claimRecourse, { '"Wheel hub"': receivable });
+    expect(await story.run(`invoice show ${invoice} --as financier`)).toMatch(/debtor +mia/);
+  },
+
+  async "after a default, the holder of a receivable waives its claim"(story) {
+    await issueInvoice(story);
+    await story.example(finance.sellReceivable);
+    await story.example(finance.acceptReceivable);
+    await defaultOnInvoice(story);
+    await story.example(finance.waiveReceivable);
+    expect(await story.run('invoice show "Wheel hub" --as cy')).toMatch(/left to pay +0.00 EUR/);
+  },
+
+  async "a maker cancels its request for an advance"(story) {
+    await acceptOrder(story);
+    await story.example(finance.requestAdvance);
+    await story.example(finance.cancelAdvance);
+    expect(await story.failure('advance fund "Wheel hub" --as financier')).toContain("CANCELLED");
+  },
+
+  async "a financier funds an advance and consents to a change, and the maker repays early"(story) {
+    await acceptOrder(story);
+    const changes = await story.watchBalances("mia", "financier");
+    await story.example(finance.requestAdvance);
+    await story.example(finance.fundAdvance);
+    expect(await changes()).toEqual({ mia: 4_000, financier: -4_000 });
+
+    await story.run('order propose "Wheel hub" --due 21d --as cy');
+    await story.example(finance.consentToChange);
+    await story.example(finance.repayAdvance);
+    expect(await changes()).toEqual({ mia: -4_100, financier: 4_100 });
+  },
+});

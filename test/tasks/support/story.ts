@@ -1,0 +1,163 @@
+/** Stories run the help examples of tasks on an in-process devnet. finance.integration.test.ts explains how to write one. */
+import { durationFromText, type WorkflowClient } from "@touchmark/client";
+import { MILLISECOND, must } from "@touchmark/core";
+import { balances, type Transaction } from "@touchmark/state";
+import { describe, expect, onTestFinished, test } from "vitest";
+import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
+import { DevnetCli, scratchDirectory, wordsOf } from "../../support/devnet.ts";
+import { createSampleFiles } from "../../support/guides/sample-files.ts";
+import { InProcessNetwork } from "./network.ts";
+import { requireSignedOnce } from "./signed-once.ts";
+
+export interface StoryTask {
+  /** "finance.receivable.sell" is the command `touchmark finance receivable sell`. */
+  readonly name: string;
+  /** The arguments after the command. */
+  readonly examples: readonly string[];
+}
+
+export interface StoryOptions {
+  /** The default is 1. The validators' operators are `operator-0`, `operator-1` and so on. */
+  readonly validators?: number;
+}
+
+type Fields = Record<string, string>;
+
+/** Time passes before each repetition, so that a resume key which depends on the time changes. */
+const RETRY_DELAY_MS = 1_000;
+const ATTEMPTS_MAX = 50;
+const RESUMED = "This request was started earlier";
+
+export class Story extends DevnetCli {
+  /** The names of the tasks whose example has passed. */
+  readonly covered = new Set<string>();
+  private readonly network: InProcessNetwork;
+
+  private constructor(network: InProcessNetwork) {
+    super(network.actors.devnet.directory);
+    this.network = network;
+  }
+
+  /** Starts a new devnet, and changes to an empty working directory, until the test ends. */
+  static async start({ validators = 1 }: StoryOptions = {}): Promise<Story> {
+    const network = await InProcessNetwork.start(validators);
+    const previous = process.cwd();
+    process.chdir(scratchDirectory());
+    onTestFinished(() => {
+      process.chdir(previous);
+      expect(network.chain.failures, "internal errors of the node").toEqual([]);
+    });
+    return new Story(network);
+  }
+
+  /** Creates the models, documents and images that the command names, unless they exist. */
+  override attempt(line: string, options?: RunOptions): Promise<RunResult> {
+    createSampleFiles("story", wordsOf(line));
+    return super.attempt(line, options);
+  }
+
+  /** The SDK client of a participant. */
+  as(name: string): Promise<WorkflowClient> {
+    return this.actors.as(name);
+  }
+
+  /** The free balance of a participant, in cents. */
+  async balance(name: string): Promise<number> {
+    const client = await this.as(name);
+    return (await client.get(balances, { account: await client.me(), currency: "EUR" }))?.free ?? 0;
+  }
+
+  /** Returns a function that reports by how many cents each balance has changed since its previous call. */
+  async watchBalances(...names: readonly string[]): Promise<() => Promise<Record<string, number>>> {
+    const last = new Map<string, number>();
+    const changeOf = async (name: string) => {
+      const [previous = 0, current] = [last.get(name), await this.balance(name)];
+      last.set(name, current);
+      return [name, current - previous] as const;
+    };
+    const changes = async () => Object.fromEntries(await Promise.all(names.map(changeOf)));
+    await changes();
+    return changes;
+  }
+
+  /** Moves the time of the chain and of all clients, such as by "3d", and runs the timers that become due. */
+  advance(duration: string): void {
+    this.network.advance(Number(must(durationFromText(duration), `the duration ${duration}`) / MILLISECOND));
+  }
+
+  /** Runs the task's first help example with `interrupted`. `replacements` maps its placeholders to real values. */
+  async example<T = Fields>(task: StoryTask, replacements: Readonly<Fields> = {}): Promise<T> {
+    let args = must(task.examples[0], `an example of ${task.name}`);
+    for (const [placeholder, value] of Object.entries(replacements)) {
+      expect(args, `the example of ${task.name}`).toContain(placeholder);
+      args = args.replaceAll(placeholder, () => value);
+    }
+    const result = await this.interrupted<T>(`${task.name.replaceAll(".", " ")} ${args}`);
+    this.covered.add(task.name);
+    return result;
+  }
+
+  /**
+   * Interrupts a command after each of its transactions has executed, before the command learns the outcome, and
+   * repeats it until it finishes. Fails if a step is signed twice. Returns the result of --json.
+   */
+  async interrupted<T = Fields>(line: string, beforeRetry: () => void = () => undefined): Promise<T> {
+    const earlier: Transaction[] = [];
+    for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
+      const { executed, code, out, err } = await this.runUntilExecuted(`${line} --json`);
+      const hasResumed = err.includes(RESUMED);
+      requireSignedOnce(line, { earlier, executed, hasResumed });
+      if (executed.length === 0) {
+        const which = attempts === 0 ? "" : `, repeated after ${attempts} interruption(s),`;
+        if (code !== 0) throw new Error(`touchmark ${line}${which}\nexited with ${code}:\n${out}${err}`);
+        if (attempts > 0 && !hasResumed)
+          throw new Error(`touchmark ${line}${which}\ndid not resume the interrupted request:\n${out}${err}`);
+        return JSON.parse(out.trim().split("\n").at(-1) ?? "");
+      }
+      earlier.push(...executed);
+      beforeRetry();
+      this.network.advance(RETRY_DELAY_MS);
+    }
+    throw new Error(`touchmark ${line}\nhas not finished after ${ATTEMPTS_MAX} interruptions`);
+  }
+
+  private async runUntilExecuted(line: string) {
+    const { chain } = this.network;
+    const interrupt = new AbortController();
+    const executed: Transaction[] = [];
+    chain.onSuccess = (transaction) => {
+      executed.push(transaction);
+      interrupt.abort("SIGINT");
+    };
+    try {
+      return { executed, ...(await this.attempt(line, { interrupted: interrupt.signal })) };
+    } finally {
+      chain.onSuccess = () => undefined;
+    }
+  }
+}
+
+/**
+ * Declares one test for each story, each on a new devnet. A last test fails unless the stories have passed every
+ * task of the domain to `example`.
+ */
+export function taskStories(
+  domain: string,
+  tasks: readonly StoryTask[],
+  stories: Readonly<Record<string, (story: Story) => Promise<void>>>,
+  options: StoryOptions = {},
+): void {
+  describe(domain, () => {
+    const covered = new Set<string>();
+    for (const [title, body] of Object.entries(stories))
+      test(title, async () => {
+        const story = await Story.start(options);
+        await body(story);
+        for (const name of story.covered) covered.add(name);
+      });
+
+    test("the stories run the help example of every task", () => {
+      expect(tasks.map((it) => it.name).filter((it) => !covered.has(it))).toEqual([]);
+    });
+  });
+}
