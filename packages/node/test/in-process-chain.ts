@@ -16,12 +16,13 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { type LedgerSecret, SUPPORTED_VERSION, type Transaction } from "@touchmark/state";
+import { SUPPORTED_VERSION, type Transaction } from "@touchmark/state";
 import { vi } from "vitest";
 import type { NodeLink, NodeStatus } from "../src/api/node-link.ts";
 import { PEER_REQUESTS } from "../src/api/peer-requests.ts";
 import { ApiServer } from "../src/api/server.ts";
 import { readGenesis } from "../src/config/home.ts";
+import { readSecretFile } from "../src/config/secret-file.ts";
 import type { BlockExecutor } from "../src/execution/block-executor.ts";
 import { ChainReader } from "../src/execution/chain-reader.ts";
 import type { OutcomeRecord } from "../src/execution/tables.ts";
@@ -41,9 +42,8 @@ export interface ValidatorPlan {
 export interface ChainPlan {
   /** Holds the databases and the stored files. */
   readonly directory: string;
-  /** The path of genesis.json. */
   readonly genesisFile: string;
-  readonly secret: LedgerSecret;
+  readonly secretFile: string;
   readonly validators: readonly ValidatorPlan[];
 }
 
@@ -93,8 +93,9 @@ export class InProcessChain {
   /** The test must have faked `Date`. */
   static async start(plan: ChainPlan, onFinished: OnFinished): Promise<InProcessChain> {
     const path = join(plan.directory, "chain");
-    const genesis = readGenesis(plan.genesisFile).bytes;
-    const executor = await openExecutor({ path, genesis, secret: plan.secret }, onFinished);
+    const genesis = readGenesis(plan.genesisFile);
+    const secret = readSecretFile(plan.secretFile, genesis);
+    const executor = await openExecutor({ path, genesis: genesis.bytes, secret }, onFinished);
     const reader = await ChainReader.open(path);
     onFinished(() => reader.close());
     const chain = new InProcessChain(plan, executor, reader);

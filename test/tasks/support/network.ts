@@ -1,37 +1,13 @@
 /** A devnet in the test's process, with the devnet's participants and setup, and a clock that the test controls. */
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import {
-  buildGenesis,
-  genesisParameter,
-  newEncryptionKeyPair,
-  newKey,
-  newLedgerSecret,
-  signerOf,
-  systemTimer,
-} from "@touchmark/client";
-import {
-  addEncryptionKey,
-  createDirectory,
-  encryptionKeyPathOf,
-  writeKeyFile,
-} from "@touchmark/client/native";
-import { bytesToHex, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { Actors, apiUrl, createDevnet, type Devnet, setUp } from "@touchmark/cli";
+import { genesisParameter, signerOf, systemTimer } from "@touchmark/client";
+import { encryptionKeyPathOf, readEncryptionKeys, readKeyFile } from "@touchmark/client/native";
 import { onTestFinished, vi } from "vitest";
-import { Actors } from "../../../packages/cli/src/devnet/actors.ts";
-import {
-  apiUrl,
-  CURRENCY,
-  CURRENCY_DECIMALS,
-  type Devnet,
-  devnetParameters,
-} from "../../../packages/cli/src/devnet/devnet-home.ts";
-import { PARTICIPANTS } from "../../../packages/cli/src/devnet/participants.ts";
-import { setUp } from "../../../packages/cli/src/devnet/setup.ts";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
-import { claimPorts } from "../../support/ports.ts";
 import { type ChainPlan, InProcessChain } from "../../../packages/node/test/in-process-chain.ts";
+import { claimPorts } from "../../support/ports.ts";
 
 /** L-54: a story skips days with one block. With this parameter, the gap is not an outage that extends deadlines. */
 const NO_OUTAGES = genesisParameter("outageGap", "36500d");
@@ -39,73 +15,18 @@ const NO_OUTAGES = genesisParameter("outageGap", "36500d");
 /** The stories of a worker run one after another, so they can use the same ports. */
 let claimedPorts: Promise<number> | undefined;
 
-/** Writes the keys and the genesis, as `touchmark devnet` does. */
-async function createHome(directory: string, count: number): Promise<{ devnet: Devnet; plan: ChainPlan }> {
-  claimedPorts ??= claimPorts();
-  const portBase = await claimedPorts;
-  const keyIn = async (subdirectory: string, name: string) => {
-    const secret = newKey();
-    createDirectory(join(directory, subdirectory));
-    await writeKeyFile(join(directory, subdirectory, `${name}.json`), secret, undefined);
-    return signerOf(secret);
-  };
-  const operators = Array.from({ length: count }, (_, at) => [`operator-${at}`, { roles: [] }] as const);
-  const participants = await Promise.all(
-    [...Object.entries(PARTICIPANTS), ...operators].map(async ([name, { roles }]) => ({
-      name,
-      roles,
-      signer: await keyIn("keys", name),
-    })),
-  );
-  const named = (name: string) =>
-    must(
-      participants.find((it) => it.name === name),
-      name,
-    ).signer;
-  const validators = await Promise.all(
-    operators.map(async ([name], at) => {
-      const [signer, pair] = [await keyIn("validators", `${at}`), newEncryptionKeyPair()];
-      await addEncryptionKey(encryptionKeyPathOf(join(directory, "validators", `${at}.json`)), pair);
-      const port = Number(new URL(apiUrl({ portBase }, at)).port);
-      return {
-        signer,
-        participant: named(name),
-        encryptionKey: pair.publicKey,
-        encryptionKeys: [pair],
-        port,
-      };
-    }),
-  );
-  const secret = newLedgerSecret();
-  const genesis = buildGenesis({
-    name: "devnet",
-    secret,
-    time: Nanos.of(BigInt(Date.now()) * MILLISECOND),
-    participants,
-    validators,
-    currencies: [
-      { code: CURRENCY, decimals: CURRENCY_DECIMALS, issuer: named("bank"), attestor: named("attestor") },
-    ],
-    arbiters: [named("arbiter"), named("backup")],
-    fund: named("fund"),
-    parameters: [...devnetParameters(), NO_OUTAGES],
+async function chainPlanOf(devnet: Devnet): Promise<ChainPlan> {
+  const { directory, keys } = devnet;
+  const validators = keys.map(async (_, index) => {
+    const keyFile = join(directory, "validators", `${index}.json`);
+    return {
+      signer: signerOf(await readKeyFile(keyFile, () => Promise.resolve(""))),
+      encryptionKeys: await readEncryptionKeys(encryptionKeyPathOf(keyFile)),
+      port: Number(new URL(apiUrl(devnet, index)).port),
+    };
   });
-  const devnet = {
-    directory,
-    chainId: genesis.chainId,
-    portBase,
-    validators: count,
-    access: "members",
-    keys: validators.map((it) => bytesToHex(it.signer.publicKey)),
-    followerKey: bytesToHex((await keyIn("validators", "follower")).publicKey),
-    accounts: Object.fromEntries(
-      participants.map((it) => [it.name, idToText("acct", genesis.idOf(it.signer))]),
-    ),
-  } as const;
-  const genesisFile = join(directory, "genesis.json");
-  writeFileSync(genesisFile, JSON.stringify(genesis.json));
-  writeFileSync(join(directory, "devnet.json"), JSON.stringify(devnet));
-  return { devnet, plan: { directory, genesisFile, secret, validators } };
+  const [genesisFile, secretFile] = [join(directory, "genesis.json"), join(directory, "genesis.secret")];
+  return { directory, genesisFile, secretFile, validators: await Promise.all(validators) };
 }
 
 export class InProcessNetwork {
@@ -121,8 +42,16 @@ export class InProcessNetwork {
   static async start(validators: number): Promise<InProcessNetwork> {
     vi.useFakeTimers({ toFake: ["Date"] });
     onTestFinished(() => void vi.useRealTimers());
-    const { devnet, plan } = await createHome(temporaryDirectory(), validators);
-    const chain = await InProcessChain.start(plan, onTestFinished);
+    claimedPorts ??= claimPorts();
+    const plan = {
+      directory: temporaryDirectory(),
+      validators,
+      portBase: await claimedPorts,
+      access: "members",
+    } as const;
+    // The in-process chain needs no home directories for its nodes.
+    const devnet = await createDevnet(plan, () => undefined, [NO_OUTAGES]);
+    const chain = await InProcessChain.start(await chainPlanOf(devnet), onTestFinished);
     const stopped = new AbortController();
     onTestFinished(() => stopped.abort());
     const network = new InProcessNetwork(chain, new Actors(devnet, stopped.signal));

@@ -33,6 +33,7 @@ import {
   type Devnet,
   devnetParameters,
   existingDevnet,
+  nodeInitialiser,
 } from "./devnet-home.ts";
 import { NodeProcesses } from "./node-processes.ts";
 import { PARTICIPANTS } from "./participants.ts";
@@ -155,25 +156,29 @@ export class DevnetChannel {
       operators: members,
     } as const;
     const fund = { name: "fund", roles: [], secret: newKey() };
-    return await createChain(this.io, { ...plan, people: [...people, fund] }, (signerNamed) => ({
-      name: CHANNEL_NAME,
-      currencies: [],
-      arbiters: members.map(signerNamed),
-      parameters: [...devnetParameters(), genesisParameter("fundBps", "0", true)],
-      channel: {
-        main: {
-          name: chain.name,
-          genesis: chain.genesis,
-          epoch: main.trusted.epoch,
-          validators: main.trusted.validators,
+    return await createChain(
+      nodeInitialiser(this.io),
+      { ...plan, people: [...people, fund] },
+      (signerNamed) => ({
+        name: CHANNEL_NAME,
+        currencies: [],
+        arbiters: members.map(signerNamed),
+        parameters: [...devnetParameters(), genesisParameter("fundBps", "0", true)],
+        channel: {
+          main: {
+            name: chain.name,
+            genesis: chain.genesis,
+            epoch: main.trusted.epoch,
+            validators: main.trusted.validators,
+          },
+          arbiter: main.account("arbiter"),
+          anchorTimeout: Duration.of(DAY),
+          currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
+          members: members.map((name) => ({ key: signerNamed(name).publicKey, account: main.account(name) })),
+          modules: [],
         },
-        arbiter: main.account("arbiter"),
-        anchorTimeout: Duration.of(DAY),
-        currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
-        members: members.map((name) => ({ key: signerNamed(name).publicKey, account: main.account(name) })),
-        modules: [],
-      },
-    }));
+      }),
+    );
   }
 
   /** Registers the channel on the main chain, unless every member has joined already. */

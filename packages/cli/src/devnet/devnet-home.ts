@@ -145,7 +145,7 @@ export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
       "Delete the directory, or choose another with --home.",
     );
   }
-  return await createDevnet(io, plan);
+  return await createDevnet(plan, nodeInitialiser(io));
 }
 
 function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
@@ -178,14 +178,19 @@ function isDevnet(value: unknown): value is Devnet {
   return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
 }
 
-async function createDevnet(io: Io, { directory, ...plan }: DevnetPlan) {
+/** `parameters` are added to the devnet's own. */
+export async function createDevnet(
+  { directory, ...plan }: DevnetPlan,
+  initialise: NodeInitialiser,
+  parameters: ReturnType<typeof devnetParameters> = [],
+): Promise<Devnet> {
   const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" } = plan;
   const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
   const people = [
     ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() })),
     ...operators.map((name) => ({ name, roles: [], secret: newKey() })),
   ];
-  return await createChain(io, { directory, portBase, access, people, operators }, (signerNamed) => ({
+  return await createChain(initialise, { directory, portBase, access, people, operators }, (signerNamed) => ({
     name: "devnet",
     currencies: [
       {
@@ -196,7 +201,7 @@ async function createDevnet(io: Io, { directory, ...plan }: DevnetPlan) {
       },
     ],
     arbiters: [signerNamed("arbiter"), signerNamed("backup")],
-    parameters: devnetParameters(),
+    parameters: [...devnetParameters(), ...parameters],
   }));
 }
 
@@ -215,7 +220,7 @@ type GenesisTerms = Omit<GenesisPlan, "secret" | "time" | "participants" | "vali
 
 /** Creates the keys, the genesis and the node homes of a devnet or of its channel. */
 export async function createChain(
-  io: Io,
+  initialise: NodeInitialiser,
   { directory, portBase, access, people, operators }: ChainPlan,
   termsOf: (signerNamed: (name: string) => Signer) => GenesisTerms,
 ): Promise<Devnet> {
@@ -257,7 +262,7 @@ export async function createChain(
   await writePlain(join(directory, "validators", FOLLOWER), follower);
   const followerKey = bytesToHex(signerOf(follower).publicKey);
   const network = { directory, portBase, access, keys, followerKey };
-  for (const index of nodes.keys()) initNode(io, network, index, portBase + PORT_STRIDE * index);
+  for (const index of nodes.keys()) initialise(network, index);
 
   const accounts = Object.fromEntries(
     all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
@@ -296,6 +301,13 @@ export function openFollower(io: Io, devnet: Devnet, portBase: number | undefine
 }
 
 type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys" | "followerKey">;
+
+/** Creates the home directory of the validator at this position. */
+type NodeInitialiser = (network: NodeNetwork, index: number) => void;
+
+export function nodeInitialiser(io: Io): NodeInitialiser {
+  return (network, index) => initNode(io, network, index, network.portBase + PORT_STRIDE * index);
+}
 
 function initNode(io: Io, network: NodeNetwork, index: NodeIndex, ownPortBase: number): void {
   const { directory, portBase, access, keys, followerKey } = network;
