@@ -16,38 +16,21 @@
  * - The last test fails if no story has passed some task of the domain to `example`.
  * - Pass `{ validators: 4 }` after the stories if they need several operators or custodians.
  */
+import * as finance from "@touchmark/tasks/finance";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
 
-const task = (name: string, example: string) => ({ name, examples: [`"Wheel hub" ${example}`] });
-const finance = {
-  payInvoice: task("invoice.pay", "--as cy"),
-  transferReceivable: task("receivable.transfer", "--to sue --amount 20.00 --as mia"),
-  sellReceivable: task("receivable.sell", "--to financier --price 48.00 --as mia"),
-  pledgeReceivable: task("receivable.pledge", "--to financier --loan 40.00 --repayment 41.00 --as mia"),
-  acceptReceivable: task("receivable.accept", "--max-price 48.00 --as financier"),
-  rescindReceivable: task("receivable.rescind", "--as mia"),
-  redeemReceivable: task("receivable.redeem", "--as mia"),
-  waiveReceivable: task("receivable.waive", "--as financier"),
-  claimRecourse: task("receivable.claim", "--as financier"),
-  requestAdvance: task("advance.request", "--from financier --amount 40.00 --repayment 41.00 --as mia"),
-  fundAdvance: task("advance.fund", "--as financier"),
-  cancelAdvance: task("advance.cancel", "--as mia"),
-  consentToChange: task("advance.consent", "--as financier"),
-  repayAdvance: task("advance.repay", "--as mia"),
-};
-
 /** Mia accepts Cy's order of a wheel hub for 100.00 EUR. */
 async function acceptOrder(story: Story, flags = ""): Promise<void> {
-  await story.run('design publish hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
-  await story.run(`order place "Wheel hub" --maker mia --price 100.00 ${flags} --as cy`);
+  await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
+  await story.run(`order create "Wheel hub" --maker mia --price 100.00 ${flags} --as cy`);
   await story.run('order accept "Wheel hub" --as mia');
 }
 
 /** Cy owes Mia 97.50 EUR in 60 days. The royalty and the fees were paid from escrow. */
 async function issueInvoice(story: Story): Promise<void> {
   await acceptOrder(story, "--payment-terms 60d");
-  for (const step of ["job start", "job finish", "order ship"])
+  for (const step of ["production job start", "production job finish", "order ship"])
     await story.run(`${step} "Wheel hub" --as mia`);
   await story.run('order receive "Wheel hub" --as cy');
 }
@@ -55,40 +38,43 @@ async function issueInvoice(story: Story): Promise<void> {
 async function defaultOnInvoice(story: Story): Promise<void> {
   await story.run(`pay transfer ben ${((await story.balance("cy")) / 100).toFixed(2)} --as cy`);
   story.advance("59d");
-  expect(await story.run('invoice show "Wheel hub" --as cy')).toMatch(/status +OPEN/);
+  expect(await story.run('finance invoice show "Wheel hub" --as cy')).toMatch(/status +OPEN/);
   story.advance("2d");
-  expect(await story.run('invoice show "Wheel hub" --as cy')).toMatch(/status +DEFAULTED/);
+  expect(await story.run('finance invoice show "Wheel hub" --as cy')).toMatch(/status +DEFAULTED/);
 }
 
-taskStories("finance", Object.values(finance), {
+taskStories("finance", {
   async "a maker pledges, splits and sells a receivable, and one payment reaches every holder"(story) {
     await issueInvoice(story);
-    const changes = await story.watchBalances("cy", "mia", "sue", "financier");
+    const changes = await story.watchBalances("cy", "mia", "ben", "financier");
     await story.example(finance.pledgeReceivable);
     await story.example(finance.acceptReceivable);
     await story.example(finance.redeemReceivable);
-    expect(await changes()).toEqual({ cy: 0, mia: -100, sue: 0, financier: 100 });
+    expect(await changes()).toEqual({ cy: 0, mia: -100, ben: 0, financier: 100 });
 
     await story.example(finance.transferReceivable);
-    await story.run('receivable accept "Wheel hub" --as sue');
+    await story.run('finance receivable accept "Wheel hub" --as ben');
     await story.example(finance.sellReceivable);
-    await story.example(finance.rescindReceivable);
+    await story.example(finance.cancelReceivableOffer);
+    await story.example(finance.sellReceivable);
+    await story.example(finance.rejectReceivable);
     await story.example(finance.sellReceivable);
     await story.example(finance.acceptReceivable);
-    expect(await changes()).toEqual({ cy: 0, mia: 4_800, sue: 0, financier: -4_800 });
+    expect(await changes()).toEqual({ cy: 0, mia: 4_800, ben: 0, financier: -4_800 });
 
     await story.example(finance.payInvoice);
-    expect(await changes()).toEqual({ cy: -9_750, mia: 0, sue: 2_000, financier: 7_750 });
+    expect(await changes()).toMatchObject({ cy: -2_000 });
+    await story.interrupted('finance invoice pay "Wheel hub" --as cy');
+    expect(await changes()).toEqual({ cy: -7_750, mia: 0, ben: 1_000, financier: 8_750 });
   },
 
   async "after a default, the buyer of a receivable claims recourse from the seller"(story) {
     await issueInvoice(story);
-    await story.run('receivable sell "Wheel hub" --to financier --price 48.00 --recourse --as mia');
-    const { receivable } = await story.example<{ receivable: string }>(finance.acceptReceivable);
+    await story.run('finance receivable sell "Wheel hub" --to financier --price 48.00 --recourse --as mia');
+    await story.example(finance.acceptReceivable);
     await defaultOnInvoice(story);
-    // The claim creates a second receivable with the same title.
-    const { invoice } = await story.example(finance.claimRecourse, { '"Wheel hub"': receivable });
-    expect(await story.run(`invoice show ${invoice} --as financier`)).toMatch(/debtor +mia/);
+    const { invoice } = await story.example(finance.claimRecourse);
+    expect(await story.run(`finance invoice show ${invoice} --as financier`)).toMatch(/debtor +mia/);
   },
 
   async "after a default, the holder of a receivable waives its claim"(story) {
@@ -97,21 +83,18 @@ taskStories("finance", Object.values(finance), {
     await story.example(finance.acceptReceivable);
     await defaultOnInvoice(story);
     await story.example(finance.waiveReceivable);
-    expect(await story.run('invoice show "Wheel hub" --as cy')).toMatch(/left to pay +0.00 EUR/);
-  },
-
-  async "a maker cancels its request for an advance"(story) {
-    await acceptOrder(story);
-    await story.example(finance.requestAdvance);
-    await story.example(finance.cancelAdvance);
-    expect(await story.failure('advance fund "Wheel hub" --as financier')).toContain("CANCELLED");
+    expect(await story.run('finance invoice show "Wheel hub" --as cy')).toMatch(/left to pay +0.00 EUR/);
   },
 
   async "a financier funds an advance and consents to a change, and the maker repays early"(story) {
     await acceptOrder(story);
     const changes = await story.watchBalances("mia", "financier");
-    await story.example(finance.requestAdvance);
-    await story.example(finance.fundAdvance);
+    await story.example(finance.createAdvance);
+    await story.example(finance.cancelAdvance);
+    await story.example(finance.createAdvance);
+    await story.example(finance.rejectAdvance);
+    await story.example(finance.createAdvance);
+    await story.example(finance.acceptAdvance);
     expect(await changes()).toEqual({ mia: 4_000, financier: -4_000 });
 
     await story.run('order propose "Wheel hub" --due 21d --as cy');

@@ -17,7 +17,7 @@ test("an interrupted payment is made once, and the check fails if the command lo
   expect(await story.balance("ben")).toBe(before + 1_500);
 
   // The second hold has a later deadline, so its operation differs from the first one.
-  await expect(story.interrupted("pay hold ben 5.00 --expires 3d --as cy", deleteJournal)).rejects.toThrow(
+  await expect(story.interrupted("pay hold create ben 5.00 --expires 3d --as cy", deleteJournal)).rejects.toThrow(
     "signed a step twice after an interruption: pay.hold",
   );
 });
@@ -25,7 +25,7 @@ test("an interrupted payment is made once, and the check fails if the command lo
 test("a hold expires when the story has advanced to its deadline, and not before", async () => {
   const story = await Story.start();
   const before = await story.balance("cy");
-  await story.run("pay hold ben 5.00 --expires 3d --as cy");
+  await story.run("pay hold create ben 5.00 --expires 3d --as cy");
   story.advance("71h");
   expect(await story.balance("cy")).toBe(before - 500);
   story.advance("1h");
@@ -36,9 +36,9 @@ test("four validators store an encrypted design, and release its key to a licens
   const story = await Story.start({ validators: 4 });
   story.advance("30d");
   await story.interrupted(
-    'design publish hub.stl --title "Wheel hub" --price 1.00 --policy licensed --as ada',
+    'design create hub.stl --title "Wheel hub" --price 1.00 --policy licensed --as ada',
   );
-  await story.interrupted('licence grant "Wheel hub" --to mia --qty 1 --as ada');
-  await story.run('file get "Wheel hub" --out copy.stl --as mia');
+  await story.interrupted('design licence grant "Wheel hub" --to mia --qty 1 --as ada');
+  await story.run('file download "Wheel hub" --out copy.stl --as mia');
   expect(readFileSync("copy.stl", "utf8")).toBe(readFileSync("hub.stl", "utf8"));
 });

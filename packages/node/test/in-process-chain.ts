@@ -71,7 +71,6 @@ export class InProcessChain {
   private readonly servers: ApiServer[] = [];
   private epoch = Epoch.of(0);
   private last: OutcomeRecord | undefined;
-  private lastBlockAt = performance.now();
 
   private constructor(plan: ChainPlan, executor: BlockExecutor, reader: ChainReader) {
     this.plan = plan;
@@ -114,11 +113,6 @@ export class InProcessChain {
     let due: Nanos | undefined;
     do due = this.addBlock([]).nextTimerDue;
     while (due !== undefined && due <= now());
-  }
-
-  /** The real time since the last block. */
-  get idleMs(): number {
-    return performance.now() - this.lastBlockAt;
   }
 
   private get chainId(): string {
@@ -228,7 +222,6 @@ export class InProcessChain {
     };
     const bodies = submitted.map((it) => it.bytes);
     this.last = this.executor.execute(block, bodies).outcome;
-    this.lastBlockAt = performance.now();
     this.finalise(this.last);
     return this.last;
   }

@@ -4,6 +4,8 @@ import { setImmediate } from "node:timers/promises";
 import { Actors, apiUrl, createDevnet, type Devnet, setUp } from "@touchmark/cli";
 import { genesisParameter, signerOf, systemTimer } from "@touchmark/client";
 import { encryptionKeyPathOf, readEncryptionKeys, readKeyFile } from "@touchmark/client/native";
+import { MILLISECOND } from "@touchmark/core";
+import { CLAIM_AGE_MIN } from "@touchmark/state";
 import { onTestFinished, vi } from "vitest";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
 import { type ChainPlan, InProcessChain } from "../../../packages/node/test/in-process-chain.ts";
@@ -11,6 +13,9 @@ import { claimPorts } from "../../support/ports.ts";
 
 /** L-54: a story skips days with one block. With this parameter, the gap is not an outage that extends deadlines. */
 const NO_OUTAGES = genesisParameter("outageGap", "36500d");
+
+/** A client subtracts real time from its wait for a design claim, but the chain's clock has not moved in that time. */
+const SLEEP_MS_MIN = Number(CLAIM_AGE_MIN / MILLISECOND);
 
 /** The stories of a worker run one after another, so they can use the same ports. */
 let claimedPorts: Promise<number> | undefined;
@@ -68,8 +73,7 @@ export class InProcessNetwork {
   /** A client that waits for a delay of the ledger, such as a proposal's, moves the clock instead. */
   private skipSleeps(): void {
     const spy = vi.spyOn(systemTimer, "sleep").mockImplementation(async (ms, signal) => {
-      // A client may have subtracted the real time that has passed since the last block.
-      if (!signal.aborted) this.advance(Math.ceil(ms + this.chain.idleMs));
+      if (!signal.aborted) this.advance(Math.max(Math.ceil(ms), SLEEP_MS_MIN));
       await setImmediate();
     });
     onTestFinished(() => spy.mockRestore());

@@ -1,5 +1,7 @@
 /** Stories run the help examples of tasks on an in-process devnet. finance.integration.test.ts explains how to write one. */
-import { durationFromText, type WorkflowClient } from "@touchmark/client";
+import { durationFromText } from "@touchmark/client";
+import type { AnyTask, WorkflowClient } from "@touchmark/tasks";
+import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
 import { MILLISECOND, must } from "@touchmark/core";
 import { balances, type Transaction } from "@touchmark/state";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -8,13 +10,6 @@ import { DevnetCli, scratchDirectory, wordsOf } from "../../support/devnet.ts";
 import { createSampleFiles } from "../../support/guides/sample-files.ts";
 import { InProcessNetwork } from "./network.ts";
 import { requireSignedOnce } from "./signed-once.ts";
-
-export interface StoryTask {
-  /** "finance.receivable.sell" is the command `touchmark finance receivable sell`. */
-  readonly name: string;
-  /** The arguments after the command. */
-  readonly examples: readonly string[];
-}
 
 export interface StoryOptions {
   /** The default is 1. The validators' operators are `operator-0`, `operator-1` and so on. */
@@ -86,8 +81,8 @@ export class Story extends DevnetCli {
   }
 
   /** Runs the task's first help example with `interrupted`. `replacements` maps its placeholders to real values. */
-  async example<T = Fields>(task: StoryTask, replacements: Readonly<Fields> = {}): Promise<T> {
-    let args = must(task.examples[0], `an example of ${task.name}`);
+  async example<T = Fields>(task: AnyTask, replacements: Readonly<Fields> = {}): Promise<T> {
+    let args = task.examples[0];
     for (const [placeholder, value] of Object.entries(replacements)) {
       expect(args, `the example of ${task.name}`).toContain(placeholder);
       args = args.replaceAll(placeholder, () => value);
@@ -142,8 +137,7 @@ export class Story extends DevnetCli {
  * task of the domain to `example`.
  */
 export function taskStories(
-  domain: string,
-  tasks: readonly StoryTask[],
+  domain: DomainName,
   stories: Readonly<Record<string, (story: Story) => Promise<void>>>,
   options: StoryOptions = {},
 ): void {
@@ -156,7 +150,8 @@ export function taskStories(
         for (const name of story.covered) covered.add(name);
       });
 
-    test("the stories run the help example of every task", () => {
+    test("the stories run the help example of every task", async () => {
+      const tasks = await DOMAINS[domain].load();
       expect(tasks.map((it) => it.name).filter((it) => !covered.has(it))).toEqual([]);
     });
   });
