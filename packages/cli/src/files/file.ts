@@ -2,22 +2,15 @@
 
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
-import {
-  bytesToHex,
-  contentDigestOf,
-  type EncryptionKeyPair,
-  formatSize,
-  idToText,
-  shortId,
-} from "@touchmark/client";
-import { addEncryptionKey, saveStream } from "@touchmark/client/native";
+import { bytesToHex, contentDigestOf, type EncryptionKeyPair, formatSize, idToText, shortId } from "@touchmark/client";
 import { defaultFileName, fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { addEncryptionKey, saveStream } from "@touchmark/client/native";
+import { type Command } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput } from "../terminal/files.ts";
 import { collect } from "../terminal/flags.ts";
+import { type SessionOf } from "../session/session.ts";
+import { onWrite, defineCommand, type Invocation } from "../session/invocation.ts";
 import { group } from "../terminal/groups.ts";
 
 interface PutFlags {
@@ -107,12 +100,16 @@ function addGet(file: Command, sessionOf: SessionOf): void {
     checkDestination("--out", out, { mayExist: flags.out !== undefined });
     checkDestination("--save-ciphertext", saveCiphertext, { mayExist: true });
     checkDestination("--save-key", saveKey, { mayExist: false });
+    const saveTo = (path: string) => (bytes: AsyncIterable<Uint8Array>) => {
+      client.stopDryRunBefore(`write ${path}`);
+      return saveStream(path, bytes);
+    };
     const { record, request, key } = await fetchFile(client, {
       file: id,
       machineKeys: await localEncryptionKeys(cli),
       machineSigner: flags.machine === undefined ? undefined : await cli.signer(flags.machine),
-      save: (bytes) => saveStream(out, bytes),
-      saveCiphertext: saveCiphertext === undefined ? undefined : (bytes) => saveStream(saveCiphertext, bytes),
+      save: saveTo(out),
+      saveCiphertext: saveCiphertext === undefined ? undefined : saveTo(saveCiphertext),
     });
     if (key === undefined && (saveKey ?? saveCiphertext) !== undefined)
       cli.warn("the file is public, so it has no key or ciphertext to save");

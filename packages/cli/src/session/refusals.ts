@@ -1,15 +1,5 @@
 /** Turns a failed transaction into an error with its details and the fix. */
-import {
-  ApiError,
-  ClientError,
-  channelLink,
-  type FailureDetails,
-  InputError,
-  idFromText,
-  isRejection,
-  SINGLETON_KEY,
-  type TransactionError,
-} from "@touchmark/client";
+import { ApiError, ClientError, channelLink, type FailureDetails, InputError, idFromText, isRejection, SINGLETON_KEY, type TransactionError } from "@touchmark/client";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { formatTime } from "../terminal/output.ts";
@@ -18,6 +8,8 @@ type Details = FailureDetails["details"];
 
 /** If the details name a currency, these are amounts of it. */
 const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
+
+const NOT_SIGNED = "This transaction was not signed, because a preview found the refusal.";
 
 /** `client` turns ids into names and minor units into decimal money. */
 export async function refusalError(error: TransactionError, client: WorkflowClient): Promise<CliError> {
@@ -33,7 +25,9 @@ export async function refusalError(error: TransactionError, client: WorkflowClie
   const values = Object.entries(readable).map(([name, value]) => `${name}: ${formatTime(value)}`);
   const subject = operation === undefined ? "" : `the ledger refused ${operation}. `;
   const text = `${subject}${message}${values.length === 0 ? "" : ` (${values.join(", ")})`}`;
-  return new CliError(code, EXIT.refused, text, commandAdvice(code, readable) ?? advice, error);
+  const fix = commandAdvice(code, readable) ?? advice;
+  const isSigned = error.outcome.txid !== undefined;
+  return new CliError(code, EXIT.refused, text, isSigned ? fix : `${fix}\n${NOT_SIGNED}`.trim(), error);
 }
 
 async function isClosedChannel(client: WorkflowClient): Promise<boolean> {

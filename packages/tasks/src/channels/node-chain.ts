@@ -1,7 +1,7 @@
 /** Connects a relayer to a chain's nodes. */
 
-import type { Api } from "@touchmark/client";
 import {
+  type Api,
   ApiError,
   BusyRetries,
   buildTransaction,
@@ -10,9 +10,11 @@ import {
   systemTimer,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { ReadableChain, RelayChain, RelaySource } from "./relay-chain.ts";
+import { type Op } from "@touchmark/state";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { DryRunStop } from "../runtime/dry-run.ts";
+import { preview } from "../runtime/preview.ts";
+import { type ReadableChain, type RelayChain, type RelaySource } from "./relay-chain.ts";
 
 function sourceOf(api: Api, signal: AbortSignal): RelaySource {
   // A round with many transfers needs more proofs than a node's rate limit allows at once.
@@ -69,6 +71,11 @@ export class NodeChain implements RelayChain {
     const { chainId, signal, options } = this.client;
     const { review, timeoutMs } = options;
     const ops = [op];
+    if (options.dryRun === true)
+      throw new DryRunStop(
+        ops,
+        await preview(this.client, ops, { sender: await this.client.publicKey(), for: undefined }),
+      );
     const chosen = await review?.({ ops, signer: undefined, refusal: undefined });
     const signer = chosen ?? (await this.client.signer());
     const transaction = await buildTransaction({ chainId, signer }, ops);
