@@ -17,9 +17,9 @@ test("an interrupted payment is made once, and the check fails if the command lo
   expect(await story.balance("ben")).toBe(before + 1_500);
 
   // The second hold has a later deadline, so its operation differs from the first one.
-  await expect(story.interrupted("pay hold create ben 5.00 --expires 3d --as cy", deleteJournal)).rejects.toThrow(
-    "signed a step twice after an interruption: pay.hold",
-  );
+  await expect(
+    story.interrupted("pay hold create ben 5.00 --expires 3d --as cy", deleteJournal),
+  ).rejects.toThrow("signed a step twice after an interruption: pay.hold");
 });
 
 test("a hold expires when the story has advanced to its deadline, and not before", async () => {

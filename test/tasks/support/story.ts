@@ -1,9 +1,9 @@
 /** Stories run the help examples of tasks on an in-process devnet. finance.integration.test.ts explains how to write one. */
 import { durationFromText } from "@touchmark/client";
-import type { AnyTask, WorkflowClient } from "@touchmark/tasks";
-import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
 import { MILLISECOND, must } from "@touchmark/core";
 import { balances, type Transaction } from "@touchmark/state";
+import type { AnyTask, WorkflowClient } from "@touchmark/tasks";
+import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
 import { DevnetCli, scratchDirectory, wordsOf } from "../../support/devnet.ts";
