@@ -1,17 +1,9 @@
 /** Runs a workflow as a task. `ActionDialog` shows what will be signed, the progress and any error. */
 import { signal } from "@preact/signals";
-import {
-  type AsyncSigner,
-  bytesToHex,
-  InputError,
-  idToText,
-  ignoreDenial,
-  type Op,
-  signerOf,
-} from "@touchmark/client";
+import { type AsyncSigner, bytesToHex, InputError, idToText, ignoreDenial, type Op, signerOf } from "@touchmark/client";
 import { type Progress, WorkflowClient } from "@touchmark/tasks";
 import { sessionOfKey } from "@touchmark/tasks/identity";
-import type { Chain } from "../network/chains.ts";
+import { type Chain } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
 import { useConnection } from "./account.ts";
@@ -146,6 +138,7 @@ class Task {
       key: { publicKey: () => client.publicKey(), signer: () => signer.signer(on) },
       spool: databaseSpool(ownerOn(chain.trusted.chainId, idToText("acct", id))),
       chips: async () => (await import("./chips.ts")).chipsInReach(),
+      localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),
       signal: this.stopped.signal,
       preview: true,
       confirm: (summary) => signer.confirm(summary),
