@@ -1,7 +1,8 @@
 import { readUsage } from "@touchmark/client";
 import { HOUR, toJson } from "@touchmark/core";
 import { type Keyspace, publicUnits } from "@touchmark/state";
-import { confirmRemoval, parseReadings, signedReadingSchema, signReading } from "@touchmark/tasks/service";
+import { confirmRemoval } from "@touchmark/tasks";
+import { parseReadings, signedReadingSchema, signReading } from "@touchmark/tasks/service";
 import { expect, test, vi } from "vitest";
 import { hours, installOp, MeterFixture } from "../../packages/state/test/modules/meters/meter-fixture.ts";
 import { signerOf } from "../../packages/state/test/support/parties.ts";

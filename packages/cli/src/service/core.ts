@@ -13,9 +13,9 @@ import type { Command } from "commander";
 import { defineCommand, onRead, onWrite } from "../session/invocation.ts";
 import { fileField, findUnit } from "../session/production.ts";
 import type { SessionOf } from "../session/session.ts";
+import { type NoteFlags, noteOf, withNoteFlags } from "../session/unit-commands.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime } from "../terminal/output.ts";
-import { type NoteFlags, noteOf, withNoteFlags } from "../units/unit.ts";
 import { documentCommand, type RulingFlags, rulingOf, serialOf, withRulingFlags } from "./unit-cases.ts";
 
 function addReturn(noun: Command, sessionOf: SessionOf): void {

@@ -14,13 +14,12 @@ import {
   toJson,
   type Usage,
 } from "@touchmark/client";
-import { participantName } from "@touchmark/tasks";
+import { participantName, readUnitUsage } from "@touchmark/tasks";
 import {
   bindMeter,
   certifyTotals,
   parseMeterValue,
   parseReadings,
-  readUnitUsage,
   refreshLimits,
   relayReadings,
   type SignedReading,
@@ -32,13 +31,13 @@ import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead, onWrite } from "../session/invocation.ts";
 import { fileField, findUnit, makerOption, type UnitFlags } from "../session/production.ts";
 import type { SessionOf } from "../session/session.ts";
+import { type NoteFlags, noteOf, withNoteFlags } from "../session/unit-commands.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { collect, parseId, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
-import { type NoteFlags, noteOf, withNoteFlags } from "../units/unit.ts";
 
 const PUBLIC_KEY_HEX = /^[0-9a-f]{64}$/;
 

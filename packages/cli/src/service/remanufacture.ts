@@ -29,10 +29,10 @@ import {
 } from "../session/production.ts";
 import type { SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
+import { defineUnitTask, unitTask } from "../session/unit-commands.ts";
 import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
-import { defineUnitTask, unitTask } from "../units/unit.ts";
 
 const QUOTA_MAX = 1_000_000_000;
 

@@ -4,8 +4,8 @@ import { type Digest, type Id, publicUnits, shortId } from "@touchmark/client";
 import { caseDocument } from "@touchmark/tasks/service";
 import { type Command, Option } from "commander";
 import type { Invocation } from "../session/invocation.ts";
+import { type NoteFlags, noteOf, withNoteFlags } from "../session/unit-commands.ts";
 import { usageError } from "../terminal/errors.ts";
-import { type NoteFlags, noteOf, withNoteFlags } from "../units/unit.ts";
 
 export interface RulingFlags extends NoteFlags {
   readonly uphold?: boolean;

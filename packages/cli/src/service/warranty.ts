@@ -14,11 +14,11 @@ import { type Command, Option } from "commander";
 import { defineCommand, onRead, onWrite } from "../session/invocation.ts";
 import { fileField, optionalPrice } from "../session/production.ts";
 import type { SessionOf } from "../session/session.ts";
+import { type NoteFlags, noteOf, unitTask, withNoteFlags } from "../session/unit-commands.ts";
 import { usageError } from "../terminal/errors.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime } from "../terminal/output.ts";
-import { type NoteFlags, noteOf, unitTask, withNoteFlags } from "../units/unit.ts";
 import { documentCommand, type RulingFlags, rulingOf, serialOf, withRulingFlags } from "./unit-cases.ts";
 
 function addClaim(noun: Command, sessionOf: SessionOf): void {

@@ -10,9 +10,8 @@ import {
   shortId,
   unitGtin,
 } from "@touchmark/client";
-import { participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { participantName, readUnitUsage, versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
-import { readUnitUsage } from "@touchmark/tasks/service";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { formatTime, type Row } from "../terminal/output.ts";

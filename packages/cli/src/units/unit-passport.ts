@@ -14,9 +14,8 @@ import {
   units,
   verifyAuthenticity,
 } from "@touchmark/client";
-import { participantName, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
+import { participantName, readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
-import { readUnitUsage } from "@touchmark/tasks/service";
 import type { Command } from "commander";
 import {
   isDisclosureArgument,

@@ -1,13 +1,11 @@
 import {
   type FieldsOf,
   formatMeasurement,
-  type Id,
   idToText,
   parseNamedMeasurement,
   publicUnits,
   shortId,
 } from "@touchmark/client";
-import { textDocument } from "@touchmark/tasks/files";
 import { formatTolerance, inspectUnits } from "@touchmark/tasks/production";
 import { type Acknowledgement } from "@touchmark/tasks/recalls";
 import {
@@ -25,14 +23,7 @@ import {
   reworkUnit,
 } from "@touchmark/tasks/units";
 import { Argument, type Command, Option } from "commander";
-import {
-  type CommandHelp,
-  type CommandResult,
-  defineCommand,
-  type Invocation,
-  onWrite,
-  parsePeriod,
-} from "../session/invocation.ts";
+import { defineCommand, onWrite, parsePeriod } from "../session/invocation.ts";
 import {
   fileField,
   findMachine,
@@ -50,8 +41,8 @@ import {
   withUnitsFlags,
 } from "../session/production.ts";
 import type { SessionOf } from "../session/session.ts";
+import { defineUnitTask, type NoteFlags, noteOf, unitTask, withNoteFlags } from "../session/unit-commands.ts";
 import { withCsv } from "../terminal/csv.ts";
-import { usageError } from "../terminal/errors.ts";
 import { fileInput } from "../terminal/files.ts";
 import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
@@ -126,40 +117,6 @@ function addInspectCommands(noun: Command, sessionOf: SessionOf): void {
       cli.hint(verdict === "FAIL" && rework !== undefined ? rework : "inbox");
     },
   );
-}
-
-interface Subject {
-  readonly unit: Id<"unit">;
-  readonly serial: string;
-}
-
-/** Adds a command whose first argument is one unit. The unit's id is added to its output. */
-export function unitTask<Flags>(
-  command: Command,
-  sessionOf: SessionOf,
-  handler: (cli: Invocation, subject: Subject, flags: Flags) => Promise<CommandResult>,
-): void {
-  onWrite(command.addOption(makerOption()), sessionOf, async (cli, name: string) => {
-    const flags = command.opts<Flags & UnitFlags>();
-    const { id, record } = await findUnit(cli, name, flags);
-    const result = await handler(cli, { unit: id, serial: record.serial }, flags);
-    cli.done({ ...result, fields: { unit: idToText("unit", id), ...result.fields } });
-  });
-}
-
-export function defineUnitTask(
-  noun: Command,
-  verb: string,
-  summary: string,
-  flags: string,
-  details?: string,
-): Command {
-  const help: CommandHelp = {
-    summary,
-    ...(details && { details }),
-    examples: [`unit ${verb} WHEEL-HUB-1 ${flags}`],
-  };
-  return defineCommand(noun, `${verb} <unit>`, help);
 }
 
 interface TransferFlags extends OfferFlags {
@@ -278,26 +235,6 @@ function addTransferCommands(noun: Command, sessionOf: SessionOf): void {
         next: [`unit transfer ${shortId("unit", unit)} --to BUYER`],
       };
     },
-  );
-}
-
-export interface NoteFlags {
-  readonly note?: string;
-  readonly report?: string;
-}
-
-export function withNoteFlags(command: Command, subject: string): Command {
-  return command
-    .addOption(new Option("--note <text>", `${subject}, in a sentence`).conflicts("report"))
-    .option("--report <file>", `${subject}, as a file`);
-}
-
-export async function noteOf({ note, report }: NoteFlags) {
-  if (note !== undefined) return textDocument(note);
-  if (report !== undefined) return await fileInput(report);
-  throw usageError(
-    "missing --note or --report",
-    "Describe it in a sentence with --note, or give a file with --report.",
   );
 }
 

@@ -26,10 +26,10 @@ import {
   unreadReserve,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
+import { readUnitUsage } from "../records/unit-usage.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { readUnitUsage } from "../service/meters.ts";
 import type { ListedDocument } from "../trade/listed-documents.ts";
 
 /** Each statement needs a proof. */

@@ -1,44 +1,21 @@
 /** Meter devices and their readings. See docs/guide/how-to/maintenance.md. */
 
 import type { AsyncSigner, FileInput } from "@touchmark/client";
+import { type FieldsOf, formatTotals, InputError, op, shortId, timeToText } from "@touchmark/client";
+import { fromJson, type Id, isRejection, portableHasher, tuple } from "@touchmark/core";
 import {
-  durationInWords,
-  type FieldsOf,
-  formatTotals,
-  InputError,
-  op,
-  readUsage,
-  shortId,
-  timeToText,
-  type Usage,
-} from "@touchmark/client";
-import {
-  Duration,
-  fromJson,
-  type Id,
-  isRejection,
-  type Nanos,
-  portableHasher,
-  SECOND,
-  tuple,
-} from "@touchmark/core";
-import {
-  hasOwnMeter,
-  limitsOf,
   METER_TOTAL_MAX,
   METERS,
   type Meter,
   type MeterValues,
   meterReadingDigest,
   meterStateOf,
-  type PublicUnit,
-  publicUnits,
-  secondsUnmetered,
   signedReadingFields,
   unitUsage,
 } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { requireOwnRole } from "../records/checks.ts";
+import { readUnitUsage } from "../records/unit-usage.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */
@@ -81,17 +58,6 @@ export function parseReadings(text: string): readonly SignedReading[] {
       "Expected the output of `touchmark meter sign`.",
     );
   });
-}
-
-/** The unit's public record, with its proven totals, limits and faults. */
-export async function readUnitUsage(
-  client: Pick<WorkflowClient, "get">,
-  id: Id<"unit">,
-): Promise<Usage & { readonly unit: PublicUnit }> {
-  const unit = await client.get(publicUnits, id);
-  if (unit === undefined)
-    throw new InputError(`unit ${shortId("unit", id)} does not exist`, "Check the id.", "NOT_FOUND");
-  return { unit, ...(await readUsage((space, key) => client.get(space, key), id, unit.version)) };
 }
 
 interface BindInput {
@@ -212,40 +178,4 @@ export async function certifyTotals(client: WorkflowClient, input: CertifyInput)
 /** Applies an installed part's limits to its assemblies, if its service plan is newer than the installation. */
 export async function refreshLimits(client: WorkflowClient, input: FieldsOf<"meter.refresh">): Promise<void> {
   await client.submit("meter.refresh", input, () => op("meter.refresh", input));
-}
-
-/** Asks before a removal that would make a part's life unknown. `reading` is submitted with the removal. */
-export async function confirmRemoval(
-  client: Pick<WorkflowClient, "get" | "now" | "confirm">,
-  assembly: Id<"unit">,
-  parts: readonly Id<"unit">[],
-  reading?: { readonly at: Nanos },
-): Promise<void> {
-  if (parts.length === 0) return;
-  const device = (await client.get(unitUsage, assembly))?.device;
-  if (device === undefined) return;
-  const lines: { label: string; value: string }[] = [];
-  for (const part of parts) {
-    const { chain, plan, unit } = await readUnitUsage(client, part);
-    const gap = secondsUnmetered(client.now(), reading?.at ?? device.at, chain[0].installedAt);
-    const becomesUnknown = device.meters.some(({ meter }) => {
-      const limit = limitsOf(chain[0], plan, meter).unmetered;
-      return (
-        limit !== undefined &&
-        !hasOwnMeter(chain[0], meter) &&
-        meterStateOf(chain, meter).unmetered + gap >= limit
-      );
-    });
-    if (becomesUnknown)
-      lines.push({
-        label: unit.serial,
-        value: `no reading for ${durationInWords(Duration.of(BigInt(gap) * SECOND))}`,
-      });
-  }
-  const notes = [
-    "A part whose usage is unknown cannot be installed again until a certifier certifies its totals.",
-    "To avoid this, submit a new reading of the assembly first.",
-  ];
-  if (lines.length > 0)
-    await client.confirm({ title: "The usage of these parts will be unknown", lines, notes });
 }

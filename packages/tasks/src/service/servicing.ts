@@ -33,8 +33,9 @@ import {
 import { requireActingAs } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findMine, findRelated } from "../records/related.ts";
+import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { checkReading, confirmRemoval, readUnitUsage, type SignedReading } from "./meters.ts";
+import { checkReading, type SignedReading } from "./meters.ts";
 
 type Optional<T> = { readonly [Field in keyof T]?: T[Field] | undefined };
 

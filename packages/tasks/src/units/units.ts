@@ -19,8 +19,8 @@ import { confirmPurchase, dueLines, type TransferOffer } from "../payments/sales
 import { type Acknowledgement, acknowledgementFor } from "../recalls/recall-remedies.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { requireLive } from "../records/live-units.ts";
+import { confirmRemoval } from "../records/unit-usage.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { confirmRemoval } from "../service/meters.ts";
 
 interface UnitInput {
   readonly unit: Id<"unit">;

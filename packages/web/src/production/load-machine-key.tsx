@@ -1,8 +1,8 @@
 import type { Machine } from "@touchmark/client";
 import { useState } from "preact/hooks";
 import { loadMachineKey } from "../account/machine-keys.ts";
+import { LocalPrompt } from "../records/local-prompt.tsx";
 import { FileField, TextField } from "../ui/forms/fields.tsx";
-import { LocalPrompt } from "./local-prompt.tsx";
 
 interface LoadMachineKeyProps {
   readonly machine: Machine;

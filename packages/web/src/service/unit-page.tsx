@@ -14,8 +14,8 @@ import {
   shortId,
   units,
 } from "@touchmark/client";
-import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
-import { readServiceHistory, readUnitUsage, revokeService } from "@touchmark/tasks/service";
+import { getIfReadable, readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
+import { readServiceHistory, revokeService } from "@touchmark/tasks/service";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";

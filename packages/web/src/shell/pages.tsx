@@ -13,6 +13,7 @@ import { loadSignInPage, MEMBERSHIP_ROUTES } from "../identity/routes.ts";
 import { isInChannel } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
 import { FINANCE_ROUTES } from "../payments/routes.ts";
+import { UNIT_ROUTES } from "../units/routes.ts";
 import { PRODUCTION_ROUTES } from "../production/routes.ts";
 import { RECALL_ROUTES } from "../recalls/routes.ts";
 import { REWARD_ROUTES } from "../rewards/routes.ts";
@@ -33,6 +34,8 @@ const ROUTES: readonly PageRoute[] = [
   ...REWARD_ROUTES,
   ...ASSEMBLY_ROUTES,
   ...PRODUCTION_ROUTES,
+  ...UNIT_ROUTES,
+  { path: "/units", load: async () => (await import("../views/units-page.tsx")).UnitsPage },
   ...MAINTENANCE_ROUTES,
   ...LATER_LIFE_ROUTES,
   ...RECALL_ROUTES,

@@ -32,7 +32,7 @@ import { Loaded } from "../ui/states.tsx";
 import { LoadChips } from "./chip-controls.tsx";
 import { PassportLink, SealBadge } from "./labels.tsx";
 import { TagActions } from "./tag-actions.tsx";
-import "../production/production.css";
+import "./units.css";
 
 async function readSubject(client: WorkflowClient, id: Id<"seal">) {
   const seal = await client.get(publicSeals, id);

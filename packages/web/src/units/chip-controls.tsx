@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { handOverChip, loadChipFile, storedChip } from "../account/chips.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
-import { LocalPrompt } from "../production/local-prompt.tsx";
+import { LocalPrompt } from "../records/local-prompt.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { FileField } from "../ui/forms/fields.tsx";
 

@@ -13,7 +13,7 @@ import {
   type Signer,
   signerOf,
 } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import {
   authoriseService,
@@ -21,7 +21,6 @@ import {
   certifyTotals,
   declareServicePlan,
   readServiceHistory,
-  readUnitUsage,
   recordService,
   reportDamage,
   type SignedReading,

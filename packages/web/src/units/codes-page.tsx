@@ -8,6 +8,7 @@ import { type Me, useClient } from "../account/account.ts";
 import { ActionForm, ActionPrompt } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
+import { resolveUnitList, UNITS_HINT } from "../recalls/unit-names.ts";
 import { RecordLink } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
@@ -17,7 +18,6 @@ import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { resolveUnitList, UNITS_HINT } from "./unit-names.ts";
 
 export function LabelsPage() {
   return (

@@ -26,7 +26,7 @@ import { RadioGroup, TextArea, TextField } from "../ui/forms/fields.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import { familiarUnit } from "./labels.tsx";
+import { familiarUnit } from "../units/labels.tsx";
 
 type Props = Found<"unit", Unit>;
 

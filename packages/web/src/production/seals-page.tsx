@@ -9,8 +9,7 @@ import { chipNamed, deleteChip, storedChips } from "../account/chips.ts";
 import { devnetChips } from "../account/devnet-chips.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
-import { LocalPrompt } from "../production/local-prompt.tsx";
-import { Workshop } from "../production/workshop.tsx";
+import { LocalPrompt } from "../records/local-prompt.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
@@ -18,8 +17,9 @@ import { parseCount } from "../ui/forms/form-input.ts";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { HandOverChip, LoadChips } from "./chip-controls.tsx";
-import { PassportLink, SealBadge, TwoLines } from "./labels.tsx";
+import { HandOverChip, LoadChips } from "../units/chip-controls.tsx";
+import { PassportLink, SealBadge, TwoLines } from "../units/labels.tsx";
+import { Workshop } from "./workshop.tsx";
 
 const ISSUE_COUNT_MAX = 100;
 

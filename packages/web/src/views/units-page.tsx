@@ -13,7 +13,7 @@ import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { UnitCard } from "./unit-card.tsx";
-import "../production/production.css";
+import "../units/units.css";
 
 type Row = Found<"unit", Unit>;
 

@@ -21,6 +21,7 @@ import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { usePriceField } from "../records/price-field.tsx";
+import { LaterLifeActions } from "../service/later-life-actions.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
@@ -28,9 +29,8 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
 import { RadioGroup } from "../ui/forms/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
-import { HandOverChip } from "./chip-controls.tsx";
-import { OfferPrice, QualityBadge, SealBadge } from "./labels.tsx";
-import { LaterLifeActions } from "./later-life-actions.tsx";
+import { HandOverChip } from "../units/chip-controls.tsx";
+import { OfferPrice, QualityBadge, SealBadge } from "../units/labels.tsx";
 
 interface UnitProps {
   readonly unit: Found<"unit", Unit>;

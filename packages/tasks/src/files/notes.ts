@@ -1,0 +1,21 @@
+/** A description that the user gives either as a sentence or as a file. */
+
+import { type FileInput, InputError } from "@touchmark/client";
+import { field } from "../fields/field.ts";
+import { type Values } from "../runtime/field.ts";
+import { textDocument } from "./documents.ts";
+
+/** `subject` starts the hints, for example "What was done". */
+export function noteFields(subject: string) {
+  return {
+    note: field.text("Note", `${subject}, in a sentence`, { isLong: true }).optional(),
+    report: field.file("Report", `${subject}, as a file instead of a note`).optional(),
+  };
+}
+
+/** The document that `noteFields` give. */
+export function noteDocument({ note, report }: Values<ReturnType<typeof noteFields>>): FileInput {
+  if (note === undefined && report !== undefined) return report;
+  if (note !== undefined && report === undefined) return textDocument(note);
+  throw new InputError("give either a note or a report", "Describe it in a sentence, or in a file.");
+}
