@@ -10,6 +10,7 @@
  * - `story.example(task)` runs the task's first help example, and returns the result of --json. It interrupts the
  *   command after each transaction, repeats it, and fails if a step is signed twice or the last run does not resume.
  *   `story.example(task, { "hold1…": id })` replaces a placeholder. `story.interrupted(line)` does the same for any command.
+ *   A report that reads a record fails here if the task ends the user's access to it. Use `getIfReadable`.
  * - Time stands still, except that an interruption takes one second and a command that waits skips its wait.
  *   `story.advance("3d")` moves the time of the chain and the clients, and runs the timers that become due.
  * - Check the effect of the examples, above all on money. `story.balance` and `story.watchBalances` help with that.

@@ -1,15 +1,16 @@
 /** Selling, pledging and passing on a part of an invoice. */
 
 import { durationInWords, firstClaim, InputError, op, shortId } from "@touchmark/client";
-import { Amount, equalBytes, type Id, idToText, Nanos } from "@touchmark/core";
+import { Amount, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import { type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
-import { type SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { type Values, type Viewer } from "../runtime/field.ts";
-import { Run } from "../runtime/run.ts";
+import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
@@ -44,10 +45,12 @@ function isOfferedToMe({ offer }: Receivable, { isMe, now }: Viewer): boolean {
   return offer !== undefined && now <= offer.until && isMe(offer.to);
 }
 
-/** Reports a message with the receivable's invoice. */
+/** Reports a message with the receivable's invoice, unless the task has ended the user's access to the receivable. */
 function withInvoice(message: string) {
   return async ({ client, input }: { client: WorkflowClient; input: { receivable: Id<"rcv"> } }) => {
-    const invoice = idToText("inv", (await client.require(receivables, input.receivable)).invoice);
+    const record = await getIfReadable(client, receivables, input.receivable);
+    if (record === undefined) return message;
+    const invoice = idToText("inv", record.invoice);
     return { message, fields: { invoice }, next: [suggest("finance.invoice.show", invoice)] };
   };
 }
