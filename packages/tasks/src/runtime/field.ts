@@ -61,12 +61,16 @@ export interface FieldOptions {
   readonly isRequired: boolean;
   /** Parsed if the value is left out. */
   readonly defaultText?: string;
+  /** A currency field that is left out gets the currency of the task, unless it is optional. */
+  readonly isInferred?: boolean;
   readonly isList?: boolean;
   readonly isPositional?: boolean;
   /** The command's flag, without dashes. The default is the field's name with hyphens. */
   readonly flag?: string;
   /** The heading under which the help lists the field. A form shows these sections collapsed. */
   readonly section?: string;
+  /** A form hides the field if its page has fixed one of these fields. */
+  readonly hiddenBy?: readonly string[];
   /** The field applies only if another field has one of these texts. */
   readonly condition?: { readonly field: string; readonly texts: readonly string[] };
 }
@@ -82,7 +86,7 @@ export class Field<V, IsRequired extends boolean = true> {
 
   /** The value is undefined if it is left out. Say in the hint what that means. */
   optional(): Field<V | undefined, false> {
-    return new Field<V | undefined, false>(this.kind, { ...this.options, isRequired: false });
+    return new Field<V | undefined, false>(this.kind, { ...this.options, isRequired: false, isInferred: false });
   }
 
   default(defaultText: string): Field<V, false> {
@@ -100,6 +104,11 @@ export class Field<V, IsRequired extends boolean = true> {
 
   under(section: string): Field<V, IsRequired> {
     return this.with({ section });
+  }
+
+  /** For a field that only helps to find the value of other fields, or that replaces them. */
+  hiddenBy(...fields: readonly string[]): Field<V, IsRequired> {
+    return this.with({ hiddenBy: fields });
   }
 
   /** Shows and accepts the field only if the field named `field` has one of these texts. Call it last. */
