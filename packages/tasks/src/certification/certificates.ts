@@ -9,51 +9,119 @@ import { requireActingAs } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { accreditedStandard } from "./standards.ts";
 
-export interface CertificateInput {
-  readonly subject: CertificateSubject;
-  /** The default is the only standard for which the caller is accredited. */
-  readonly standard?: Id<"stnd"> | undefined;
-  readonly verdict: "PASS" | "FAIL";
-  readonly values?: readonly NamedMeasurement[] | undefined;
-  /** The certificate's text. It is public, like the certificate. */
-  readonly document?: FileInput | undefined;
-  /** By default the certificate does not expire. */
-  readonly validFor?: Duration | undefined;
-  /** F-6: for a machine, the key to which restricted files are released. */
-  readonly encryptionKey?: Uint8Array | undefined;
+
+const kindField = field.choice("Kind", "The kind of subject", ["design", "kit", "lot", "unit", "machine"]).positional();
+type Kind = Values<{ kind: typeof kindField }>["kind"];
+
+const SUBJECT_FIELDS = {
+  design: versionField(),
+  kit: field.record(kits),
+  lot: field.record(lots, { find: (text, { client }) => resolveAnyLot(client, text) }),
+  unit: unitField({}, makerField),
+  machine: machineField(),
+};
+
+function subjectOf(kind: Kind, id: Uint8Array): CertificateSubject {
+  if (kind === "design") return { kind: "version", id: toId("vers", id) };
+  if (kind === "kit") return { kind, id: toId("kit", id) };
+  if (kind === "lot") return { kind, id: toId("lot", id) };
+  return kind === "unit" ? { kind, id: toId("unit", id) } : { kind, id: toId("mach", id) };
 }
 
+export const verdictField = field.choice("Verdict", "The result", ["pass", "fail"]);
+export const VERDICTS = { pass: "PASS", fail: "FAIL" } as const;
+
+export const CERTIFICATE_FIELDS = {
+  standard: accreditedStandardField,
+  report: field.file("Report", "The certificate's text. It is public").optional(),
+  validFor: field.duration("Valid for", "Leave it out for a certificate that does not expire").optional(),
+};
+
+/** `encryptionKey` is the key of a machine to which restricted files are released (F-6). */
 export async function issueCertificate(
   client: WorkflowClient,
-  input: CertificateInput,
-): Promise<DocumentResult & { readonly certificate: Id<"cert"> }> {
-  const { subject, verdict, validFor, encryptionKey } = input;
-  const values = (input.values ?? []).map(({ name, measurement }) => {
-    const unit = storageUnitOf(measurement.unit);
-    return { code: name, value: measurementIn(measurement, unit), unit };
-  });
-  const { receipt, file } = await submitWithDocument(client, "certificate.issue", input, async (digest) => {
+  input: Values<typeof CERTIFICATE_FIELDS>,
+  run: Run,
+  finding: Pick<FieldsOf<"certificate.issue">, "subject" | "verdict" | "values" | "encryptionKey">,
+) {
+  const { receipt, file } = await submitWithDocument(client, run, input.report, async (digest) => {
     const standard = await accreditedStandard(client, ["certifier", "lab"], input.standard);
-    const until = validFor === undefined ? undefined : client.after(validFor);
-    const fields = { subject, standard, verdict, values, digest, until, encryptionKey };
-    return { readers: "public", ops: op("certificate.issue", fields) };
+    const until = input.validFor === undefined ? undefined : client.after(input.validFor);
+    return { readers: "public", ops: op("certificate.issue", { ...finding, standard, digest, until }) };
   });
   return { certificate: receipt.id("cert", "certificate.issued", "certificate"), file };
 }
 
-/** `document` gives the reason, and is public. */
-export async function revokeCertificate(
-  client: WorkflowClient,
-  input: { readonly certificate: Id<"cert">; readonly document: FileInput },
-): Promise<DocumentResult> {
-  const { certificate } = input;
-  const { file } = await submitWithDocument(client, "certificate.revoke", input, async (reason) => {
-    const { issuer, standard, revokedBy } = await client.require(certificates, certificate);
-    const { body } = await client.require(standards, standard);
-    await requireActingAs(client, [issuer, body], "revoke this certificate");
-    if (revokedBy !== undefined)
-      throw new InputError("the certificate is already revoked", "", "WRONG_STATUS");
-    return { readers: "public", ops: op("certificate.revoke", { certificate, reason }) };
-  });
-  return { file };
+export const createCertificate = task({
+  name: "certification.certificate.create",
+  title: "Issue a certificate",
+  summary: "Certify that something passed or failed a standard, as an accredited certifier or laboratory",
+  details: "A separate task certifies a machine together with its encryption key.",
+  examples: [
+    "machine mia-printer --verdict pass --measure accuracy=0.1mm --as certifier",
+    "unit WHEEL-HUB-1 --verdict pass --measure load=1.2kN --as certifier",
+  ],
+  input: {
+    kind: kindField,
+    subject: field
+      .parsed<CertificateSubject["id"]>("Subject", "Its title, material, serial number or id", {
+        parse: async (text, context) => SUBJECT_FIELDS[await context.valueOf(kindField)].kind.parse([text], context),
+        display: async (id, context) => {
+          const { client } = context;
+          const subject = subjectOf(await context.valueOf(kindField), id);
+          if (subject.kind === "version") return await quotedTitle(client, subject.id);
+          if (subject.kind === "unit") return (await client.require(namedUnits, subject.id)).serial;
+          if (subject.kind === "machine") return (await client.require(machines, subject.id)).serial;
+          return subject.kind === "lot" ? shortId("lot", subject.id) : shortId("kit", subject.id);
+        },
+      })
+      .positional(),
+    maker: makerField.onlyIf("kind", "unit"),
+    verdict: verdictField,
+    measurements: measurementsField("Measurements", "A measured value, such as strength=48MPa"),
+    ...CERTIFICATE_FIELDS,
+  },
+  execute(client, input, run) {
+    const values = (input.measurements ?? []).map(({ name, measurement }) => {
+      const unit = storageUnitOf(measurement.unit);
+      return { code: name, value: measurementIn(measurement, unit), unit };
+    });
+    const [subject, verdict] = [subjectOf(input.kind, input.subject), VERDICTS[input.verdict]];
+    return issueCertificate(client, input, run, { subject, verdict, values, encryptionKey: undefined });
+  },
+  report({ input, shown, result }) {
+    const certificate = idToText("cert", result.certificate);
+    return {
+      message: `Issued a ${VERDICTS[input.verdict]} certificate for the ${input.kind} ${shown.subject}.`,
+      fields: { certificate, ...fileOutput(result) },
+      next: [suggest("certification.certificate.show", certificate)],
+    };
+  },
+});
+
+async function revokersOf(client: WorkflowClient, { issuer, standard }: Certificate) {
+  return [issuer, (await client.require(standards, standard)).body];
 }
+
+export const revokeCertificate = task({
+  name: "certification.certificate.revoke",
+  title: "Revoke the certificate",
+  summary: "Revoke a certificate permanently, as its issuer or the standards body",
+  examples: ['cert1k3v9x2mq --reason "Wrong sample" --as certifier'],
+  input: {
+    certificate: field
+      .record(certificates, {
+        where: async (it, { client, isMe }) => it.revokedBy === undefined && (await revokersOf(client, it)).some(isMe),
+      })
+      .positional(),
+    reason: field.text("Reason", "Anyone can read it"),
+  },
+  execute: (client, { certificate, reason: text }, run) =>
+    submitWithDocument(client, run, textDocument(text), async (reason) => {
+      const record = await client.require(certificates, certificate);
+      await requireActingAs(client, await revokersOf(client, record), "revoke this certificate");
+      if (record.revokedBy !== undefined) throw new InputError("the certificate is already revoked", "", "WRONG_STATUS");
+      return { readers: "public", ops: op("certificate.revoke", { certificate, reason }) };
+    }),
+  report: ({ result }) => ({ message: "Revoked the certificate.", fields: fileOutput(result) }),
+});

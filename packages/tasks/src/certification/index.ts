@@ -1,3 +1,4 @@
-export * from "./certificates.ts";
+export { createAccreditation, reinstateAccreditation, revokeAccreditation, suspendAccreditation } from "./accreditations.ts";
+export { createCertificate, revokeCertificate } from "./certificates.ts";
 export * from "./programmes.ts";
-export * from "./standards.ts";
+export { createStandard, retireStandard, reviseStandard } from "./standards.ts";

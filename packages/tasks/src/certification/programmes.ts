@@ -10,69 +10,98 @@ import { findRelated } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { accreditedStandard } from "./standards.ts";
 
-export interface ProgrammeApplication {
-  readonly standard: Id<"stnd">;
-  readonly material: string;
-  /** The total quantity that may be registered. Its unit becomes the unit of the programme's lots. */
-  readonly capacity: Measurement;
-  readonly validFor: Duration;
-}
 
-export async function applyForProgramme(
-  client: WorkflowClient,
-  input: ProgrammeApplication,
-): Promise<{ readonly programme: Id<"prog"> }> {
-  const receipt = await client.submit("programme.apply", input, async () => {
-    const unit = storageUnitOf(input.capacity.unit || "pcs");
-    const capacity = quantityIn(input.capacity, unit);
-    const from = (await client.light.readHead()).header.time;
-    const period = { from, to: addNanos(from, input.validFor) };
-    return op("programme.apply", {
-      standard: input.standard,
-      class: input.material,
-      unit,
-      capacity,
-      ...period,
-    });
-  });
-  return { programme: receipt.id("prog", "programme.applied", "programme") };
-}
+type Statuses = readonly Programme["status"][];
 
-async function requireProgramme(
-  client: WorkflowClient,
-  id: Id<"prog">,
-  ...statuses: readonly Programme["status"][]
-): Promise<Programme & { readonly body: Id<"acct"> }> {
+const CERTIFIED: Statuses = ["ACTIVE", "SUSPENDED"];
+const AUDITABLE: Statuses = ["APPLIED", ...CERTIFIED];
+const fixes = { WRONG_STATUS: "certification.programme.show" };
+
+async function requireProgramme(client: WorkflowClient, id: Id<"prog">, statuses: Statuses) {
   const programme = await client.require(programmes, id);
-  const name = shortId("prog", id);
-  requireStatus(`programme ${name}`, programme.status, statuses, `Run \`touchmark programme show ${name}\`.`);
+  requireStatus(`programme ${shortId("prog", id)}`, programme.status, statuses, "");
   return { ...programme, body: (await client.require(standards, programme.standard)).body };
 }
 
-export interface AuditInput {
-  readonly programme: Id<"prog">;
-  readonly verdict: "PASS" | "FAIL";
-  /** The audit report. The producer, the standards body and the programme's certifier can read it. */
-  readonly document?: FileInput | undefined;
-  /** Further readers of the report, such as the certifier that will decide an application. */
-  readonly readers?: readonly Id<"acct">[] | undefined;
+/** With `office`, the viewer must be accredited. Without it, the viewer must be the certifier or the standards body. */
+function programmeField(statuses: Statuses, office?: Office) {
+  const where = async (it: Programme, { client, isMe }: Viewer) => {
+    if (!statuses.includes(it.status)) return false;
+    if (office !== undefined) return await isAccredited(client, [office], it.standard);
+    return isMe(it.certifier) || isMe((await client.require(standards, it.standard)).body);
+  };
+  const display = async (id: Id<"prog">, { client }: FieldContext) => (await client.require(programmes, id)).class;
+  return field.record(programmes, { hint: "The programme's material or id", where, display }).positional();
 }
 
-export async function recordAudit(
-  client: WorkflowClient,
-  input: AuditInput,
-): Promise<DocumentResult & { readonly audit: Id<"audt"> }> {
-  const { programme, verdict, readers = [] } = input;
-  const { receipt, file } = await submitWithDocument(client, "audit.record", input, async (digest) => {
-    const record = await requireProgramme(client, programme, "APPLIED", "ACTIVE", "SUSPENDED");
-    await accreditedStandard(client, ["auditor"], record.standard);
+export const createProgramme = task({
+  name: "certification.programme.create",
+  title: "Apply for a programme",
+  summary: "Apply for certification of your production of a material",
+  examples: ["PETG --standard DEV-1 --capacity 500kg --as sue"],
+  input: {
+    material: field.text("Material", "What you produce, such as PETG").positional(),
+    standard: standardField({
+      hint: "The standard to be certified under",
+      where: async (it, { client, now }) =>
+        it.status === "CURRENT" && hasRole(await client.require(participants, await client.me()), "supplier", now),
+    }),
+    capacity: measurementField("Capacity", "The most that you will register in total, such as 500kg"),
+    validFor: field.duration("Valid for", "How long the programme runs").default("365d"),
+  },
+  async execute(client, { standard, material, capacity, validFor }, run) {
+    const receipt = await run.submitOnly(async () => {
+      const unit = storageUnitOf(capacity.unit || "pcs");
+      const from = (await client.light.readHead()).header.time;
+      const terms = { unit, capacity: quantityIn(capacity, unit), from, to: addNanos(from, validFor) };
+      return op("programme.apply", { standard, class: material, ...terms });
+    });
+    return { programme: receipt.id("prog", "programme.applied", "programme") };
+  },
+  report({ input, result }) {
+    const programme = idToText("prog", result.programme);
     return {
-      readers: [record.producer, record.body, record.certifier, ...readers],
-      ops: op("audit.record", { programme, verdict, digest }),
+      message: `Applied for a programme for ${input.material}.`,
+      fields: { programme },
+      next: [{ ...suggest("certification.audit.create", programme), by: "an auditor" }],
     };
-  });
-  return { audit: receipt.id("audt", "audit.recorded", "audit"), file };
-}
+  },
+});
+
+export const createAudit = task({
+  name: "certification.audit.create",
+  title: "Record an audit",
+  summary: "Record the audit of a programme, as an accredited auditor",
+  examples: ["PETG --verdict pass --report audit.pdf --as auditor"],
+  input: {
+    programme: programmeField(AUDITABLE, "auditor"),
+    verdict: verdictField,
+    report: field.file("Report", "It is stored encrypted, for the producer, certifier and standards body").optional(),
+    readers: field.participant("Other readers", "Another reader of the report, such as the future certifier").list().optional().flag("reader"),
+  },
+  inbox: ["programme.audit"],
+  async execute(client, { programme, verdict, report, readers = [] }, run) {
+    const { receipt, file } = await submitWithDocument(client, run, report, async (digest) => {
+      const record = await requireProgramme(client, programme, AUDITABLE);
+      await accreditedStandard(client, ["auditor"], record.standard);
+      return {
+        readers: [record.producer, record.body, record.certifier, ...readers],
+        ops: op("audit.record", { programme, verdict: VERDICTS[verdict], digest }),
+      };
+    });
+    return { audit: receipt.id("audt", "audit.recorded", "audit"), file };
+  },
+  async report({ client, input: { programme, verdict }, shown, result }) {
+    const awaitsDecision = verdict === "pass" && (await client.require(programmes, programme)).status === "APPLIED";
+    const certify = suggest("certification.programme.certify", idToText("prog", programme));
+    return {
+      message: `Recorded a ${VERDICTS[verdict]} for the ${shown.programme} programme.`,
+      fields: { audit: idToText("audt", result.audit), ...fileOutput(result) },
+      next: awaitsDecision ? [{ ...certify, by: "a certifier" }] : [],
+    };
+  },
+  fixes,
+});
 
 /** The newest passed audit since the programme's last decision and last failed audit. */
 async function usableAudit(client: WorkflowClient, id: Id<"prog">, { decidedAt, failedAt }: Programme) {
@@ -90,67 +119,103 @@ async function usableAudit(client: WorkflowClient, id: Id<"prog">, { decidedAt, 
   if (newest !== undefined) return newest.id;
   throw new InputError(
     `programme ${shortId("prog", id)} has no new passed audit`,
-    `An accredited auditor can run \`touchmark audit record ${shortId("prog", id)} --verdict pass\`.`,
-    "AUDIT_MISSING",
+    "Ask an accredited auditor for an audit.",
+"AUDIT_MISSING",
+{ fix: { ...suggest("certification.audit.create", idToText("prog", id), { verdict: "pass" }), by: "an auditor" } },
   );
 }
 
-export interface ProgrammeDecision {
-  readonly programme: Id<"prog">;
-  /** The default is the newest passed audit. */
-  readonly audit?: Id<"audt"> | undefined;
-}
 
-export async function certifyProgramme(client: WorkflowClient, input: ProgrammeDecision): Promise<void> {
-  const { programme } = input;
-  await client.submit("programme.certify", input, async () => {
-    const record = await requireProgramme(client, programme, "APPLIED");
-    await accreditedStandard(client, ["certifier"], record.standard);
-    const audit = input.audit ?? (await usableAudit(client, programme, record));
-    return op("programme.certify", { programme, audit });
-  });
-}
+const audit = field.record(audits, { hint: "The audit to rely on. Leave it out for the newest passed one" }).optional();
 
-/** Changes a programme's capacity. An increase needs a new passed audit. */
-export async function amendProgramme(
-  client: WorkflowClient,
-  input: ProgrammeDecision & { readonly capacity: Measurement },
-): Promise<void> {
-  const { programme } = input;
-  await client.submit("programme.amend", input, async () => {
-    const record = await requireProgramme(client, programme, "ACTIVE", "SUSPENDED");
-    await requireActingAs(client, [record.certifier, record.body], "amend this programme");
-    const capacity = quantityIn(input.capacity, record.unit);
-    const isIncrease = capacity > record.capacity;
-    const audit = isIncrease ? (input.audit ?? (await usableAudit(client, programme, record))) : undefined;
-    return op("programme.amend", { programme, capacity, audit });
-  });
-}
+export const certifyProgramme = task({
+  name: "certification.programme.certify",
+  title: "Certify the programme",
+  summary: "Certify a programme that passed its audit, as an accredited certifier",
+  examples: ["PETG --as certifier"],
+  input: { programme: programmeField(["APPLIED"], "certifier"), audit },
+  inbox: ["programme.certify"],
+  execute: (client, { programme, audit }, run) =>
+    run.submitOnly(async () => {
+      const record = await requireProgramme(client, programme, ["APPLIED"]);
+      await accreditedStandard(client, ["certifier"], record.standard);
+      return op("programme.certify", { programme, audit: audit ?? (await usableAudit(client, programme, record)) });
+    }),
+  report: ({ shown }) => ({
+    message: `Certified the ${shown.programme} programme.`,
+    next: [{ ...suggest("production.lot.create", undefined, { material: shown.programme }), by: "its supplier" }],
+  }),
+  fixes,
+});
 
-/** Suspends or revokes a programme. `document` gives the reason to the parties. */
-export async function sanctionProgramme(
-  client: WorkflowClient,
-  input: {
-    readonly programme: Id<"prog">;
-    readonly action: "suspend" | "revoke";
-    readonly document: FileInput;
+export const amendProgramme = task({
+  name: "certification.programme.amend",
+  title: "Change the capacity",
+  summary: "Change the capacity of a programme that you certified",
+  details: "An increase needs a new passed audit.",
+  examples: ["PETG --capacity 400kg --as certifier"],
+  input: { programme: programmeField(CERTIFIED), capacity: measurementField("Capacity", "The new total, such as 800kg"), audit },
+  execute: (client, { programme, ...input }, run) =>
+    run.submitOnly(async () => {
+      const record = await requireProgramme(client, programme, CERTIFIED);
+      await requireActingAs(client, [record.certifier, record.body], "amend this programme");
+      const capacity = quantityIn(input.capacity, record.unit);
+      const isIncrease = capacity > record.capacity;
+      const audit = isIncrease ? (input.audit ?? (await usableAudit(client, programme, record))) : undefined;
+      return op("programme.amend", { programme, capacity, audit });
+    }),
+  async report({ client, input }) {
+    const { capacity, unit } = await client.require(programmes, input.programme);
+    return `Set the capacity to ${formatMeasurement(capacity, unit)}.`;
   },
-): Promise<DocumentResult> {
-  const { programme, action } = input;
-  const { file } = await submitWithDocument(client, "programme.sanction", input, async (reason) => {
-    const { producer, certifier, body } = await requireProgramme(client, programme, "ACTIVE", "SUSPENDED");
-    await requireActingAs(client, [certifier, body], `${action} this programme`);
-    return { readers: [producer, certifier, body], ops: op(`programme.${action}`, { programme, reason }) };
-  });
-  return { file };
+  fixes,
+});
+
+function sanction(action: "suspend" | "revoke", statuses: Statuses) {
+  const input = {
+    programme: programmeField(statuses),
+    reason: field.text("Reason", "The producer and the standards body can read it"),
+  };
+  return {
+    examples: ['PETG --reason "Contaminated samples" --as certifier'] as const,
+    input,
+    execute: (client: WorkflowClient, { programme, reason: text }: Values<typeof input>, run: Run) =>
+      submitWithDocument(client, run, textDocument(text), async (reason) => {
+        const { producer, certifier, body } = await requireProgramme(client, programme, statuses);
+        await requireActingAs(client, [certifier, body], `${action} this programme`);
+        return { readers: [producer, certifier, body], ops: op(`programme.${action}`, { programme, reason }) };
+      }),
+    fixes,
+  };
 }
 
-export async function reinstateProgramme(
-  client: WorkflowClient,
-  input: { readonly programme: Id<"prog"> },
-): Promise<void> {
-  await client.submit("programme.reinstate", input, async () => {
-    await requireProgramme(client, input.programme, "SUSPENDED");
-    return op("programme.reinstate", input);
-  });
-}
+export const suspendProgramme = task({
+  name: "certification.programme.suspend",
+  title: "Suspend the programme",
+  summary: "Stop new lots under a programme until it is reinstated",
+  ...sanction("suspend", SUSPENDABLE),
+  report: ({ shown, result }) => ({ message: `Suspended the ${shown.programme} programme.`, fields: fileOutput(result) }),
+});
+
+export const revokeProgramme = task({
+  name: "certification.programme.revoke",
+  title: "Revoke the programme",
+  summary: "Revoke a programme permanently",
+  ...sanction("revoke", CERTIFIED),
+  report: ({ shown, result }) => ({ message: `Revoked the ${shown.programme} programme.`, fields: fileOutput(result) }),
+});
+
+export const reinstateProgramme = task({
+  name: "certification.programme.reinstate",
+  title: "Reinstate the programme",
+  summary: "Lift the suspension of a programme",
+  examples: ["PETG --as certifier"],
+  input: { programme: programmeField(["SUSPENDED"]) },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      await requireProgramme(client, input.programme, ["SUSPENDED"]);
+      return op("programme.reinstate", input);
+    }),
+  report: ({ shown }) => `Reinstated the ${shown.programme} programme.`,
+  fixes,
+});

@@ -1,4 +1,4 @@
-/** Standards, and the accreditations of those who certify, audit and test under them. */
+/** Standards and their editions. */
 
 import type { FileInput } from "@touchmark/client";
 import { InputError, op, shortId } from "@touchmark/client";
@@ -17,150 +17,92 @@ import { participantName } from "../records/names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 
-export interface PublishStandardInput {
-  readonly code: string;
-  /** The default is 1, or one more than the current edition. */
-  readonly edition?: number | undefined;
-  /** The text of the standard. It is public. */
-  readonly document?: FileInput | undefined;
-  /** How long a passed audit can support a certification. */
-  readonly auditMaxAge: Duration;
-}
 
-/** Publishes a standard, or with `supersedes` a new edition of one. */
-export async function publishStandard(
-  client: WorkflowClient,
-  input: PublishStandardInput & { readonly supersedes?: Id<"stnd"> | undefined },
-): Promise<DocumentResult & { readonly standard: Id<"stnd"> }> {
-  const { code, edition, auditMaxAge, supersedes: standard } = input;
-  const { receipt, file } = await submitWithDocument(client, "standard.publish", input, async (digest) => {
-    await requireOwnRole(client, "standards");
-    if (standard !== undefined) {
-      const current = await requireOwnStandard(client, standard, ["CURRENT"]);
-      const version = edition ?? current.version + 1;
-      if (version <= current.version)
-        throw new InputError(`${code} is already at edition ${current.version}`, "Use a higher --edition.");
-      return { readers: "public", ops: op("standard.supersede", { standard, version, digest, auditMaxAge }) };
-    }
-    if ((await client.get(standardCodes, code)) !== undefined)
-      throw new InputError(
-        `the standard ${code} exists`,
-        "Choose another code. Its publisher can add an edition with `touchmark standard revise`.",
-        "DUPLICATE",
-      );
-    const version = edition ?? 1;
-    return { readers: "public", ops: op("standard.publish", { code, version, digest, auditMaxAge }) };
-  });
-  return { standard: receipt.id("stnd", "standard.published", "standard"), file };
-}
+export const ownStandardField = standardField({ where: (it, { isMe }) => isMe(it.body) && it.status !== "WITHDRAWN" });
 
-async function requireOwnStandard(
+export async function requireOwnStandard(
   client: WorkflowClient,
   id: Id<"stnd">,
   statuses: readonly Standard["status"][] = ["CURRENT", "SUPERSEDED"],
 ): Promise<Standard> {
   const standard = await client.require(standards, id);
   await requireActingAs(client, [standard.body], `manage the standard ${standard.code}`);
-  requireStatus(
-    standard.code,
-    standard.status,
-    statuses,
-    "Run `touchmark standard list` to see its editions.",
-  );
+  requireStatus(standard.code, standard.status, statuses, "Choose another edition of the standard.");
   return standard;
 }
 
-export async function withdrawStandard(
-  client: WorkflowClient,
-  input: { readonly standard: Id<"stnd"> },
-): Promise<void> {
-  await client.submit("standard.withdraw", input, async () => {
-    const { code, version } = await requireOwnStandard(client, input.standard);
-    const notes = ["No new programmes or certificates can use it. This cannot be undone."];
-    await client.confirm({ title: `Withdraw edition ${version} of ${code}`, lines: [], notes });
-    return op("standard.withdraw", input);
-  });
+const AUDIT_AGE_HINT = "How long a passed audit can support a certification";
+const document = field.file("Document", "The text of the standard. It is public").optional();
+
+function published({ receipt, file }: DocumentResult & { readonly receipt: StepReceipt }) {
+  return { standard: receipt.id("stnd", "standard.published", "standard"), file };
 }
 
-export interface AccreditationKey {
-  readonly standard: Id<"stnd">;
-  readonly holder: Id<"acct">;
-  readonly office: Office;
+function reportEdition(message: string, result: ReturnType<typeof published>): TaskReport {
+  const standard = idToText("stnd", result.standard);
+  const next = [suggest("certification.accreditation.create", standard, { office: "certifier" })];
+  return { message, fields: { standard, ...fileOutput(result) }, next };
 }
 
-export async function grantAccreditation(
-  client: WorkflowClient,
-  input: AccreditationKey & { readonly validFor: Duration },
-): Promise<{ readonly accreditation: Id<"accr"> }> {
-  const { validFor, ...key } = input;
-  const receipt = await client.submit("accreditation.grant", input, async () => {
-    await requireOwnStandard(client, key.standard);
-    return op("accreditation.grant", { ...key, until: client.after(validFor) });
-  });
-  return { accreditation: receipt.id("accr", "accreditation.granted", "accreditation") };
-}
-
-/** Suspends or revokes an accreditation. `document` gives the reason, and is public. */
-export async function sanctionAccreditation(
-  client: WorkflowClient,
+export const createStandard = task({
+  name: "certification.standard.create",
+  title: "Publish a standard",
+  summary: "Publish a standard, as a standards body",
+  examples: ["AM-100 --document am-100.pdf --as bureau"],
   input: {
-    readonly accreditation: Id<"accr">;
-    readonly action: "suspend" | "revoke";
-    readonly document: FileInput;
+    code: field.text("Code", "The standard's short name, such as AM-100").positional(),
+    document,
+    edition: field.integer("Edition", "A number, such as a year", 1, Number.MAX_SAFE_INTEGER).default("1"),
+    auditMaxAge: field.duration("Audits count for", AUDIT_AGE_HINT).default("365d"),
   },
-): Promise<DocumentResult> {
-  const { accreditation, action } = input;
-  const { file } = await submitWithDocument(client, "accreditation.sanction", input, async (reason) => {
-    const { standard, status } = await client.require(accreditations, accreditation);
-    await requireActingAs(client, [(await client.require(standards, standard)).body], `${action} it`);
-    const id = shortId("accr", accreditation);
-    const allowed =
-      action === "suspend" ? (["ACTIVE"] as const) : (["ACTIVE", "SUSPENDED", "EXPIRED"] as const);
-    requireStatus(`accreditation ${id}`, status, allowed, `Run \`touchmark accreditation show ${id}\`.`);
-    return { readers: "public", ops: op(`accreditation.${action}`, { accreditation, reason }) };
-  });
-  return { file };
-}
+  execute: (client, { code, edition: version, auditMaxAge, document }, run) =>
+    submitWithDocument(client, run, document, async (digest) => {
+      await requireOwnRole(client, "standards");
+      if ((await client.get(standardCodes, code)) !== undefined)
+        throw new InputError(`the standard ${code} exists`, "Choose another code. Its publisher can add an edition.", "DUPLICATE", {
+          fix: suggest("certification.standard.revise", undefined, { standard: code }),
+        });
+      return { readers: "public", ops: op("standard.publish", { code, version, digest, auditMaxAge }) };
+    }).then(published),
+  report: ({ input, result }) => reportEdition(`Published ${input.code}.`, result),
+});
 
-export async function reinstateAccreditation(
-  client: WorkflowClient,
-  input: { readonly accreditation: Id<"accr"> },
-): Promise<void> {
-  await client.submit("accreditation.reinstate", input, () => op("accreditation.reinstate", input));
-}
+export const reviseStandard = task({
+  name: "certification.standard.revise",
+  title: "Publish a new edition",
+  summary: "Publish a new edition of your standard",
+  details: "Programmes and accreditations stay with their edition. The new one needs its own.",
+  examples: ["AM-100 --document am-100.pdf --as bureau"],
+  input: {
+    standard: standardField({ where: (it, { isMe }) => isMe(it.body) && it.status === "CURRENT" }).positional(),
+    document,
+    edition: field.integer("Edition", "Leave it out for the next number", 1, Number.MAX_SAFE_INTEGER).optional(),
+    auditMaxAge: field.duration("Audits count for", `${AUDIT_AGE_HINT}. Leave it out to keep it`).optional(),
+  },
+  execute: (client, { standard, document, ...input }, run) =>
+    submitWithDocument(client, run, document, async (digest) => {
+      await requireOwnRole(client, "standards");
+      const current = await requireOwnStandard(client, standard, ["CURRENT"]);
+      const { edition: version = current.version + 1, auditMaxAge = current.auditMaxAge } = input;
+      if (version <= current.version)
+        throw new InputError(`${current.code} is already at edition ${current.version}`, "Use a higher edition.");
+      return { readers: "public", ops: op("standard.supersede", { standard, version, digest, auditMaxAge }) };
+    }).then(published),
+  report: ({ shown, result }) => reportEdition(`Published a new edition of ${shown.standard}.`, result),
+});
 
-/** The standard for which the caller is accredited in one of these offices: `standard`, or the only one. */
-export async function accreditedStandard(
-  client: WorkflowClient,
-  offices: readonly Office[],
-  standard: Id<"stnd"> | undefined,
-): Promise<Id<"stnd">> {
-  const holder = await client.me();
-  const chosen = standard ?? (await onlyAccreditedStandard(client, offices));
-  for (const office of offices) {
-    const id = chosen && (await client.get(accreditationHolders, { standard: chosen, holder, office }));
-    if (chosen && id && (await client.require(accreditations, id)).status === "ACTIVE") return chosen;
-  }
-  const code = chosen && (await client.require(standards, chosen)).code;
-  const fix = `certification accreditation create ${shortId("acct", holder)} --standard ${code ?? "CODE"} --office ${offices[0]}`;
-  throw new InputError(
-    `${await participantName(client, holder)} is not accredited as ${offices.join(" or ")} for ${code ?? "any standard"}`,
-    `The standards body can run \`touchmark ${fix}\`.`,
-    "NOT_ACCREDITED",
-  );
-}
-
-async function onlyAccreditedStandard(client: WorkflowClient, offices: readonly Office[]) {
-  const held = await findMine(
-    client,
-    accreditations,
-    (it, me) => equalBytes(it.holder, me) && it.status === "ACTIVE" && offices.includes(it.office),
-  );
-  const choices = new Map<string, Id<"stnd">>();
-  for (const { record } of held) {
-    const { code, version, status } = await client.require(standards, record.standard);
-    if (status !== "WITHDRAWN")
-      choices.set(`${shortId("stnd", record.standard)}  ${code}, edition ${version}`, record.standard);
-  }
-  return onlyChoice([...choices], { plural: "standards", flag: "--standard" }, ([label]) => label)?.[1];
-}
+export const retireStandard = task({
+  name: "certification.standard.retire",
+  title: "Retire the edition",
+  summary: "Retire an edition of your standard",
+  examples: ["AM-100 --as bureau"],
+  input: { standard: ownStandardField.positional() },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { code, version } = await requireOwnStandard(client, input.standard);
+      const notes = ["No new programmes or certificates can use it. This cannot be undone."];
+      await client.confirm({ title: `Retire edition ${version} of ${code}`, lines: [], notes });
+      return op("standard.withdraw", input);
+    }),
+  report: ({ shown }) => `Retired ${shown.standard}.`,
+});

@@ -18,20 +18,24 @@ import { requireActingAs, requireOwnRole, requireStatus } from "../records/check
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 
-export interface RegisterLotInput {
-  readonly material: string;
-  readonly quantity: Measurement;
-  /** The default is the caller's only active programme for the material, if there is one. */
-  readonly programme?: Id<"prog"> | "none" | undefined;
-  /** The default is now. */
-  readonly producedAt?: Nanos | undefined;
-  /** The time from production to the best-before date. */
-  readonly shelfLife?: Duration | undefined;
-  /** For example a certificate of analysis. Only the caller can read it until it grants access. */
-  readonly document?: FileInput | undefined;
-}
 
-async function programmeFor(client: WorkflowClient, { material, programme }: RegisterLotInput) {
+const LOT_FIELDS = {
+  material: field.text("Material", "For example PLA").positional(),
+  quantity: measurementField("Quantity", "A number and its unit, such as 25kg").positional(),
+  programme: field
+    .parsed<Id<"prog"> | "none">("Programme", 'The programme that certifies it, or "none". Leave it out for your only active one for the material', {
+      argument: "programme",
+      parse: (text, context) => (text === "none" ? text : field.record(programmes).kind.parse([text], context)),
+    })
+    .optional()
+    .under("Details"),
+  // The time stays as text, so that a relative time is the same request in a retry.
+  produced: field.text("Produced", "When it was produced, such as 2026-03-31. Leave it out for now").optional().under("Details"),
+  shelfLife: field.duration("Shelf life", "How long after production it may be used").optional().under("Details"),
+  document: field.file("Document", "For example a certificate of analysis. Only you can read it until you share it").optional().under("Details"),
+};
+
+async function programmeFor(client: WorkflowClient, { material, programme }: Values<typeof LOT_FIELDS>) {
   if (programme === "none") return undefined;
   if (programme !== undefined) return { id: programme, record: await client.require(programmes, programme) };
   const active = await findMine(
@@ -41,46 +45,73 @@ async function programmeFor(client: WorkflowClient, { material, programme }: Reg
   );
   return onlyChoice(
     active,
-    { plural: "programmes", flag: "--programme" },
+    { plural: "programmes", flag: "its id" },
     ({ id, record }) =>
       `${shortId("prog", id)}  ${formatMeasurement(record.capacity - record.used, record.unit)} left`,
   );
 }
 
-export async function registerLot(
-  client: WorkflowClient,
-  input: RegisterLotInput,
-): Promise<DocumentResult & { readonly lot: Id<"lot">; readonly programme: Id<"prog"> | undefined }> {
-  const { receipt, file } = await submitWithDocument(client, "lot.register", input, async (digest) => {
-    await requireOwnRole(client, "supplier");
-    const programme = await programmeFor(client, input);
-    const unit = programme?.record.unit ?? storageUnitOf(input.quantity.unit || "pcs");
-    const quantity = quantityIn(input.quantity, unit);
-    const left = programme === undefined ? quantity : programme.record.capacity - programme.record.used;
-    if (quantity > left)
-      throw new InputError(
-        `the programme has ${formatMeasurement(left, unit)} of capacity left, not ${formatMeasurement(quantity, unit)}`,
-        "Register less, or ask its certifier to run `touchmark programme amend`.",
-        "CAPACITY_EXCEEDED",
-      );
-    const producedAt = input.producedAt ?? (await client.light.readHead()).header.time;
-    const bestBefore = input.shelfLife === undefined ? undefined : addNanos(producedAt, input.shelfLife);
-    const fields = { class: input.material, unit, quantity, producedAt, bestBefore, digest };
-    return { readers: [], ops: op("lot.register", { ...fields, programme: programme?.id }) };
-  });
-  const [programme] = receipt.ids("prog", "lot.registered", "programme");
-  return { lot: receipt.id("lot", "lot.registered", "lot"), programme, file };
+
+async function productionTime(client: WorkflowClient, text: string | undefined): Promise<Nanos> {
+  if (text === undefined) return (await client.light.readHead()).header.time;
+  const time = timeFromText(text.includes("T") ? text : `${text}T00:00Z`, Date.now());
+  if (time !== undefined) return time;
+  throw new InputError(`invalid production date ${JSON.stringify(text)}`, "Write a date such as 2026-03-31, or 2026-03-31T12:00Z.");
 }
 
-interface LotInput {
-  readonly lot: Id<"lot">;
+async function describe(client: WorkflowClient, id: Id<"lot">): Promise<string> {
+  const { left, unit, class: material } = await client.require(lots, id);
+  return `${formatMeasurement(left, unit)} of ${material}`;
 }
+
+export const createLot = task({
+  name: "production.lot.create",
+  title: "Register a lot",
+  summary: "Register a lot of material that you produced, as a supplier",
+  examples: ["ABS 25kg --shelf-life 730d --as sue"],
+  input: LOT_FIELDS,
+  async execute(client, input, run) {
+    const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
+      await requireOwnRole(client, "supplier");
+      const programme = await programmeFor(client, input);
+      const unit = programme?.record.unit ?? storageUnitOf(input.quantity.unit || "pcs");
+      const quantity = quantityIn(input.quantity, unit);
+      const left = programme === undefined ? quantity : programme.record.capacity - programme.record.used;
+      if (quantity > left)
+        throw new InputError(
+          `the programme has ${formatMeasurement(left, unit)} of capacity left, not ${formatMeasurement(quantity, unit)}`,
+          "Register less, or ask its certifier to amend the programme.",
+          "CAPACITY_EXCEEDED",
+        );
+      const producedAt = await productionTime(client, input.produced);
+      const bestBefore = input.shelfLife === undefined ? undefined : addNanos(producedAt, input.shelfLife);
+      const fields = { class: input.material, unit, quantity, producedAt, bestBefore, digest };
+      return { readers: [], ops: op("lot.register", { ...fields, programme: programme?.id }) };
+    });
+    const [programme] = receipt.ids("prog", "lot.registered", "programme");
+    return { lot: receipt.id("lot", "lot.registered", "lot"), programme, file };
+  },
+  report: async ({ client, result: { lot, programme, ...stored } }) => ({
+    message: `Registered ${await describe(client, lot)}${programme === undefined ? ", without a programme" : ""}.`,
+    fields: { lot: idToText("lot", lot), programme: programme && idToText("prog", programme), ...fileOutput(stored) },
+    next: [suggest("production.lot.transfer", idToText("lot", lot))],
+  }),
+});
+
+const hint = "The lot's material or id";
+const fixes = { WRONG_STATUS: "production.lot.show" };
+
+export function ownLotField(statuses: readonly Lot["status"][], options: RecordOptions<"lot", Lot> = {}) {
+  return field.record(lots, { hint, where: (it, { isMe }) => isMe(it.owner) && statuses.includes(it.status), ...options });
+}
+
+const openLotField = ownLotField(["OPEN"]).positional();
+const offeredLotField = field.record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) }).positional();
 
 async function requireOwnLot(client: WorkflowClient, id: Id<"lot">, ...statuses: readonly Lot["status"][]) {
-  const lot = await client.require(lots, id);
-  const name = shortId("lot", id);
-  await requireActingAs(client, [lot.owner], `change lot ${name}`);
-  requireStatus(`lot ${name}`, lot.status, statuses, `Run \`touchmark lot show ${name}\`.`);
+  const [lot, name] = [await client.require(lots, id), `lot ${shortId("lot", id)}`];
+  await requireActingAs(client, [lot.owner], `change ${name}`);
+  requireStatus(name, lot.status, statuses, "");
   return lot;
 }
 
@@ -95,111 +126,217 @@ function requireFree({ left, reserved, unit }: Lot, quantity: number): void {
   );
 }
 
-export async function splitLot(
-  client: WorkflowClient,
-  input: LotInput & { readonly quantities: readonly Measurement[] },
-): Promise<{ readonly lots: readonly Id<"lot">[] }> {
-  const receipt = await client.submit("lot.split", input, async () => {
-    const record = await requireOwnLot(client, input.lot, "OPEN");
-    const quantities = input.quantities.map((it) => quantityIn(it, record.unit));
-    requireFree(
-      record,
-      quantities.reduce((sum: number, it) => sum + it, 0),
-    );
-    return op("lot.split", { lot: input.lot, quantities });
+
+export const splitLot = task({
+  name: "production.lot.split",
+  title: "Split the lot",
+  summary: "Split new lots off a lot",
+  examples: ["ABS 5kg 2.5kg --as sue"],
+  input: { lot: openLotField, quantities: measurementField("Quantities", "The size of each new lot, such as 5kg").list().positional() },
+  async execute(client, input, run) {
+    const receipt = await run.submitOnly(async () => {
+      const record = await requireOwnLot(client, input.lot, "OPEN");
+      const quantities = input.quantities.map((it) => quantityIn(it, record.unit));
+      requireFree(record, quantities.reduce((sum: number, it) => sum + it, 0));
+      return op("lot.split", { lot: input.lot, quantities });
+    });
+    return { lots: receipt.ids("lot", "lot.split", "part") };
+  },
+  report: async ({ client, input, result }) => ({
+    message: `Split the lot. It has ${await describe(client, input.lot)} left.`,
+    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
+  }),
+  fixes,
+});
+
+/** A single entry is a material, and means all of the caller's open lots of it. */
+async function parseMergedLots(entries: readonly Entry[], context: FieldContext) {
+  const [material] = entries;
+  const { kind } = openLotField.list();
+  if (entries.length > 1 || typeof material !== "string") return await kind.parse(entries, context);
+  const ids = await context.lookUp(`lots of ${material}`, async () => {
+    const fits = (it: Lot, me: Id<"acct">) => equalBytes(it.owner, me) && it.status === "OPEN" && it.class === material;
+    return (await findMine(context.client, lots, fits)).map((it) => idToText("lot", it.id)).join(" ");
   });
-  return { lots: receipt.ids("lot", "lot.split", "part") };
+  return await kind.parse(ids.split(" ").filter(Boolean), context);
 }
 
-export async function mergeLots(
-  client: WorkflowClient,
-  input: { readonly lots: readonly Id<"lot">[]; readonly document?: FileInput | undefined },
-): Promise<DocumentResult & LotInput> {
-  const { receipt, file } = await submitWithDocument(client, "lot.merge", input, async (digest) => {
-    if (input.lots.length < 2)
-      throw new InputError("a merge needs at least two lots", "Give the id of each lot.");
-    for (const id of input.lots) await requireOwnLot(client, id, "OPEN");
-    return { readers: [], ops: op("lot.merge", { lots: input.lots, digest }) };
-  });
-  return { lot: receipt.id("lot", "lot.merged", "lot"), file };
-}
+export const mergeLots = task({
+  name: "production.lot.merge",
+  title: "Merge lots",
+  summary: "Merge lots of one material and programme into a new lot",
+  examples: ["ABS --as sue"],
+  input: {
+    lots: new Field<readonly Id<"lot">[]>(
+      { control: { kind: "text" }, argument: "lot", parse: parseMergedLots },
+      { label: "Lots", hint: "The ids of the lots, or a material to merge all your open lots of it", isRequired: true, isList: true },
+    ).positional(),
+    document: field.file("Document", "A record of the mixing. It is stored encrypted").optional(),
+  },
+  async execute(client, input, run) {
+    const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
+      if (input.lots.length < 2) throw new InputError("a merge needs at least two lots", "Give the id of each lot.");
+      for (const id of input.lots) await requireOwnLot(client, id, "OPEN");
+      return { readers: [], ops: op("lot.merge", { lots: input.lots, digest }) };
+    });
+    return { lot: receipt.id("lot", "lot.merged", "lot"), file };
+  },
+  report: async ({ client, input, result }) => ({
+    message: `Merged ${input.lots.length} lots into ${await describe(client, result.lot)}.`,
+    fields: { lot: idToText("lot", result.lot), ...fileOutput(result) },
+  }),
+});
 
-/** Offers a lot. With `quantity`, that much is split off and offered. Returns the offered lot. */
-export async function offerLot(
-  client: WorkflowClient,
-  input: LotInput & TransferOffer & { readonly quantity?: Measurement | undefined },
-): Promise<LotInput> {
-  const { to, price, expiresIn, quantity } = input;
-  return await client.run("lot.offer", input, async (run) => {
+export const writeOffLot = task({
+  name: "production.lot.write-off",
+  title: "Write off material",
+  summary: "Write off material that was lost, spoiled or destroyed",
+  examples: ["ABS 250g --as sue"],
+  input: {
+    lot: ownLotField(["OPEN", "BLOCKED"]).positional(),
+    quantity: measurementField("Quantity", "A number and its unit, such as 250g").positional(),
+  },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const record = await requireOwnLot(client, input.lot, "OPEN", "BLOCKED");
+      const quantity = quantityIn(input.quantity, record.unit);
+      requireFree(record, quantity);
+      return op("lot.lose", { lot: input.lot, quantity });
+    }),
+  report: async ({ client, input }) => `The lot has ${await describe(client, input.lot)} left.`,
+  fixes,
+});
+
+/** Returns the offered lot, which is a new one if only a part is offered. */
+export const transferLot = task({
+  name: "production.lot.transfer",
+  title: "Transfer",
+  summary: "Offer a lot, or a part of it, to another participant",
+  examples: ["ABS --quantity 5kg --to max --price 9.00 --as sue"],
+  input: {
+    lot: openLotField,
+    ...TRANSFER_FIELDS,
+    quantity: measurementField("Quantity", "The part to split off and offer, such as 5kg. Leave it out to offer all").optional(),
+  },
+  async execute(client, input, run) {
+    const { quantity } = input;
     const check = async () => {
       const record = await requireOwnLot(client, input.lot, "OPEN");
       const offered = quantity === undefined ? record.left : quantityIn(quantity, record.unit);
       requireFree(record, offered);
-      if (equalBytes(to, record.owner))
-        throw new InputError("the lot is already yours", "Choose another recipient.");
+      if (equalBytes(input.to, record.owner)) throw new InputError("the lot is already yours", "Choose another recipient.");
       return offered;
     };
-    const split =
-      quantity &&
-      (await run.submit("split", async () =>
-        op("lot.split", { lot: input.lot, quantities: [await check()] }),
-      ));
+    const split = quantity && (await run.submit("split", async () => op("lot.split", { lot: input.lot, quantities: [await check()] })));
     const lot = split?.id("lot", "lot.split", "part") ?? input.lot;
     await run.submit("offer", async () => {
       if (split === undefined) await check();
-      return op("lot.offer", { lot, to, price, until: client.after(expiresIn) });
+      return op("lot.offer", { lot, ...transferTerms(client, input) });
     });
     return { lot };
-  });
+  },
+  report: async ({ client, shown, result: { lot } }) => ({
+    message: `Offered ${await describe(client, lot)} to ${shown.to}.`,
+    fields: { lot: idToText("lot", lot) },
+    next: [{ ...suggest("production.lot.accept", idToText("lot", lot)), by: shown.to }],
+  }),
+  fixes,
+});
+
+export const acceptLot = task({
+  name: "production.lot.accept",
+  title: "Accept the lot",
+  summary: "Accept a lot that is offered to you, and pay its price",
+  examples: ["ABS --as max"],
+  input: { lot: offeredLotField },
+  inbox: ["lot.accept"],
+  execute: (client, { lot }, run) =>
+    run.submitOnly(async () => {
+      const { offer, owner, left, unit, class: material } = await client.require(lots, lot);
+      await requireActingAs(client, [offer?.to], `accept lot ${shortId("lot", lot)}`);
+      await confirmPurchase(client, `${formatMeasurement(left, unit)} of ${material}`, owner, offer?.price);
+      return op("lot.accept", { lot, quantity: left, price: offer?.price });
+    }),
+  report: async ({ client, input }) => `You now own ${await describe(client, input.lot)}.`,
+});
+
+export const rejectLot = task({
+  name: "production.lot.reject",
+  title: "Reject the lot",
+  summary: "Reject a lot that is offered to you",
+  examples: ["ABS --as max"],
+  input: { lot: offeredLotField },
+  inbox: ["lot.accept"],
+  execute: (_, input, run) => run.submitOnly(() => op("lot.rescind", input)),
+  report: "Rejected the offer.",
+});
+
+export const cancelLotTransfer = task({
+  name: "production.lot.cancel-transfer",
+  title: "Cancel the transfer",
+  summary: "Cancel your offer of a lot",
+  examples: ["ABS --as sue"],
+  input: { lot: ownLotField(["OFFERED"]).positional() },
+  execute: (_, input, run) => run.submitOnly(() => op("lot.rescind", input)),
+  report: "Cancelled the offer.",
+});
+
+export const cancelLot = task({
+  name: "production.lot.cancel",
+  title: "Cancel the registration",
+  summary: "Cancel an unused lot that you registered by mistake",
+  examples: ["ABS --as sue"],
+  input: { lot: field.record(lots, { hint, where: (it, { isMe }) => isMe(it.owner) && LOT_CANCELLABLE }).positional() },
+  execute: (_, input, run) => run.submitOnly(() => op("lot.withdraw", input)),
+  report: "Cancelled the lot.",
+});
+
+/** A certifier may read only the public part of a lot. */
+function certifiedLotField(isBlocked: boolean) {
+  const where = async (lot: Pick<PublicLot, "isBlocked" | "programme">, { client, isMe }: Viewer) => {
+    if (lot.isBlocked !== isBlocked || lot.programme === undefined) return false;
+    const { certifier, standard } = await client.require(programmes, lot.programme);
+    return isMe(certifier) || (isBlocked && isMe((await client.require(standards, standard)).body));
+  };
+  const entity: Entity<Id<"lot">, PublicLot> = { ...publicLots, noun: "lot", path: "lots", idKind: "lot" };
+  return field.record(entity, { hint, where, find: (text, { client }, fits) => resolveAnyLot(client, text, { where: fits }) }).positional();
 }
 
-export async function acceptLot(client: WorkflowClient, input: LotInput): Promise<void> {
-  await client.submit("lot.accept", input, async () => {
-    const { offer, owner, left, unit, class: material } = await client.require(lots, input.lot);
-    await requireActingAs(client, [offer?.to], `accept lot ${shortId("lot", input.lot)}`);
-    await confirmPurchase(client, `${formatMeasurement(left, unit)} of ${material}`, owner, offer?.price);
-    return op("lot.accept", { lot: input.lot, quantity: left, price: offer?.price });
-  });
-}
+export const blockLot = task({
+  name: "production.lot.block",
+  title: "Block the lot",
+  summary: "Block a lot, as the certifier of its programme",
+  details: "The lot cannot be used or transferred, and units made from it are no longer reported as genuine.",
+  examples: ['lot1k3v9x2mq --reason "Contaminated" --as certifier'],
+  input: { lot: certifiedLotField(false), reason: field.text("Reason", "Anyone can read it") },
+  execute: (client, { lot, reason: text }, run) =>
+    submitWithDocument(client, run, textDocument(text), async (reason) => {
+      const record = await client.get(publicLots, lot);
+      if (record?.programme === undefined)
+        throw new InputError(
+          `lot ${shortId("lot", lot)} has no programme, so no certifier can block it`,
+          "Record the finding in a certificate.",
+          "NOT_YOURS",
+          { fix: suggest("certification.certificate.create", undefined, { kind: "lot", subject: idToText("lot", lot), verdict: "fail" }) },
+        );
+      const { certifier } = await client.require(programmes, record.programme);
+      await requireActingAs(client, [certifier], "block this lot");
+      if (record.isBlocked) throw new InputError("the lot is already blocked", "", "WRONG_STATUS");
+      return { readers: "public", ops: op("lot.block", { lot, reason }) };
+    }),
+  report: ({ input, result }) => ({
+    message: "Blocked the lot.",
+    fields: fileOutput(result),
+    next: [suggest("production.lot.trace", idToText("lot", input.lot))],
+  }),
+});
 
-export async function writeOffMaterial(
-  client: WorkflowClient,
-  input: LotInput & { readonly quantity: Measurement },
-): Promise<void> {
-  await client.submit("lot.lose", input, async () => {
-    const record = await requireOwnLot(client, input.lot, "OPEN", "BLOCKED");
-    const quantity = quantityIn(input.quantity, record.unit);
-    requireFree(record, quantity);
-    return op("lot.lose", { lot: input.lot, quantity });
-  });
-}
-
-/** `rescind` cancels or declines an offer. `withdraw` takes back a lot that was registered by mistake. */
-export async function changeLot(
-  client: WorkflowClient,
-  input: LotInput & { readonly action: "rescind" | "withdraw" | "unblock" },
-): Promise<void> {
-  await client.submit("lot.change", input, () => op(`lot.${input.action}`, { lot: input.lot }));
-}
-
-/** `document` gives the reason, and is public. The certifier needs only the public part of the lot. */
-export async function blockLot(
-  client: WorkflowClient,
-  input: LotInput & { readonly document: FileInput },
-): Promise<DocumentResult> {
-  const { lot } = input;
-  const { file } = await submitWithDocument(client, "lot.block", input, async (reason) => {
-    const record = await client.get(publicLots, lot);
-    if (record?.programme === undefined)
-      throw new InputError(
-        `lot ${shortId("lot", lot)} has no programme, so no certifier can block it`,
-        "Record the finding with `touchmark certificate issue --verdict fail`.",
-        "NOT_YOURS",
-      );
-    const { certifier } = await client.require(programmes, record.programme);
-    await requireActingAs(client, [certifier], "block this lot");
-    if (record.isBlocked) throw new InputError("the lot is already blocked", "", "WRONG_STATUS");
-    return { readers: "public", ops: op("lot.block", { lot, reason }) };
-  });
-  return { file };
-}
+export const unblockLot = task({
+  name: "production.lot.unblock",
+  title: "Unblock the lot",
+  summary: "Unblock a lot, as its certifier or the standards body",
+  examples: ["PLA --as certifier"],
+  input: { lot: certifiedLotField(true) },
+  execute: (_, input, run) => run.submitOnly(() => op("lot.unblock", input)),
+  report: "Unblocked the lot.",
+});

@@ -9,23 +9,26 @@ import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 
-/** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
-export type NewMachineKey = () => Promise<AsyncSigner>;
-/** Unlocks the machine key that has this public key, if the caller holds it. */
-export type MachineKeys = (publicKey: Uint8Array) => Promise<AsyncSigner | undefined>;
 
-/** What makers are searched and matched by. A field that is left out keeps its value. */
-export interface MachineProfile {
-  readonly site?: string | undefined;
-  /** For example `DE` or `DE-BY`. A new machine is in its owner's country by default. */
-  readonly region?: string | undefined;
-  readonly processes?: readonly string[] | undefined;
-  readonly materials?: readonly string[] | undefined;
-  /** Tags other than processes and materials. */
-  readonly tags?: readonly string[] | undefined;
+/** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
+export type NewMachineKey = (serial: string) => Promise<AsyncSigner>;
+
+const newKey = field.provided<NewMachineKey>("New key", () => undefined);
+
+function tagsField(label: string, hint: string, flag: string) {
+  return field.text(label, hint).list().optional().flag(flag);
 }
 
-function profileFields(profile: MachineProfile, current: Pick<Machine, "site" | "region" | "tags">) {
+/** What makers are searched and matched by. A field that is left out keeps its value. */
+const PROFILE_FIELDS = {
+  processes: tagsField("Processes", "A process that it can run, such as fdm or sls", "process"),
+  materials: tagsField("Materials", "A material that it can use, such as PLA", "material"),
+  tags: tagsField("Other capabilities", "Another capability that RFQs can ask for", "tag").under("Details"),
+  site: field.text("Site", "Where it stands, such as a building").optional().under("Details"),
+  region: field.text("Region", "Its country or subdivision, such as DE or DE-BY").optional(),
+};
+
+function profileFields(profile: Values<typeof PROFILE_FIELDS>, current: Pick<Machine, "site" | "region" | "tags">) {
   const withPrefix = (prefix: string) => current.tags.filter((it) => it.startsWith(prefix));
   const tags = [
     ...(profile.processes?.map((it) => `process:${it.toLowerCase()}`) ?? withPrefix("process:")),
@@ -36,158 +39,265 @@ function profileFields(profile: MachineProfile, current: Pick<Machine, "site" | 
   return { site: profile.site ?? current.site, region, tags: [...new Set(tags)] };
 }
 
-async function keyFields(client: WorkflowClient, newKey: NewMachineKey) {
-  const signer = await newKey();
+
+async function keyFields(client: WorkflowClient, makeKey: NewMachineKey, serial: string) {
+  const signer = await makeKey(serial);
   return { key: signer.publicKey, proof: await client.proofs.machineKey(signer, await client.me()) };
 }
 
-export interface RegisterMachineInput extends MachineProfile {
-  readonly type: Machine["kind"];
-  readonly model: string;
-  readonly serial: string;
-  /** The machine that this one is a part of. */
-  readonly parent?: Id<"mach"> | undefined;
-  readonly newKey: NewMachineKey;
+export const createMachine = task({
+  name: "production.machine.create",
+  title: "Register a machine",
+  summary: "Register a machine and create its key",
+  details: "The key is stored on this computer. The region defaults to your country.",
+  examples: ["SLS-7 --model P400 --process sls --material PA12 --as mia"],
+  input: {
+    serial: field.text("Serial number").positional(),
+    model: field.text("Model", "The model name. Kits are made for one model"),
+    type: field
+      .choice("Type", "A fabricator makes units, an instrument measures them, and a reader is a sensor", ["fabricator", "instrument", "reader"])
+      .default("fabricator"),
+    ...PROFILE_FIELDS,
+    parent: machineField({ label: "Part of", hint: "The machine that this one is a part of" }).optional().under("Details"),
+    newKey,
+  },
+  async execute(client, input, run) {
+    const { type, model, serial, parent } = input;
+    const receipt = await run.submitOnly(async () => {
+      const registrant = await client.me();
+      const existing = await client.get(machineSerials, { registrant, model, serial });
+      if (existing !== undefined)
+        throw new InputError(
+          `you have already registered the ${model} with the serial number ${serial}`,
+          `It is the machine ${shortId("mach", existing)}. Use another serial number for a new machine.`,
+          "DUPLICATE",
+        );
+      const { country } = await client.require(participants, registrant);
+      const fields = { type, model, serial, parent, ...profileFields(input, { site: "", region: country, tags: [] }) };
+      // Invalid text must not leave a key behind.
+      const unsigned = { key: await client.publicKey(), proof: new Uint8Array(SIGNATURE_BYTES) };
+      requireValidOps([op("machine.register", { ...fields, ...unsigned })]);
+      return op("machine.register", { ...fields, ...(await keyFields(client, input.newKey, serial)) });
+    });
+    return { machine: receipt.id("mach", "machine.registered", "machine") };
+  },
+  report({ input, result }) {
+    const machine = idToText("mach", result.machine);
+    const calibrate = { ...suggest("production.machine.calibrate", machine), by: "an auditor" };
+    return { message: `Registered ${input.serial}.`, fields: { machine }, next: [input.type === "instrument" ? calibrate : suggest("inbox")] };
+  },
+});
+
+function ownMachineField(fits: (machine: Machine) => boolean = () => true) {
+  return machineField({ where: (it, { isMe }) => isMe(it.owner) && it.status !== "RETIRED" && fits(it) }).positional();
 }
 
-export async function registerMachine(
-  client: WorkflowClient,
-  input: RegisterMachineInput,
-): Promise<{ readonly machine: Id<"mach"> }> {
-  const { type, model, serial, parent } = input;
-  const receipt = await client.submit("machine.register", input, async () => {
-    const registrant = await client.me();
-    const existing = await client.get(machineSerials, { registrant, model, serial });
-    if (existing !== undefined)
-      throw new InputError(
-        `you have already registered the ${model} with the serial number ${serial}`,
-        `It is the machine ${shortId("mach", existing)}. Use another serial number for a new machine.`,
-        "DUPLICATE",
-      );
-    const { country } = await client.require(participants, registrant);
-    const profile = profileFields(input, { site: "", region: country, tags: [] });
-    const fields = { type, model, serial, parent, ...profile };
-    // Invalid text must not leave a key behind.
-    const unsigned = { key: await client.publicKey(), proof: new Uint8Array(SIGNATURE_BYTES) };
-    requireValidOps([op("machine.register", { ...fields, ...unsigned })]);
-    return op("machine.register", { ...fields, ...(await keyFields(client, input.newKey)) });
-  });
-  return { machine: receipt.id("mach", "machine.registered", "machine") };
-}
+const idleMachineField = ownMachineField((it) => it.openJobs === 0);
+const offeredMachineField = machineField({ where: (it, { isMe }) => isMe(it.offer) }).positional();
 
-interface MachineInput {
-  readonly machine: Id<"mach">;
-}
-
-async function requireOwnMachine(client: WorkflowClient, id: Id<"mach">, verb: string): Promise<Machine> {
+/** Requires an owner or a recipient to act on a machine that has no jobs. */
+async function requireIdle(client: WorkflowClient, id: Id<"mach">, party: "owner" | "offer", verb: string) {
   const machine = await client.require(machines, id);
-  await requireActingAs(client, [machine.owner], `${verb} the machine ${machine.serial}`);
-  return machine;
-}
-
-function requireIdle(id: Id<"mach">, { serial, openJobs }: Machine): void {
-  if (openJobs === 0) return;
-  throw new InputError(
-    `the machine ${serial} has unfinished jobs: ${openJobs}`,
-    `Finish or abort them first. \`touchmark job list --of ${shortId("mach", id)}\` lists them.`,
-    "MACHINE_BUSY",
-  );
-}
-
-export async function updateMachine(
-  client: WorkflowClient,
-  input: MachineInput & MachineProfile,
-): Promise<void> {
-  const { machine } = input;
-  await client.submit("machine.update", input, async () => {
-    const current = await requireOwnMachine(client, machine, "update");
-    return op("machine.update", { machine, ...profileFields(input, current) });
+  const { serial, openJobs } = machine;
+  await requireActingAs(client, [machine[party]], `${verb} the machine ${serial}`);
+  if (openJobs === 0) return machine;
+  throw new InputError(`the machine ${serial} has unfinished jobs: ${openJobs}`, "Finish or cancel them first.", "MACHINE_BUSY", {
+    fix: suggest("production.job.list", undefined, { of: shortId("mach", id) }),
   });
 }
 
-export async function rotateMachineKey(
-  client: WorkflowClient,
-  input: MachineInput & { readonly newKey: NewMachineKey },
-): Promise<void> {
-  const { machine } = input;
-  await client.submit("machine.rotate", input, async () => {
-    requireIdle(machine, await requireOwnMachine(client, machine, "replace the key of"));
-    return op("machine.rotate", { machine, ...(await keyFields(client, input.newKey)) });
-  });
-}
+export const updateMachine = task({
+  name: "production.machine.update",
+  title: "Update the machine",
+  summary: "Change a machine's location or capabilities",
+  details: "A list replaces all of its earlier values. Everything that you leave out stays.",
+  examples: ["mia-printer --material PLA --material PETG --as mia"],
+  input: { machine: ownMachineField(), ...PROFILE_FIELDS },
+  execute: (client, { machine, ...profile }, run) =>
+    run.submitOnly(async () => {
+      if (Object.values(profile).every((it) => it === undefined))
+        throw new InputError("nothing to change", "Give a process, a material, a tag, a site or a region.");
+      const current = await client.require(machines, machine);
+      await requireActingAs(client, [current.owner], `update the machine ${current.serial}`);
+      return op("machine.update", { machine, ...profileFields(profile, current) });
+    }),
+  report: ({ shown }) => `Updated ${shown.machine}.`,
+});
 
-/** `rescind` cancels or declines an offer to transfer the machine. */
-export async function changeMachine(
-  client: WorkflowClient,
-  input: MachineInput & { readonly action: "suspend" | "resume" | "retire" | "rescind" },
-): Promise<void> {
-  const { machine, action } = input;
-  await client.submit("machine.change", input, async () => {
-    if (action === "retire") {
-      const record = await requireOwnMachine(client, machine, action);
-      requireIdle(machine, record);
-      await client.confirm({
-        title: `Retire ${record.serial}`,
-        lines: [],
-        notes: ["This cannot be undone."],
-      });
-    }
-    return op(`machine.${action}`, { machine });
-  });
-}
+export const rotateMachineKey = task({
+  name: "production.machine.rotate",
+  title: "Replace the key",
+  summary: "Replace a machine's key with a new one",
+  details: "The current key stops working, also on the machine itself.",
+  examples: ["SLS-7 --as mia"],
+  input: { machine: idleMachineField, newKey },
+  execute: (client, { machine, newKey }, run) =>
+    run.submitOnly(async () => {
+      const { serial } = await requireIdle(client, machine, "owner", "replace the key of");
+      return op("machine.rotate", { machine, ...(await keyFields(client, newKey, serial)) });
+    }),
+  report: ({ shown }) => `Replaced the key of ${shown.machine}.`,
+});
 
-export async function offerMachine(
-  client: WorkflowClient,
-  input: MachineInput & { readonly to: Id<"acct"> },
-): Promise<void> {
-  await client.submit("machine.offer", input, async () => {
-    requireIdle(input.machine, await requireOwnMachine(client, input.machine, "transfer"));
-    return op("machine.offer", input);
-  });
-}
+export const suspendMachine = task({
+  name: "production.machine.suspend",
+  title: "Suspend the machine",
+  summary: "Stop a machine's key from working until you resume it",
+  examples: ["SLS-7 --as mia"],
+  input: { machine: ownMachineField((it) => it.status === "ACTIVE") },
+  execute: (_, input, run) => run.submitOnly(() => op("machine.suspend", input)),
+  report: ({ shown }) => `Suspended ${shown.machine}.`,
+});
+
+export const resumeMachine = task({
+  name: "production.machine.resume",
+  title: "Resume the machine",
+  summary: "Resume a suspended machine",
+  examples: ["SLS-7 --as mia"],
+  input: { machine: ownMachineField((it) => it.status === "SUSPENDED") },
+  execute: (_, input, run) => run.submitOnly(() => op("machine.resume", input)),
+  report: ({ shown }) => `Resumed ${shown.machine}.`,
+});
+
+export const retireMachine = task({
+  name: "production.machine.retire",
+  title: "Retire the machine",
+  summary: "Retire a machine permanently",
+  examples: ["SLS-7 --as max"],
+  input: { machine: idleMachineField },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { serial } = await requireIdle(client, input.machine, "owner", "retire");
+      await client.confirm({ title: `Retire ${serial}`, lines: [], notes: ["This cannot be undone."] });
+      return op("machine.retire", input);
+    }),
+  report: ({ shown }) => `Retired ${shown.machine}.`,
+});
+
+export const transferMachine = task({
+  name: "production.machine.transfer",
+  title: "Transfer the machine",
+  summary: "Offer a machine to another participant",
+  examples: ["SLS-7 --to max --as mia"],
+  input: { machine: idleMachineField, to: field.participant("Recipient", "The new owner") },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      await requireIdle(client, input.machine, "owner", "transfer");
+      return op("machine.offer", input);
+    }),
+  report: ({ input, shown }) => ({
+    message: `Offered ${shown.machine} to ${shown.to}.`,
+    next: [{ ...suggest("production.machine.accept", idToText("mach", input.machine)), by: shown.to }],
+  }),
+});
 
 /** Replaces the key in the same transaction, because the previous owner knows the old one. */
-export async function acceptMachine(
-  client: WorkflowClient,
-  input: MachineInput & { readonly newKey: NewMachineKey },
-): Promise<void> {
-  const { machine } = input;
-  await client.submit("machine.accept", input, async () => {
-    const record = await client.require(machines, machine);
-    await requireActingAs(client, [record.offer], `accept the machine ${record.serial}`);
-    requireIdle(machine, record);
-    const key = await keyFields(client, input.newKey);
-    return [op("machine.accept", { machine }), op("machine.rotate", { machine, ...key })];
-  });
+export const acceptMachine = task({
+  name: "production.machine.accept",
+  title: "Accept the machine",
+  summary: "Accept a machine that is offered to you, and give it a new key",
+  details: "The previous owner's copy of the key stops working. The machine's calibration ends.",
+  examples: ["SLS-7 --as max"],
+  input: { machine: offeredMachineField, newKey },
+  inbox: ["machine.accept"],
+  execute: (client, { machine, newKey }, run) =>
+    run.submitOnly(async () => {
+      const { serial } = await requireIdle(client, machine, "offer", "accept");
+      const key = await keyFields(client, newKey, serial);
+      return [op("machine.accept", { machine }), op("machine.rotate", { machine, ...key })];
+    }),
+  report: ({ shown }) => `You now own ${shown.machine}.`,
+});
+
+export const rejectMachine = task({
+  name: "production.machine.reject",
+  title: "Reject the machine",
+  summary: "Reject a machine that is offered to you",
+  examples: ["SLS-7 --as max"],
+  input: { machine: offeredMachineField },
+  inbox: ["machine.accept"],
+  execute: (_, input, run) => run.submitOnly(() => op("machine.rescind", input)),
+  report: ({ shown }) => `Rejected the offer of ${shown.machine}.`,
+});
+
+export const cancelMachineTransfer = task({
+  name: "production.machine.cancel-transfer",
+  title: "Cancel the transfer",
+  summary: "Cancel your offer of a machine",
+  examples: ["SLS-7 --as mia"],
+  input: { machine: ownMachineField((it) => it.offer !== undefined) },
+  execute: (_, input, run) => run.submitOnly(() => op("machine.rescind", input)),
+  report: ({ shown }) => `Cancelled the offer of ${shown.machine}.`,
+});
+
+/** A machine that a participant with this role can assess. */
+function assessedMachineField(role: Role) {
+  const where = async (it: Machine, { client, now }: Viewer) =>
+    it.status !== "RETIRED" && hasRole(await client.require(participants, await client.me()), role, now);
+  return machineField({ where }).positional();
 }
 
-export interface CalibrationInput extends MachineInput {
-  /** The default is the only standard for which the caller is an accredited auditor. */
-  readonly standard?: Id<"stnd"> | undefined;
-  readonly validFor: Duration;
-  /** The calibration report. The machine's owner can read it. */
-  readonly document?: FileInput | undefined;
-}
+const validFor = field.duration("Valid for").default("365d");
 
-export async function calibrateMachine(
-  client: WorkflowClient,
-  input: CalibrationInput,
-): Promise<DocumentResult> {
-  const { machine, validFor } = input;
-  const { file } = await submitWithDocument(client, "machine.calibrate", input, async (digest) => {
-    const standard = await accreditedStandard(client, ["auditor"], input.standard);
-    const { owner, serial, calibratedUntil } = await client.require(machines, machine);
-    const [until, max] = [client.after(validFor), await client.parameter("calibrationMax")];
-    if (validFor > max || until <= (calibratedUntil ?? 0n))
-      throw new InputError(
-        `cannot calibrate ${serial} for ${durationToText(validFor)}`,
-        `Choose a --valid-for that outlasts its current calibration, and is at most ${durationToText(max)}.`,
-        "DEADLINE_OUT_OF_BOUNDS",
-      );
-    return { readers: [owner], ops: op("machine.calibrate", { machine, standard, until, digest }) };
-  });
-  return { file };
-}
+export const calibrateMachine = task({
+  name: "production.machine.calibrate",
+  title: "Record a calibration",
+  summary: "Record a calibration, as an accredited auditor",
+  examples: ["ivo-gauge --valid-for 400d --as auditor"],
+  input: {
+    machine: assessedMachineField("auditor"),
+    validFor,
+    report: field.file("Report", "It is stored encrypted, for the machine's owner").optional(),
+    standard: accreditedStandardField,
+  },
+  execute: (client, { machine, validFor, ...input }, run) =>
+    submitWithDocument(client, run, input.report, async (digest) => {
+      const standard = await accreditedStandard(client, ["auditor"], input.standard);
+      const { owner, serial, calibratedUntil } = await client.require(machines, machine);
+      const [until, max] = [client.after(validFor), await client.parameter("calibrationMax")];
+      if (validFor > max || until <= (calibratedUntil ?? 0n))
+        throw new InputError(
+          `cannot calibrate ${serial} for ${durationToText(validFor)}`,
+          `Choose a period that outlasts its current calibration, and is at most ${durationToText(max)}.`,
+          "DEADLINE_OUT_OF_BOUNDS",
+        );
+      return { readers: [owner], ops: op("machine.calibrate", { machine, standard, until, digest }) };
+    }),
+  report: ({ shown, result }) => ({ message: `Calibrated ${shown.machine} for ${shown.validFor}.`, fields: fileOutput(result) }),
+});
+
+export const certifyMachine = task({
+  name: "production.machine.certify",
+  title: "Certify the machine",
+  summary: "Certify a machine and its encryption key, as an accredited certifier",
+  details: "Files that are restricted to certified machines are released only to this key. Check that its owner cannot read it.",
+  examples: ["mia-printer --as certifier"],
+  input: {
+    machine: assessedMachineField("certifier"),
+    recipient: field.parsed<Uint8Array>("Encryption key", "The public encryption key that the machine prints", {
+      parse(text) {
+        const key = recipientFromText(text);
+        if (key !== undefined) return key;
+        throw new InputError("invalid encryption key", "Print the key on the machine.", "USAGE", {
+          fix: suggest("production.machine.recipient", "MACHINE"),
+        });
+      },
+    }),
+    ...CERTIFICATE_FIELDS,
+    validFor,
+  },
+  execute: (client, input, run) =>
+    issueCertificate(client, input, run, {
+      subject: { kind: "machine", id: input.machine },
+      verdict: "PASS",
+      values: [],
+      encryptionKey: input.recipient,
+    }),
+  report: ({ input, shown, result }) => ({
+    message: `Certified ${shown.machine}.`,
+    fields: { certificate: idToText("cert", result.certificate), recipient: recipientToText(input.recipient), ...fileOutput(result) },
+  }),
+});
 
 /** The machine whose key the client signs with, if it is a machine's. */
 export async function actingMachine(client: WorkflowClient): Promise<Id<"mach"> | undefined> {
@@ -195,19 +305,16 @@ export async function actingMachine(client: WorkflowClient): Promise<Id<"mach"> 
   return holder?.kind === "machine" ? holder.id : undefined;
 }
 
-/** The signer for what only a machine can report. `command` is what to run where its key is. */
-export async function machineSigner(
-  client: WorkflowClient,
-  id: Id<"mach">,
-  machineKeys: MachineKeys | undefined,
-  command: string,
-): Promise<AsyncSigner> {
+
+/** The signer for what only a machine can report. */
+export async function machineSigner(client: WorkflowClient, id: Id<"mach">): Promise<AsyncSigner> {
   const { key, serial } = await client.require(machines, id);
-  const signer = equalBytes(key, await client.publicKey()) ? await client.signer() : await machineKeys?.(key);
+  const isOwn = equalBytes(key, await client.publicKey());
+  const signer = await (isOwn ? client.signer() : client.options.localKey?.(key));
   if (signer !== undefined) return signer;
   throw new InputError(
     `the key of the machine ${serial} is not in your key store`,
-    `The maker opens a job with \`touchmark job open\`. Run \`touchmark ${command}\` where the key is.\nIf the key is lost, replace it with \`touchmark machine rotate\`.`,
+    "Only create the job here. Then start and finish it where the key is.\nIf the key is lost, replace it.",
     "NOT_FOUND",
   );
 }

@@ -1,0 +1,175 @@
+/** The accreditations of those who certify, audit and test under a standard. */
+
+import type { FileInput } from "@touchmark/client";
+import { InputError, op, shortId } from "@touchmark/client";
+import { type Duration, equalBytes, type Id } from "@touchmark/core";
+import {
+  accreditationHolders,
+  accreditations,
+  type Office,
+  type Standard,
+  standardCodes,
+  standards,
+} from "@touchmark/state";
+import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
+import { participantName } from "../records/names.ts";
+import { findMine, onlyChoice } from "../records/related.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+
+
+export const createAccreditation = task({
+  name: "certification.accreditation.create",
+  title: "Accredit a participant",
+  summary: "Accredit a certifier, auditor or laboratory for your standard",
+  examples: ["ben --standard DEV-1 --office lab --as bureau"],
+  input: {
+    holder: field.participant("Participant", "Who is accredited").positional(),
+    standard: ownStandardField,
+    office: field.choice("Office", "What the participant may do under the standard", OFFICES),
+    validFor: field.duration("Valid for").default("365d"),
+  },
+  async execute(client, { validFor, ...key }, run) {
+    const receipt = await run.submitOnly(async () => {
+      await requireOwnStandard(client, key.standard);
+      return op("accreditation.grant", { ...key, until: client.after(validFor) });
+    });
+    return { accreditation: receipt.id("accr", "accreditation.granted", "accreditation") };
+  },
+  report({ shown, result }) {
+    const accreditation = idToText("accr", result.accreditation);
+    return {
+      message: `Accredited ${shown.holder} as ${shown.office} for ${shown.standard}.`,
+      fields: { accreditation },
+      next: [suggest("certification.accreditation.show", accreditation)],
+    };
+  },
+});
+
+const FILTERS = {
+  standard: standardField({ hint: "Needed if the participant is accredited for several" }).optional().hiddenBy("accreditation"),
+  office: field.choice("Office", "Needed if the participant has several", OFFICES).optional().hiddenBy("accreditation"),
+};
+
+async function findAccreditation(text: string, context: FieldContext) {
+  const { client } = context;
+  if (text.startsWith("accr1")) return await resolve(client, accreditations, text);
+  const holder = await resolveParticipant(client, text);
+  const [standard, office] = [await context.valueOf(FILTERS.standard), await context.valueOf(FILTERS.office)];
+  const fits = (it: Accreditation) =>
+    equalBytes(it.holder, holder) &&
+    equalBytes(it.standard, standard ?? it.standard) &&
+    it.office === (office ?? it.office) &&
+    it.status !== "REVOKED";
+  const found = await findRelated(client, accreditations, idToText("acct", holder), fits);
+  const choices = await Promise.all(
+    found.map(async ({ id, record }) => {
+      const { code } = await client.require(standards, record.standard);
+      return { id, label: `${shortId("accr", id)}  ${code}  ${record.office}  ${record.status}` };
+    }),
+  );
+  const names = { plural: "accreditations", flag: "its id, or with its standard and office" };
+  const chosen = onlyChoice(choices, names, (it) => it.label);
+  if (chosen !== undefined) return chosen;
+  throw new InputError(`${text} has no such accreditation`, "", "NOT_FOUND", { fix: suggest("certification.accreditation.list") });
+}
+
+function accreditationFields(statuses: readonly Accreditation["status"][]) {
+  const accreditation = field.record(accreditations, {
+    hint: "The accredited participant, or the accreditation's id",
+    where: async (it, { client, isMe }) =>
+      statuses.includes(it.status) && isMe((await client.require(standards, it.standard)).body),
+    find: findAccreditation,
+  });
+  return { accreditation: accreditation.positional(), ...FILTERS };
+}
+
+function sanction(action: "suspend" | "revoke", statuses: readonly Accreditation["status"][]) {
+  const input = { ...accreditationFields(statuses), reason: field.text("Reason", "Anyone can read it") };
+  return {
+    examples: ['ivo --standard DEV-1 --reason "Failed the review" --as bureau'] as const,
+    input,
+    execute: (client: WorkflowClient, { accreditation, reason: text }: Values<typeof input>, run: Run) =>
+      submitWithDocument(client, run, textDocument(text), async (reason) => {
+        const { standard, status } = await client.require(accreditations, accreditation);
+        await requireActingAs(client, [(await client.require(standards, standard)).body], `${action} it`);
+        requireStatus(`accreditation ${shortId("accr", accreditation)}`, status, statuses, "");
+        return { readers: "public", ops: op(`accreditation.${action}`, { accreditation, reason }) };
+      }),
+    fixes: { WRONG_STATUS: "certification.accreditation.show" },
+  };
+}
+
+export const suspendAccreditation = task({
+  name: "certification.accreditation.suspend",
+  title: "Suspend the accreditation",
+  summary: "Suspend an accreditation, which flags its certificates",
+  ...sanction("suspend", ["ACTIVE"]),
+  report: ({ result }) => ({ message: "Suspended the accreditation.", fields: fileOutput(result) }),
+});
+
+export const revokeAccreditation = task({
+  name: "certification.accreditation.revoke",
+  title: "Revoke the accreditation",
+  summary: "Revoke an accreditation permanently, which flags its certificates",
+  ...sanction("revoke", ["ACTIVE", "SUSPENDED", "EXPIRED"]),
+  report: ({ result }) => ({ message: "Revoked the accreditation.", fields: fileOutput(result) }),
+});
+
+export const reinstateAccreditation = task({
+  name: "certification.accreditation.reinstate",
+  title: "Reinstate the accreditation",
+  summary: "Lift the suspension of an accreditation",
+  examples: ["ivo --standard DEV-1 --as bureau"],
+  input: accreditationFields(["SUSPENDED"]),
+  execute: (_, { accreditation }, run) => run.submitOnly(() => op("accreditation.reinstate", { accreditation })),
+  report: "Reinstated the accreditation.",
+});
+
+/** Pass its value to `accreditedStandard`. */
+export const accreditedStandardField = standardField({
+  hint: "Needed only if you are accredited for several",
+}).optional().under("Accreditation");
+
+export async function isAccredited(client: WorkflowClient, offices: readonly Office[], standard: Id<"stnd">) {
+  for (const office of offices) {
+    const id = await client.get(accreditationHolders, { standard, holder: await client.me(), office });
+    if (id && (await client.require(accreditations, id)).status === "ACTIVE") return true;
+  }
+  return false;
+}
+
+/** The standard for which the caller is accredited in one of these offices: `standard`, or the only one. */
+export async function accreditedStandard(
+  client: WorkflowClient,
+  offices: readonly [Office, ...Office[]],
+  standard: Id<"stnd"> | undefined,
+): Promise<Id<"stnd">> {
+  const holder = await client.me();
+  const chosen = standard ?? (await onlyAccreditedStandard(client, offices));
+  if (chosen && (await isAccredited(client, offices, chosen))) return chosen;
+  const code = chosen && (await client.require(standards, chosen)).code;
+  const values = { holder: shortId("acct", holder), office: offices[0], ...(code && { standard: code }) };
+  throw new InputError(
+    `${await participantName(client, holder)} is not accredited as ${offices.join(" or ")} for ${code ?? "any standard"}`,
+    "Ask the standards body for an accreditation.",
+    "NOT_ACCREDITED",
+    { fix: { ...suggest("certification.accreditation.create", undefined, values), by: "the standards body" } },
+  );
+}
+
+async function onlyAccreditedStandard(client: WorkflowClient, offices: readonly Office[]) {
+  const held = await findMine(
+    client,
+    accreditations,
+    (it, me) => equalBytes(it.holder, me) && it.status === "ACTIVE" && offices.includes(it.office),
+  );
+  const choices = new Map<string, Id<"stnd">>();
+  for (const { record } of held) {
+    const { code, version, status } = await client.require(standards, record.standard);
+    if (status !== "WITHDRAWN")
+      choices.set(`${shortId("stnd", record.standard)}  ${code}, edition ${version}`, record.standard);
+  }
+  return onlyChoice([...choices], { plural: "standards", flag: "its code or id" }, ([label]) => label)?.[1];
+}
+
