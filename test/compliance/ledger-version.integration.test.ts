@@ -15,7 +15,7 @@ async function start() {
   const as = (name: string) =>
     new WorkflowClient({ apis: [node.api], trusted: TRUSTED, key: signerOf(name), confirm });
   const activate = (height: number, version = 2) =>
-    openProposal(as("Ada"), { action: { kind: "version.activate", version, height: Height.of(height) } });
+    proposeVersion(as("Ada"), { version, height: `${height}` });
   return { node, summaries, as, activate };
 }
 

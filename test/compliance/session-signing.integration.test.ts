@@ -13,7 +13,7 @@ import { memoryStore, type StepToSign, WorkflowClient, type WorkflowOptions } fr
 import {
   activeSessions,
   DAILY_OPERATION_NAMES,
-  grantSession,
+  createSession,
   revokeSession,
   sessionCovers,
   sessionOfKey,
@@ -34,7 +34,7 @@ async function start() {
   const newSession = async () => {
     const key = await newWebCryptoKey();
     const signer = webCryptoSigner(key);
-    const { session } = await grantSession(connect(), {
+    const { session } = await createSession(connect(), {
       signer,
       operations: DAILY_OPERATION_NAMES,
       limits: [{ currency: "EUR", amount: Amount.of(LIMIT) }],

@@ -50,9 +50,6 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
     (await import("./integrations/integrations.ts")).addIntegrationCommands(program, sessionOf);
     (await import("./units/unit-export.ts")).addDidDocumentCommands(program, sessionOf);
   },
-  participant: async (program, { sessionOf }) => {
-    (await import("./chain/queries.ts")).addAccountCommands(program, sessionOf);
-  },
   pay: async (program, { sessionOf }) => {
     (await import("./chain/queries.ts")).addBalanceCommand(program, sessionOf);
   },
@@ -78,6 +75,7 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
     (await import("./node/admin.ts")).addAdminCommands(program, sessionOf);
     (await import("./node/genesis.ts")).addGenesisCommands(program, sessionOf);
     (await import("./node/validator.ts")).addValidatorCommands(program, sessionOf);
+    (await import("./node/validator-request.ts")).addValidatorRequestCommand(program, sessionOf);
     (await import("./node/custodian.ts")).addCustodianCommands(program, sessionOf);
   },
   chain: async (program, { needsVerbs, sessionOf }) => {

@@ -128,7 +128,7 @@ test("each form opens the proposal that it describes", async () => {
       "Give dave the standard daily budget and a state quota of 2048 MiB",
     ],
     ["grant-role dave arbiter", "Grant dave the role arbiter"],
-    ["withdraw-role moe maker", "Withdraw the role maker from moe"],
+    ["revoke-role moe maker", "Revoke the role maker from moe"],
     ["suspend alice --wait", "Suspend alice indefinitely"],
     ["reinstate alice", "Reinstate alice"],
     ["remove-arbiter backup", "Remove backup from the list of arbiters"],

@@ -37,10 +37,10 @@ test("the proposal form asks to sign exactly what was entered, and opens a propo
     ],
     [
       "Grant a role",
-      { ...dave, "Role…": "Seal issuer", "Valid for": "3" },
+      { ...dave, "Role…": "Seal issuer", "Valid for": "3d" },
       "Grant dave the role sealIssuer until",
     ],
-    ["Withdraw a role", { ...dave, "Role…": "Maker" }, "Withdraw the role maker from dave"],
+    ["Revoke a role", { ...dave, "Role…": "Maker" }, "Revoke the role maker from dave"],
     ["Suspend a participant", dave, "Suspend dave indefinitely"],
     ["Reinstate a participant", dave, "Reinstate dave"],
     ["Stop the recovery of an account", dave, "Stop the recovery of dave"],
@@ -74,7 +74,7 @@ test("the proposal form asks to sign exactly what was entered, and opens a propo
     await button(review, "Cancel").click();
     await review.waitFor({ state: "detached" });
   }
-  const payment = { Recipient: "carol", "Currency…": "EUR", Amount: "0.01" };
+  const payment = { Recipient: "carol", Amount: "0.01 EUR" };
   await fillProposal(page, "Pay from the community fund", {
     ...payment,
     Justification: Buffer.from(randomUUID()),

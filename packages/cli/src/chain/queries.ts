@@ -31,7 +31,6 @@ import {
 import { KeyFileError } from "@touchmark/client/native";
 import { describeCredit } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
-import { participantFields } from "../identity/participant-output.ts";
 import { accountOfKey, listBalances, proveBalances } from "../session/accounts.ts";
 import { withInvocation } from "../session/invocation.ts";
 import type { Session, SessionOf } from "../session/session.ts";
@@ -41,49 +40,9 @@ import { parseInteger, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
 
-const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
-const KEY_BYTES = 32;
 const CURRENCIES_MAX = 1_000;
 const BLOCKS_MAX = 1_000;
 const TRANSACTION_COLUMNS = ["txid", "time", "expired"];
-/** N-115: the flag that reads state as of a past height. */
-const AS_OF = ["--height <height>", "Read as of this height (requires storage.history on the node)"] as const;
-
-interface AsOf {
-  readonly height?: string;
-}
-
-function asOf(text: string | undefined): { readonly height?: Height } {
-  if (text === undefined) return {};
-  return { height: Height.of(parseInteger("--height", text, 0, Number.MAX_SAFE_INTEGER)) };
-}
-
-/** Resolves an account id, a public key or a local key name. With a genesis, also a name or an id prefix. */
-async function resolveAccount(session: Session, text: string): Promise<Id<"acct">> {
-  const id = idFromText("acct", text);
-  if (!isRejection(id)) return id;
-  const isKey = hexToBytes(text)?.length === KEY_BYTES || session.keys.names().includes(text);
-  if (!isKey && (await session.trusted()) !== undefined)
-    return await withInvocation(session, {}, (cli) => cli.participant(text));
-  const key = hexToBytes(text) ?? hexToBytes(await session.keys.publicKey(text));
-  if (key?.length !== KEY_BYTES) throw usageError(`invalid account ${text}`, ACCOUNT_ADVICE);
-  return await accountOfKey(session, key);
-}
-
-/** Nodes prove only the latest state. */
-async function lightAsOf(session: Session, height: string | undefined): Promise<LightClient | undefined> {
-  return height === undefined ? await session.light() : undefined;
-}
-
-function printVerification(
-  { out }: Session,
-  light: LightClient | undefined,
-  height: string | undefined,
-): void {
-  if (height === undefined) out.verification(light !== undefined);
-  else out.unproven("Only the latest state has proofs.");
-}
-
 /** CSV has every block unless --limit is given. A table has one page. */
 async function listBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
   const count = isCsv
@@ -258,50 +217,6 @@ export function addBalanceCommand(program: Command, sessionOf: SessionOf): void 
   withExample(balanceCommand, "pay balance --as ada", "pay balance acct1…");
 }
 
-export function addAccountCommands(program: Command, sessionOf: SessionOf): void {
-  const reputation = withCsv(group(program, "participant").command("reputation <account>"))
-    .description("Show a participant's reputation, as counts of distinct trading partners")
-    .option(...AS_OF)
-    .action(async (text: string, { height }: AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const account = await resolveAccount(session, text);
-      const counts = await session.api.reputation(account, asOf(height));
-      const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
-      session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
-      session.out.unproven();
-      if (session.isJson || height !== undefined || (await session.trusted()) === undefined) return;
-      await withInvocation(session, {}, async ({ client }) => {
-        session.out.note(await describeCredit(client, account));
-      });
-    });
-  withExample(reputation, "participant reputation mia");
-
-  const show = group(program, "participant")
-    .command("show <account>")
-    .description("Show a participant by name, id, public key or key name")
-    .option(...AS_OF)
-    .action(async (text: string, { height }: AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const id = await resolveAccount(session, text);
-      const light = await lightAsOf(session, height);
-      const record = light
-        ? (await light.read(participants, id)).value
-        : (await session.api.participant(id, asOf(height))).record;
-      if (record === undefined)
-        throw new CliError(
-          "RECORD_NOT_FOUND",
-          EXIT.notFound,
-          `${text} not found`,
-          "Check the id, and that you are using the right network.",
-        );
-      session.out.record({
-        ...participantFields(id, record),
-        ...(session.isJson ? { isProven: light !== undefined } : {}),
-      });
-      printVerification(session, light, height);
-    });
-  withExample(show, "participant show mia");
-}
 
 interface EventsOptions {
   readonly from?: string;

@@ -1,3 +1,4 @@
+import { shortIdText } from "@touchmark/client";
 import { idToText, shortId, timeToText } from "@touchmark/client";
 import { participantName } from "@touchmark/tasks";
 import {
@@ -13,25 +14,6 @@ import type { SessionOf } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { group } from "../terminal/groups.ts";
 import { parseScope, type ScopeFlags, withScopeFlags } from "./scope-flags.ts";
-
-function addOffer(noun: Command, sessionOf: SessionOf): void {
-  const offer = defineCommand(noun, "offer <participant>", {
-    summary: "Let another participant act for you, within limits",
-    details: "After accepting, the participant adds --for YOU to its commands.",
-    examples: ["participant delegation create ben --allow pay.transfer --limit 100EUR --expires 30d --as cy"],
-  });
-  onWrite(withScopeFlags(offer, "30d"), sessionOf, async (cli, name: string, flags: ScopeFlags) => {
-    if (flags.allow === undefined)
-      throw usageError("no operation given", "Pass one with --allow, such as --allow pay.transfer.");
-    const to = await cli.participant(name);
-    const { delegation } = await offerDelegation(cli.client, { ...(await parseScope(cli, flags)), to });
-    cli.done({
-      message: `Offered a delegation, which ${name} must accept.`,
-      fields: { delegation: idToText("dlgt", delegation) },
-      next: [`participant delegation accept ${shortId("acct", await cli.client.me())}`],
-    });
-  });
-}
 
 function addShow(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show <participant>", {
@@ -56,29 +38,12 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
 
 /** Acting for another participant. */
 export function addDelegationCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "participant delegation");
-  addOffer(noun, sessionOf);
-  const accept = defineCommand(noun, "accept <participant>", {
-    summary: "Accept the delegation that a participant offered you",
-    examples: ["participant delegation accept cy --as ben"],
+  addTaskCommand(program, acceptDelegation, sessionOf, {
+    async run(cli, entries) {
+      const { report } = await performTask(cli.client, acceptDelegation, entries);
+      const grantor = shortIdText(`${report.fields?.["for"]}`);
+      await cli.report({ ...report, message: `${report.message} Add --for ${grantor} to a command.` });
+    },
   });
-  onWrite(accept, sessionOf, async (cli, name: string, _: object) => {
-    const from = await cli.participant(name);
-    await acceptDelegation(cli.client, { from });
-    const message = `Accepted. To act for ${name}, add --for ${shortId("acct", from)} to a command.`;
-    cli.done({ message, fields: { for: idToText("acct", from) } });
-  });
-  const revoke = defineCommand(noun, "revoke <participant>", {
-    summary: "End the delegations between you and a participant",
-    examples: ["participant delegation revoke ben --as cy"],
-  });
-  onWrite(revoke, sessionOf, async (cli, name: string, _: object) => {
-    const other = await cli.participant(name);
-    await revokeDelegations(cli.client, { other });
-    cli.done({
-      message: `Ended the delegation with ${name}.`,
-      fields: { participant: idToText("acct", other) },
-    });
-  });
-  addShow(noun, sessionOf);
+  addShow(group(program, "participant delegation"), sessionOf);
 }

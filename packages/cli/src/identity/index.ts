@@ -4,12 +4,11 @@ import { addParticipantCommands } from "./participant.ts";
 import { addParticipantKeyCommands } from "./participant-keys.ts";
 import { addSessionCommands } from "./session.ts";
 import { addDelegationCommands } from "./delegation.ts";
-import { addCredentialCommands } from "./credential.ts";
 
 export function addCommands(program: Command, sessionOf: SessionOf): void {
   addParticipantCommands(program, sessionOf);
   addParticipantKeyCommands(program, sessionOf);
+  addAccountCommands(program, sessionOf);
   addSessionCommands(program, sessionOf);
   addDelegationCommands(program, sessionOf);
-  addCredentialCommands(program, sessionOf);
 }

@@ -29,10 +29,6 @@ interface KeyFlags extends NewKeyFlags {
   readonly key?: string;
 }
 
-function dueText(due: Nanos | undefined): string | undefined {
-  return due === undefined ? undefined : timeToText(due);
-}
-
 /** An organisation uses one key on the main chain and in its channels, but each chain records it separately. */
 function warnOfOtherChains(cli: Invocation, oldName: string, newName: string): void {
   const { channel, channels } = cli.session;
@@ -44,19 +40,10 @@ function warnOfOtherChains(cli: Invocation, oldName: string, newName: string): v
   }
 }
 
-function addRotate(noun: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(noun, "rotate", {
-    summary: "Replace your key with a new one",
-    details:
-      "The new key takes over the name of the old one, which is kept as NAME.old-…. Keep the old key until `file rekey --all` has succeeded. It can decrypt your files until you run `file reencrypt --all`.",
-    examples: ["participant rotate --as dana", "participant rotate --as dana-recovery --key dana-new"],
-  })
-    .option(
-      "--key <name>",
-      "Store the new key under this name instead. Required if you sign with your recovery key",
-    )
-    .option(...PLAIN_KEYS_FLAG);
-  onWrite(command, sessionOf, async (cli, flags: KeyFlags) => {
+function addRotate(program: Command, sessionOf: SessionOf): void {
+  const command = addTaskCommand(program, rotateKey, sessionOf, {
+    async run(cli, entries) {
+      const flags = command.opts<KeyFlags>();
     const { client, session } = cli;
     const name = session.keyName(flags.as);
     const oldKey = await session.keys.publicKey(name);
@@ -68,36 +55,40 @@ function addRotate(noun: Command, sessionOf: SessionOf): void {
       );
     const pending = flags.key ?? `${name}.new`;
     const signer = await openOrCreateKey(cli, pending, flags);
-    await rotateKey(client, { signer });
+    const { report } = await performTask(client, rotateKey, entries, { signer });
     const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
     if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
     warnOfOtherChains(cli, kept ?? name, flags.key ?? name);
-    cli.done({
-      message: "Replaced your key.",
-      fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
-      next: ["rekey", "reencrypt"].map((it) => `file ${it} --all --as ${flags.key ?? name}`),
-    });
+      cli.done({
+        message: report.message,
+        fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
+        next: ["rekey", "reencrypt"].map((it) => `file ${it} --all --as ${flags.key ?? name}`),
+      });
+    },
   });
-}
-
-function addRecoveryKey(noun: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(noun, "set-recovery-key", {
-    summary: "Create a recovery key, which can replace a lost or stolen key",
-    details: "It becomes active after the period in the parameter recoveryKeyDelay.",
-    examples: ["participant set-recovery-key --as dana"],
-  })
-    .option("--key <name>", "Name of the new key (default: your key's name and -recovery)")
+  command
+    .description(
+      `${rotateKey.summary}.\n\nThe new key takes over the name of the old one, which is kept as NAME.old-…. Keep the old key until \`file rekey --all\` has succeeded. It can decrypt your files until you run \`file reencrypt --all\`.`,
+    )
+    .option("--key <name>", "Store the new key under this name instead. Required if you sign with your recovery key")
     .option(...PLAIN_KEYS_FLAG);
-  onWrite(command, sessionOf, async (cli, flags: KeyFlags) => {
-    const { key = `${cli.session.keyName(flags.as)}-recovery` } = flags;
-    const { due } = await setRecoveryKey(cli.client, { signer: await openOrCreateKey(cli, key, flags) });
-    const fields = { key, file: cli.session.keys.path(key), activeFrom: dueText(due) };
-    cli.done({ message: "Created a recovery key. Move its file to offline storage.", fields });
-  });
 }
 
-function addRecovery(noun: Command, sessionOf: SessionOf): void {
-  const request = defineCommand(noun, "request-recovery <participant>", {
+function addRecoveryKey(program: Command, sessionOf: SessionOf): void {
+  const command = addTaskCommand(program, setRecoveryKey, sessionOf, {
+    async run(cli, entries) {
+      const flags = command.opts<KeyFlags>();
+      const { key = `${cli.session.keyName(flags.as)}-recovery` } = flags;
+      const signer = await openOrCreateKey(cli, key, flags);
+      const { report } = await performTask(cli.client, setRecoveryKey, entries, { signer });
+      await cli.report({ ...report, fields: { key, file: cli.session.keys.path(key), ...report.fields } });
+    },
+  });
+  command.option("--key <name>", "Name of the new key (default: your key's name and -recovery)").option(...PLAIN_KEYS_FLAG);
+}
+
+function addRecoveryRequest(program: Command, sessionOf: SessionOf): void {
+  const request = defineCommand(group(program, "participant"), "request-recovery <participant>", {
     summary: "Create a key and print a request to recover your account with it",
     details: "Use this if you have neither your key nor a recovery key. Send the output to a registrar.",
     examples: ["participant request-recovery dana --key dana-new > recovery.json"],
@@ -114,37 +105,8 @@ function addRecovery(noun: Command, sessionOf: SessionOf): void {
       `The registrar will ask you to confirm the new key: ${bytesToHex(signer.publicKey)}`,
     );
   });
-  const recover = defineCommand(noun, "recover <request-file>", {
-    summary: "Give an account a new key, as a registrar",
-    details:
-      "The key takes effect after a delay. If the participant objects, a second registrar must run the same command.",
-    examples: ["participant recover recovery.json --as registrar"],
-  });
-  onWrite(recover, sessionOf, async (cli, file: string, _: object) => {
-    const parsed = parseKeyRequest("recovery", await readJson(cli.session.io, file));
-    const { due } = await recoverAccount(cli.client, { request: parsed });
-    cli.done({
-      message: `The recovery of ${await participantName(cli.client, parsed.participant)} is in progress.`,
-      fields: { participant: idToText("acct", parsed.participant), takesEffect: dueText(due) },
-      next: [`participant show ${shortId("acct", parsed.participant)}`],
-    });
-  });
-  const object = defineCommand(noun, "object", {
-    summary: "Object to a recovery or a new recovery key that you did not ask for",
-    examples: ["participant object --as dana"],
-  });
-  onWrite(object, sessionOf, async (cli, _: object) => {
-    await objectToKeyChange(cli.client);
-    const me = await cli.client.me();
-    cli.done({
-      message: "Recorded your objection.",
-      fields: { participant: idToText("acct", me) },
-      next: [`participant show ${shortId("acct", me)}`],
-    });
-  });
 }
 
 export function addParticipantKeyCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "participant");
-  for (const add of [addRotate, addRecoveryKey, addRecovery]) add(noun, sessionOf);
+  for (const add of [addRotate, addRecoveryKey, addRecoveryRequest]) add(program, sessionOf);
 }

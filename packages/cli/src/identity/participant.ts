@@ -1,4 +1,4 @@
-/** N-233: joining a network, and a registrar's commands. */
+/** N-233: joining a network, and reading a participant's storage limits. */
 
 import { type Digest, idToText, portableHasher, shortId, TRADING_ROLES, timeToText } from "@touchmark/client";
 import { participantName } from "@touchmark/tasks";
@@ -26,7 +26,6 @@ import { collect, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { printKeyRequest } from "./key-request-output.ts";
 
-const ROLE_CHOICES = [...TRADING_ROLES].join(", ");
 const FALLBACK_KEY_NAME = "me";
 
 /** Turns "Dana Müller" into `dana-muller`. */
@@ -98,142 +97,14 @@ function addRequest(noun: Command, sessionOf: SessionOf): void {
   });
 }
 
-interface ApproveFlags {
-  readonly role?: readonly string[];
-  readonly legal?: string;
-  readonly allowSameName?: boolean;
-}
-
-function addApprove(noun: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(noun, "approve <request-file>", {
-    summary: "Register and verify an applicant, as a registrar",
-    examples: ["participant approve dana.json --role designer --as registrar"],
-  })
-    .option("--role <role>", `Role to grant, repeatable: ${ROLE_CHOICES}. A customer needs none`, collect)
-    .option("--legal <file>", "The applicant's legal document, if the request was made with one")
-    .option("--allow-same-name", "Approve even if another participant has this name");
-  onWrite(command, sessionOf, async (cli, file: string, flags: ApproveFlags) => {
-    const request = parseKeyRequest("registration", await readJson(cli.session.io, file));
-    const roles = (flags.role ?? []).map(parseRole);
-    const legalDigest = await documentDigest(cli, flags.legal);
-    const { participant } = await approveRegistration(cli.client, {
-      request,
-      roles,
-      legalDigest,
-      allowsSameName: flags.allowSameName,
-    });
-    const id = shortId("acct", participant);
-    cli.done({
-      message: `Registered ${request.name}${roles.length === 0 ? "" : ` as ${roles.join(", ")}`}.`,
-      fields: { participant: idToText("acct", participant) },
-      next: [`participant show ${id}`, ...(cli.session.keys.isDevnet ? [`devnet fund ${id}`] : [])],
-    });
-  });
-}
-
-function addRoles(noun: Command, sessionOf: SessionOf): void {
-  const grant = defineCommand(noun, "grant <participant> <role...>", {
-    summary: "Grant roles, as a registrar",
-    details: `A registrar can grant ${ROLE_CHOICES}. Other roles need a proposal.`,
-    examples: ["participant grant-role cy designer --as registrar"],
-  }).option("--expires <duration>", "How long the roles last, such as 365d (default: no expiry)");
-  onWrite(
-    grant,
-    sessionOf,
-    async (cli, name: string, roles: readonly string[], { expires }: { readonly expires?: string }) => {
-      const validFor = expires === undefined ? undefined : parsePeriod("--expires", expires);
-      const participant = await cli.participant(name);
-      await grantRoles(cli.client, { participant, roles: roles.map(parseRole), validFor });
-      const id = idToText("acct", participant);
-      cli.done({
-        message: `Granted ${name}: ${roles.join(", ")}.`,
-        fields: { participant: id },
-        next: [`participant show ${shortId("acct", participant)}`],
-      });
+function addApprove(program: Command, sessionOf: SessionOf): void {
+  addTaskCommand(program, approveRegistration, sessionOf, {
+    async run(cli, entries) {
+      const { result, report } = await performTask(cli.client, approveRegistration, entries);
+      const fund = cli.session.keys.isDevnet ? [suggest("devnet.fund", idToText("acct", result.participant))] : [];
+      await cli.report({ ...report, next: [...(report.next ?? []), ...fund] });
     },
-  );
-  const withdraw = defineCommand(noun, "withdraw <participant> <role...>", {
-    summary: "Withdraw roles, as a registrar",
-    examples: ["participant revoke-role cy designer --as registrar"],
   });
-  onWrite(withdraw, sessionOf, async (cli, name: string, roles: readonly string[], _: object) => {
-    const participant = await cli.participant(name);
-    await withdrawRoles(cli.client, { participant, roles: roles.map(parseRole) });
-    cli.done({
-      message: `Withdrew from ${name}: ${roles.join(", ")}.`,
-      fields: { participant: idToText("acct", participant) },
-    });
-  });
-}
-
-function addStanding(noun: Command, sessionOf: SessionOf): void {
-  const suspend = defineCommand(noun, "suspend <participant>", {
-    summary: "Suspend a participant that you registered",
-    details: "The suspension lasts for the period in the parameter suspensionTerm.",
-    examples: ["participant suspend dana --as registrar"],
-  });
-  onWrite(suspend, sessionOf, async (cli, name: string, _: object) => {
-    const participant = await cli.participant(name);
-    const { until } = await suspendParticipant(cli.client, { participant });
-    const fields = {
-      participant: idToText("acct", participant),
-      until: until === undefined ? undefined : timeToText(until),
-    };
-    cli.done({
-      message: `Suspended ${name}.`,
-      fields,
-      next: [`participant reinstate ${shortId("acct", participant)}`],
-    });
-  });
-  const simple = [
-    ["reinstate", "End a suspension that you imposed", "Reinstated", reinstateParticipant],
-    ["verify", "Verify a participant that registered itself, as a registrar", "Verified", verifyParticipant],
-  ] as const;
-  for (const [verb, summary, done, workflow] of simple) {
-    const command = defineCommand(noun, `${verb} <participant>`, {
-      summary,
-      examples: [`participant ${verb} dana --as registrar`],
-    });
-    onWrite(command, sessionOf, async (cli, name: string, _: object) => {
-      const participant = await cli.participant(name);
-      await workflow(cli.client, { participant });
-      cli.done({ message: `${done} ${name}.`, fields: { participant: idToText("acct", participant) } });
-    });
-  }
-  const close = defineCommand(noun, "close", {
-    summary: "Close your account permanently",
-    details: "The account must have no money and no unfinished records.",
-    examples: ["participant close --as dana"],
-  });
-  onWrite(close, sessionOf, async (cli, _: object) => {
-    await closeAccount(cli.client);
-    cli.done({
-      message: "Closed the account.",
-      fields: { participant: idToText("acct", await cli.client.me()) },
-    });
-  });
-}
-
-function addAffiliation(noun: Command, sessionOf: SessionOf): void {
-  const verbs = [
-    ["affiliate", "Record that two participants are not independent, as a registrar", true],
-    ["separate", "End the affiliation of two participants, as a registrar", false],
-  ] as const;
-  for (const [verb, summary, areAffiliated] of verbs) {
-    const command = defineCommand(noun, `${verb} <participant> <other>`, {
-      summary,
-      examples: [`participant ${verb} alice bob --as registrar`],
-    });
-    onWrite(command, sessionOf, async (cli, first: string, second: string, _: object) => {
-      const [participant, other] = [await cli.participant(first), await cli.participant(second)];
-      await setAffiliation(cli.client, { participant, other, areAffiliated });
-      const fields = { participant: idToText("acct", participant), other: idToText("acct", other) };
-      cli.done({
-        message: `${first} and ${second} are ${areAffiliated ? "now" : "no longer"} affiliates.`,
-        fields,
-      });
-    });
-  }
 }
 
 function addStorage(noun: Command, sessionOf: SessionOf): void {
@@ -251,6 +122,7 @@ function addStorage(noun: Command, sessionOf: SessionOf): void {
 
 export function addParticipantCommands(program: Command, sessionOf: SessionOf): void {
   const noun = group(program, "participant");
-  for (const add of [addRequest, addApprove, addRoles, addStanding, addAffiliation, addStorage])
-    add(noun, sessionOf);
+  addRequest(noun, sessionOf);
+  addApprove(program, sessionOf);
+  addStorage(noun, sessionOf);
 }

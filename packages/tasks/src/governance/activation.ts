@@ -43,7 +43,7 @@ export async function activationHeight(client: WorkflowClient, notice?: Duration
   return Height.of(height + blocks + status.validators + PROPOSAL_BLOCKS);
 }
 
-/** Throws what the ledger would refuse when the proposal opens. */
+/** Throws if the ledger would refuse to open the proposal. */
 export async function checkActivation(client: WorkflowClient, action: ActivationAction): Promise<void> {
   const { active, scheduled, height } = await client.ledgerVersions();
   const latest = scheduled.at(-1);
@@ -71,7 +71,7 @@ export interface ActivationOutlook {
   readonly warnings: readonly string[];
 }
 
-/** N-373: rests on what the node and the validators report. Nothing here is proven. */
+/** N-373: uses the reports of the node and the validators, which are not proven. */
 export async function activationOutlook(
   client: WorkflowClient,
   { version, height }: Pick<ActivationAction, "version" | "height">,

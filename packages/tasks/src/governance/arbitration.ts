@@ -1,5 +1,6 @@
 /** AR-2: the draw of a case's arbiter, and its rejection by the other side. */
 
+import type { Id, IdKind } from "@touchmark/core";
 import { InputError, op, timeToText } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";
 import {
@@ -15,18 +16,17 @@ import { participantName, resolve } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
-/** Finds a case by the id of a file request, a core deposit or a warranty claim, or by a contested design. */
-export async function resolveCase(client: WorkflowClient, text: string): Promise<ArbitrationCase> {
-  if (text.startsWith("freq1"))
-    return { kind: "challenge", id: (await resolve(client, fileRequests, text)).id };
-  if (text.startsWith("core1")) return { kind: "core", id: (await resolve(client, coreDeposits, text)).id };
-  if (text.startsWith("wclm1"))
-    return { kind: "warranty", id: (await resolve(client, warrantyClaims, text)).id };
-  const { id } = await resolveVersion(client, text, {
-    where: (it) => it.status === "CONTESTED",
-    that: "that is contested",
-  });
-  return { kind: "contest", id };
+export const CASE_HINT = "The contested design, or the id of the file request, core deposit or warranty claim";
+
+export async function resolveCase(context: FieldContext, text: string): Promise<ArbitrationCase> {
+  const { client } = context;
+  const find = <Kind extends IdKind>(kind: Kind, found: () => Promise<{ readonly id: Id<Kind> }>) =>
+    lookUpId(context, kind, text, async () => (await found()).id);
+  if (text.startsWith("freq1")) return { kind: "challenge", id: await find("freq", () => resolve(client, fileRequests, text)) };
+  if (text.startsWith("core1")) return { kind: "core", id: await find("core", () => resolve(client, coreDeposits, text)) };
+  if (text.startsWith("wclm1")) return { kind: "warranty", id: await find("wclm", () => resolve(client, warrantyClaims, text)) };
+  const contested = () => resolveVersion(client, text, { where: (it) => it.status === "CONTESTED", that: "that is contested" });
+  return { kind: "contest", id: await find("vers", contested) };
 }
 
 /** Undefined if the case is not waiting for an arbiter, or if the caller may not see its draw. */
@@ -39,7 +39,7 @@ export async function requireDraw(client: WorkflowClient, key: ArbitrationCase):
   if (draw !== undefined) return draw;
   throw new InputError(
     "no arbiter is being drawn for this case, or you are not one of its sides",
-    "Once an arbiter is appointed, the `show` command of the design, deposit or claim names it.",
+    "Once an arbiter is appointed, the design, deposit or claim shows its name.",
     "NOT_FOUND",
   );
 }
@@ -54,8 +54,16 @@ export async function describeDraw(client: WorkflowClient, draw: ArbiterDraw): P
     : `${name} was drawn, and becomes the arbiter at ${time} unless ${side} rejects the draw.`;
 }
 
-export async function rejectArbiter(client: WorkflowClient, key: ArbitrationCase): Promise<void> {
-  await client.submit("arbiter.reject", key, async () => {
+export const rejectArbiter = task({
+  name: "governance.arbiter.reject",
+  title: "Reject the arbiter",
+  summary: "Reject the arbiter that was drawn for a case against you",
+  details: "You can reject one draw.",
+  examples: ['"Wheel hub" --as ada'],
+  input: { case: field.parsed<ArbitrationCase>("Case", CASE_HINT, { parse: (text, context) => resolveCase(context, text) }).positional() },
+  inbox: ["arbiter.reject"],
+  execute: (client, { case: key }, run) =>
+    run.submitOnly(async () => {
     const draw = await requireDraw(client, key);
     const { candidate, respondent, isRejected } = draw;
     if (candidate === undefined || isRejected || !equalBytes(respondent, await client.me()))
@@ -71,5 +79,6 @@ export async function rejectArbiter(client: WorkflowClient, key: ArbitrationCase
       notes,
     });
     return op("arbiter.reject", { case: key });
-  });
-}
+  }),
+  report: "Rejected the arbiter. Another is drawn when the rejection period ends.",
+});

@@ -1,7 +1,19 @@
-export * from "./activation.ts";
+export { activationHeight } from "./activation.ts";
 export * from "./arbitration.ts";
-export * from "./ballots.ts";
-export * from "./parameters.ts";
+export { listParameters, type ParameterRow, readParameter } from "./parameters.ts";
 export * from "./parked-timers.ts";
+export * from "./proposal-kinds.ts";
+export { describeProposal } from "./proposal-report.ts";
 export * from "./proposal-text.ts";
-export * from "./proposals.ts";
+export {
+  findProposal,
+  isPendingProposal,
+  isVoter,
+  listProposals,
+  openProposal,
+  requestValidator,
+  type Tally,
+  tallyProposal,
+  waitForProposal,
+} from "./proposals.ts";
+export * from "./votes.ts";

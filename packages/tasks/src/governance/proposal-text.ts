@@ -80,7 +80,7 @@ export async function describeAction(client: WorkflowClient, action: Action): Pr
     case "role.grant":
       return `Grant ${subject} the role ${action.role}${action.until === undefined ? "" : ` until ${timeToText(action.until)}`}`;
     case "role.withdraw":
-      return `Withdraw the role ${action.role} from ${subject}`;
+      return `Revoke the role ${action.role} from ${subject}`;
     case "currency.license": {
       const [issuer, attestor] = await Promise.all(
         [action.issuer, action.attestor].map((it) => participantName(client, it)),
@@ -98,7 +98,7 @@ export async function describeAction(client: WorkflowClient, action: Action): Pr
     case "recovery.stop":
       return `Stop the recovery of ${subject}`;
     case "recall.withdraw":
-      return `Withdraw the recall ${subject}`;
+      return `Cancel the recall ${subject}`;
     case "version.activate":
       return `Activate ledger version ${subject} at height ${action.height}`;
     case "kind.withdraw":

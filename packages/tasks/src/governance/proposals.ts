@@ -1,4 +1,4 @@
-/** Opening governance proposals, voting on them and reading their tally (G-1 to G-3). */
+/** Opening and finding governance proposals, and counting their votes (G-1 to G-3). */
 
 import type { AsyncSigner } from "@touchmark/client";
 import { digestOfSource, type FileInput, InputError, op, shortId } from "@touchmark/client";
@@ -47,7 +47,7 @@ export async function isVoter(client: WorkflowClient): Promise<boolean> {
   return (await electorate(client)).voters.some((it) => equalBytes(it, me));
 }
 
-async function requireVoter(client: WorkflowClient): Promise<void> {
+export async function requireVoter(client: WorkflowClient): Promise<void> {
   if (await isVoter(client)) return;
   const names = await Promise.all((await electorate(client)).voters.map((it) => participantName(client, it)));
   throw new InputError(
@@ -117,8 +117,9 @@ export async function findProposal(client: WorkflowClient, text: string): Promis
   if (found === undefined)
     throw new InputError(
       `no proposal is about ${JSON.stringify(text)}`,
-      "See `touchmark proposal list`.",
+      "",
       "NOT_FOUND",
+      { fix: suggest("governance.proposal.list") },
     );
   if (pending.length <= 1) return found;
   const choices = await Promise.all(
@@ -133,64 +134,36 @@ export async function findProposal(client: WorkflowClient, text: string): Promis
   );
 }
 
-type RoleGrant = Extract<Action, { kind: "role.grant" }>;
-
 export interface ProposalInput {
-  /** A role's expiry is given as a duration from now. */
-  readonly action:
-    | Exclude<Action, RoleGrant>
-    | (Omit<RoleGrant, "until"> & { readonly validFor?: Duration | undefined });
+  readonly action: Action;
   /** The default is the longest period that the network allows. */
   readonly votingPeriod?: Duration | undefined;
 }
 
-/** Opens a proposal, which counts as the proposer's vote in favour. */
-export function openProposal(
-  client: WorkflowClient,
-  input: ProposalInput,
-): Promise<{ readonly proposal: ProposalId }> {
-  return client.run("proposal.open", input, (run) => submitProposal(client, run, input));
+/** Opens a proposal for any action, such as a change of a channel's members. */
+export function openProposal(client: WorkflowClient, input: ProposalInput): Promise<{ readonly proposal: ProposalId }> {
+  return client.run("proposal.open", input, (run) => submitProposal(client, run, () => input.action, input.votingPeriod));
 }
 
-export interface SpendingInput extends Omit<ProposalInput, "action"> {
-  readonly to: Id<"acct">;
-  readonly amount: Amount;
-  readonly currency: string;
-  /** The justification. It is stored unencrypted, because every member can vote on the proposal. */
-  readonly document: FileInput;
-}
-
-/** Proposes a payment from the community fund. */
-export async function proposeSpending(
-  client: WorkflowClient,
-  { document, votingPeriod, ...payment }: SpendingInput,
-): Promise<{ readonly proposal: ProposalId; readonly file: Id<"file"> }> {
-  await requireVoter(client);
-  const digest = await digestOfSource(document.source, client.hasher);
-  const input = { action: { kind: "fund.spend", ...payment, digest }, votingPeriod } as const;
-  return await client.run("proposal.open", input, async (run) => {
-    // The proposal comes first, so that a cancelled or refused one publishes nothing.
-    const opened = await submitProposal(client, run, input);
-    return { ...opened, file: (await storeFile(client, { ...document, digest, isPublic: true }, run)).id };
-  });
-}
-
-async function submitProposal(
+/** The proposal counts as the proposer's vote in favour. `actionOf` may depend on the time and on the ledger. */
+export async function submitProposal(
   client: WorkflowClient,
   run: Run,
-  { action: planned, votingPeriod }: ProposalInput,
-) {
+  actionOf: () => Action | Promise<Action>,
+  votingPeriod: Duration | undefined,
+): Promise<{ readonly proposal: ProposalId }> {
   const receipt = await run.submit("open", async () => {
+    const action = await actionOf();
     await requireVoter(client);
-    const action = withExpiry(client, planned);
     const pending = await client.get(openProposals, openProposalKey(action));
     if (pending !== undefined)
       throw new InputError(
         "a proposal of this kind is already pending for this subject",
         `Vote on ${idToText("prop", pending)}, or wait until it has ended.`,
         "DUPLICATE",
+        { fix: suggest("governance.proposal.show", idToText("prop", pending)) },
       );
-    // Short of the limit, in case this clock is ahead of the validators' clocks.
+    // The period stays below the limit, in case this clock is ahead of the validators' clocks.
     const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
     const closesAt = client.after(votingPeriod ?? Duration.of(longest));
     if (action.kind === "version.activate") await checkActivation(client, action);
@@ -202,7 +175,7 @@ async function submitProposal(
 }
 
 /** N-375: what a validator should know before it supports an activation. */
-async function outlookOf(client: WorkflowClient, action: Action, isPassed = false) {
+export async function outlookOf(client: WorkflowClient, action: Action, isPassed = false) {
   if (action.kind !== "version.activate") return { lines: [], notes: [] };
   const { expected, support, warnings } = await activationOutlook(client, action, isPassed);
   const lines = [
@@ -210,39 +183,6 @@ async function outlookOf(client: WorkflowClient, action: Action, isPassed = fals
     { label: "Support", value: support },
   ];
   return { lines, notes: warnings };
-}
-
-function withExpiry(client: WorkflowClient, action: ProposalInput["action"]): Action {
-  if (action.kind !== "role.grant") return action;
-  const { validFor, ...grant } = action;
-  return { ...grant, until: validFor === undefined ? undefined : client.after(validFor) };
-}
-
-export interface VoteInput {
-  readonly proposal: ProposalId;
-  readonly approves: boolean;
-  /** Makes an operator cast its vote as a member (G-3). Other participants can only vote as members. */
-  readonly asMember?: boolean | undefined;
-}
-
-export async function voteOnProposal(client: WorkflowClient, input: VoteInput): Promise<void> {
-  const { proposal, approves } = input;
-  await client.submit("proposal.vote", input, async () => {
-    const record = await client.require(proposals, proposal);
-    if (!isPendingProposal(record))
-      throw new InputError(
-        `the proposal is ${record.status}, so voting has ended`,
-        "A validator's operator can open a new proposal.",
-        "WRONG_STATUS",
-      );
-    if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
-    const isMemberVote = input.asMember === true || !(await isVoter(client));
-    const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
-    const { lines, notes } = await outlookOf(client, record.action, record.status === "PASSED");
-    const memberNotes = isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [];
-    await client.confirm({ title, lines, notes: [...notes, ...memberNotes] });
-    return op(isMemberVote ? "proposal.memberVote" : "proposal.vote", { proposal, approves });
-  });
 }
 
 /** Waits until a proposal that has passed is executed, vetoed or fails. Returns at once if it has not passed. */
@@ -265,10 +205,3 @@ export async function requestValidator(
   return { kind: "validator", participant, chainId: client.chainId, key: signer.publicKey, proof };
 }
 
-/** The action that adds the validator of a request. Throws unless the request is genuine. */
-export function validatorAction(client: WorkflowClient, json: unknown): Action {
-  const request = parseKeyRequest("validator", json);
-  verifyKeyRequest(client, request);
-  const { participant, key, proof } = request;
-  return { kind: "validator.add", participant, key, proof };
-}

@@ -1,24 +1,25 @@
 /** Statements by a registrar, certifier, standards body or auditor about another participant (I-11). */
 
+import { idToText } from "@touchmark/core";
+import { credentials } from "@touchmark/state";
 import { digestOfSource, type FileInput, InputError, op } from "@touchmark/client";
 import type { Duration, Id } from "@touchmark/core";
 import { CREDENTIAL_ISSUER_ROLES, hasRole, participants } from "@touchmark/state";
 import { storeFile } from "../files/store-file.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 
-export interface CredentialInput {
-  readonly subject: Id<"acct">;
-  readonly type: string;
-  /** Stored encrypted, and readable by the subject. */
-  readonly document: FileInput;
-  readonly validFor?: Duration | undefined;
-}
-
-export async function issueCredential(
-  client: WorkflowClient,
-  { document, ...input }: CredentialInput,
-): Promise<{ readonly credential: Id<"cred">; readonly file: Id<"file"> }> {
-  const { subject, type, validFor } = input;
+export const createCredential = task({
+  name: "participant.credential.create",
+  title: "Issue a credential",
+  summary: "Record a statement about a participant",
+  examples: ['mia vat.pdf --type "VAT number" --expires 365d --as registrar'],
+  input: {
+    subject: field.participant("Participant").flag("participant").positional(),
+    document: field.file("Document", "It is stored encrypted. You and the participant can read it").positional(),
+    type: field.text("Type", "What the document states, in a few words"),
+    validFor: field.duration("Valid for", "How long the credential is valid. By default it does not expire").optional().flag("expires"),
+  },
+  async execute(client, { subject, document, type, validFor }, run) {
   const issuer = await client.require(participants, await client.me());
   if (!CREDENTIAL_ISSUER_ROLES.some((role) => hasRole(issuer, role, client.now())))
     throw new InputError(
@@ -26,9 +27,7 @@ export async function issueCredential(
       `Act as a participant with one of these roles: ${CREDENTIAL_ISSUER_ROLES.join(", ")}.`,
       "ROLE_MISSING",
     );
-  const digest = await digestOfSource(document.source, client.hasher);
-  return await client.run("credential.issue", { ...input, digest }, async (run) => {
-    const { id: file } = await storeFile(client, { ...document, digest, readers: [subject] }, run);
+    const { id: file, digest } = await storeFile(client, { ...document, readers: [subject] }, run);
     const receipt = await run.submit("issue", () =>
       op("credential.issue", {
         subject,
@@ -38,12 +37,23 @@ export async function issueCredential(
       }),
     );
     return { credential: receipt.id("cred", "credential.issued", "credential"), file };
-  });
-}
+  },
+  report({ shown, result }) {
+    const credential = idToText("cred", result.credential);
+    return {
+      message: `Issued a credential to ${shown.subject}.`,
+      fields: { credential, file: idToText("file", result.file) },
+      next: [suggest("participant.credential.show", credential)],
+    };
+  },
+});
 
-export async function revokeCredential(
-  client: WorkflowClient,
-  input: { readonly credential: Id<"cred"> },
-): Promise<void> {
-  await client.submit("credential.revoke", input, () => op("credential.revoke", input));
-}
+export const revokeCredential = task({
+  name: "participant.credential.revoke",
+  title: "Revoke the credential",
+  summary: "Revoke a credential that you issued",
+  examples: ["cred1… --as registrar"],
+  input: { credential: field.record(credentials, { where: (it, { isMe }) => isMe(it.issuer) && it.status !== "REVOKED" }).positional() },
+  execute: (_, input, run) => run.submitOnly(() => op("credential.revoke", input)),
+  report: "Revoked the credential.",
+});

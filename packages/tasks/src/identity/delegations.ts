@@ -1,5 +1,6 @@
 /** Letting another participant act within a scope (I-9). */
 
+import { idToText } from "@touchmark/core";
 import { InputError, op, shortId } from "@touchmark/client";
 import type { Id } from "@touchmark/core";
 import { delegations } from "@touchmark/state";
@@ -7,44 +8,62 @@ import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { buildScope, describeScope, type ScopeInput } from "./scopes.ts";
 
-export async function offerDelegation(
-  client: WorkflowClient,
-  input: ScopeInput & { readonly to: Id<"acct"> },
-): Promise<{ readonly delegation: Id<"dlgt"> }> {
-  const { to } = input;
-  const receipt = await client.submit("delegation.offer", input, async () => {
+function participantArgument(label: string) {
+  return field.participant(label).flag("participant").positional();
+}
+
+export const createDelegation = task({
+  name: "participant.delegation.create",
+  title: "Offer a delegation",
+  summary: "Let another participant act for you, within limits",
+  examples: ["ben --allow pay.transfer --limit 100EUR --expires 30d --as cy"],
+  input: { to: participantArgument("Delegate"), ...scopeFields("30d") },
+  async execute(client, { to, ...input }, run) {
+    const receipt = await run.submitOnly(async () => {
     const name = await participantName(client, to);
     if ((await client.get(delegations, { from: await client.me(), to })) !== undefined)
       throw new InputError(
         `${name} already has a delegation from you`,
-        `End it first: \`touchmark delegation revoke ${shortId("acct", to)}\`.`,
+        "End it first.",
         "DUPLICATE",
+        { fix: suggest("participant.delegation.revoke", idToText("acct", to)) },
       );
     const scope = await buildScope(client, input, "delegation");
     await client.confirm({ title: `Let ${name} act for you`, lines: await describeScope(client, scope) });
     return op("delegation.offer", { to, ...scope });
   });
   return { delegation: receipt.id("dlgt", "delegation.offered", "delegation") };
-}
+  },
+  report: async ({ client, shown, result }) => ({
+    message: `Offered a delegation, which ${shown.to} must accept.`,
+    fields: { delegation: idToText("dlgt", result.delegation) },
+    next: [{ ...suggest("participant.delegation.accept", idToText("acct", await client.me())), by: shown.to }],
+  }),
+});
 
-export async function acceptDelegation(
-  client: WorkflowClient,
-  { from }: { readonly from: Id<"acct"> },
-): Promise<void> {
-  await client.submit("delegation.accept", { from }, async () => {
+export const acceptDelegation = task({
+  name: "participant.delegation.accept",
+  title: "Accept the delegation",
+  summary: "Accept the delegation that a participant offered you",
+  examples: ["cy --as ben"],
+  input: { from: participantArgument("Offered by") },
+  inbox: ["delegation.accept"],
+  execute: (client, { from }, run) =>
+    run.submitOnly(async () => {
     const offered = await client.get(delegations, { from, to: await client.me() });
     const name = await participantName(client, from);
     if (offered === undefined)
       throw new InputError(
         `${name} has offered you no delegation`,
-        `Ask ${name} to run \`touchmark delegation offer\`.`,
+        `Ask ${name} to create one.`,
         "NOT_FOUND",
       );
     const notes = [`While it lasts, you are not independent of ${name}.`];
     await client.confirm({ title: `Act for ${name}`, lines: await describeScope(client, offered), notes });
     return op("delegation.accept", { from, delegation: offered.id });
-  });
-}
+  }),
+  report: ({ input, shown }) => ({ message: `You can now act for ${shown.from}.`, fields: { for: idToText("acct", input.from) } }),
+});
 
 /** The delegations between the caller and another participant, in both directions. */
 export async function delegationsWith(client: WorkflowClient, other: Id<"acct">) {
@@ -63,12 +82,13 @@ export async function delegationsWith(client: WorkflowClient, other: Id<"acct">)
   throw new InputError(message, "It may have expired or been revoked.", "NOT_FOUND");
 }
 
-/** Ends the delegations between the caller and another participant. */
-export async function revokeDelegations(
-  client: WorkflowClient,
-  { other }: { readonly other: Id<"acct"> },
-): Promise<void> {
-  await client.submit("delegation.revoke", { other }, async () =>
-    (await delegationsWith(client, other)).map(({ from, to }) => op("delegation.revoke", { from, to })),
-  );
-}
+export const revokeDelegations = task({
+  name: "participant.delegation.revoke",
+  title: "End a delegation",
+  summary: "End the delegations between you and a participant",
+  examples: ["ben --as cy"],
+  input: { other: participantArgument("Participant") },
+  execute: (client, { other }, run) =>
+    run.submitOnly(async () => (await delegationsWith(client, other)).map(({ from, to }) => op("delegation.revoke", { from, to }))),
+  report: ({ input, shown }) => ({ message: `Ended the delegation with ${shown.other}.`, fields: { participant: idToText("acct", input.other) } }),
+});

@@ -6,5 +6,6 @@ export * from "./ledger-storage.ts";
 export * from "./participant-keys.ts";
 export * from "./participants.ts";
 export * from "./profiles.ts";
-export * from "./scopes.ts";
+export * from "./registration.ts";
+export { describeScope, operationName, operationNamed, type ScopeInput } from "./scopes.ts";
 export * from "./sessions.ts";

@@ -42,12 +42,6 @@ function keyRequestSchema() {
 export type KeyRequest = ValueOf<ReturnType<typeof keyRequestSchema>>;
 export type KeyRequestOf<Kind extends KeyRequest["kind"]> = Extract<KeyRequest, { readonly kind: Kind }>;
 
-const CREATED_BY = {
-  registration: "participant request",
-  recovery: "participant request-recovery",
-  validator: "node validator request",
-} as const;
-
 export function keyRequestToJson(request: KeyRequest): Json {
   return toJson(keyRequestSchema(), request);
 }
@@ -61,16 +55,28 @@ export function parseKeyRequest<Kind extends KeyRequest["kind"]>(
   if (!isRejection(request) && isExpected(request)) return request;
   throw new InputError(
     `this is not a ${kind} request (${isRejection(request) ? request : `it is a ${request.kind} request`})`,
-    `Pass the output of \`touchmark ${CREATED_BY[kind]}\`.`,
+    "Check that it is the right file.",
   );
+}
+
+/** The argument that takes a request file. The task must still call `verifyKeyRequest`. */
+export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, label: string, hint: string) {
+  const parse = (content: string, name: string) => {
+    try {
+      return parseKeyRequest(kind, JSON.parse(content));
+    } catch (cause) {
+      if (!(cause instanceof SyntaxError)) throw cause;
+      throw new InputError(`${name} is not valid JSON`, "Check that it is the right file.", "USAGE", { cause });
+    }
+  };
+  return field.textFile(label, hint, parse).flag("request-file").positional();
 }
 
 /** Checks the chain and the signature, so that nobody confirms altered fields. */
 export function verifyKeyRequest(client: WorkflowClient, request: KeyRequest): void {
   const { kind, chainId, key, proof } = request;
-  const advice = `Ask for a new request from \`touchmark ${CREATED_BY[kind]}\`.`;
   if (chainId !== client.chainId)
-    throw new InputError(`the request is for chain ${chainId}, not ${client.chainId}`, advice, "WRONG_CHAIN");
+    throw new InputError(`the request is for chain ${chainId}, not ${client.chainId}`, "Ask for a new request for this network.", "WRONG_CHAIN");
   const binding =
     request.kind === "registration" ? firstKeyBinding(request, request.registrar) : request.participant;
   const message = possessionDigest(
@@ -80,5 +86,5 @@ export function verifyKeyRequest(client: WorkflowClient, request: KeyRequest): v
     binding,
   );
   if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
-    throw new InputError("the request was changed after it was signed", advice, "POSSESSION_UNPROVEN");
+    throw new InputError("the request was changed after it was signed", "Do not approve it. Ask for a new request.", "POSSESSION_UNPROVEN");
 }

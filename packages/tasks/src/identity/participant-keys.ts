@@ -1,5 +1,7 @@
 /** Replacing a participant's key (I-6, I-7). The caller stores a new key before passing it in. */
 
+import { timeToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import type { AsyncSigner } from "@touchmark/client";
 import { InputError, op } from "@touchmark/client";
 import { bytesToHex, equalBytes, type Id, type Nanos } from "@touchmark/core";
@@ -9,25 +11,26 @@ import type { WorkflowClient } from "../runtime/client.ts";
 import { type KeyRequestOf, verifyKeyRequest } from "./key-requests.ts";
 import { requireRegistrar, requireUnusedKey } from "./participants.ts";
 
-interface NewKeyInput {
-  readonly signer: AsyncSigner;
-}
-
-/** When a pending change takes effect. Undefined if it is no longer pending. */
-interface Pending {
-  readonly due: Nanos | undefined;
-}
+/** The caller has stored this key durably. Only its public part identifies the request. */
+export const newKeyField = field.provided<AsyncSigner>("New key", (it) => it.publicKey);
 
 /** F-10: the owner copies for a replaced key stay in the chain's history. */
 const OLD_KEY_OPENS_FILES =
-  "The old key still decrypts every encrypted file that the account has stored or bought. If it may have leaked, run `touchmark file reencrypt --all` with the new key. Otherwise run `touchmark file rekey --all`.";
+  "The old key still decrypts every encrypted file that the account has stored or bought. If it may have leaked, re-encrypt all files with the new key. Otherwise rekey them.";
 
 /** Signed with the current key or the recovery key. Does nothing if the new key is already the current one. */
-export async function rotateKey(client: WorkflowClient, { signer }: NewKeyInput): Promise<void> {
-  const { publicKey: key } = signer;
-  const me = await client.me();
-  if (equalBytes((await client.require(participants, me)).key, key)) return;
-  await client.submit("participant.rotate", { key }, async () => {
+export const rotateKey = task({
+  name: "participant.rotate",
+  title: "Replace your key",
+  summary: "Replace your key with a new one",
+  details: "Keep the old key until you have rekeyed all your files. It can decrypt them until you re-encrypt them.",
+  examples: ["--as dana", "--as dana-recovery --key dana-new"],
+  input: { signer: newKeyField },
+  async execute(client, { signer }, run) {
+    const { publicKey: key } = signer;
+    const me = await client.me();
+    if (equalBytes((await client.require(participants, me)).key, key)) return;
+    await run.submitOnly(async () => {
     await requireUnusedKey(client, key);
     const title = `Replace the key of ${await participantName(client, me)}`;
     await client.confirm({
@@ -37,36 +40,53 @@ export async function rotateKey(client: WorkflowClient, { signer }: NewKeyInput)
     });
     return op("participant.rotate", { key, proof: await client.proofs.participantKey(signer, me) });
   });
-  client.warn(OLD_KEY_OPENS_FILES);
-}
+    client.warn(OLD_KEY_OPENS_FILES);
+  },
+  report: "Replaced your key.",
+});
 
-export async function setRecoveryKey(client: WorkflowClient, { signer }: NewKeyInput): Promise<Pending> {
-  const { publicKey: key } = signer;
-  const me = await client.me();
-  await client.submit("participant.setRecoveryKey", { key }, async () => {
-    await requireUnusedKey(client, key);
-    return op("participant.setRecoveryKey", { key, proof: await client.proofs.recoveryKey(signer, me) });
-  });
-  return { due: (await client.require(participants, me)).pendingRecoveryKey?.due };
-}
+export const setRecoveryKey = task({
+  name: "participant.set-recovery-key",
+  title: "Create a recovery key",
+  summary: "Create a recovery key, which can replace a lost or stolen key",
+  details: "It becomes active after the period in the parameter recoveryKeyDelay.",
+  examples: ["--as dana"],
+  input: { signer: newKeyField },
+  execute: (client, { signer }, run) =>
+    run.submitOnly(async () => {
+      const { publicKey: key } = signer;
+      await requireUnusedKey(client, key);
+      return op("participant.setRecoveryKey", { key, proof: await client.proofs.recoveryKey(signer, await client.me()) });
+    }),
+  async report({ client }) {
+    const { pendingRecoveryKey } = await client.require(participants, await client.me());
+    return {
+      message: "Created a recovery key. Move its file to offline storage.",
+      fields: { activeFrom: pendingRecoveryKey && timeToText(pendingRecoveryKey.due) },
+    };
+  },
+});
 
 /** Signs a request for a registrar with the key that is to replace a lost one. Nothing is sent. */
 export async function requestRecovery(
   client: WorkflowClient,
-  { participant, signer }: NewKeyInput & { readonly participant: Id<"acct"> },
+  { participant, signer }: { readonly participant: Id<"acct">; readonly signer: AsyncSigner },
 ): Promise<KeyRequestOf<"recovery">> {
   await requireUnusedKey(client, signer.publicKey);
   const proof = await client.proofs.participantKey(signer, participant);
   return { kind: "recovery", participant, chainId: client.chainId, key: signer.publicKey, proof };
 }
 
-/** Starts a recovery or, after an objection, confirms it as the second registrar. */
-export async function recoverAccount(
-  client: WorkflowClient,
-  { request }: { readonly request: KeyRequestOf<"recovery"> },
-): Promise<Pending> {
-  const { participant, key, proof } = request;
-  await client.submit("participant.recover", { participant, key }, async () => {
+export const recoverAccount = task({
+  name: "participant.recover",
+  title: "Recover an account",
+  summary: "Give an account a new key, as a registrar",
+  details: "The key takes effect after a delay. If the participant objects, a second registrar must confirm the same request.",
+  examples: ["recovery.json --as registrar"],
+  input: { request: keyRequestField("recovery", "Recovery request", "The file that the participant sent") },
+  execute: (client, { request }, run) =>
+    run.submitOnly(async () => {
+      const { participant, key, proof } = request;
     verifyKeyRequest(client, request);
     await requireRegistrar(client, await client.me());
     const { recovery } = await client.require(participants, participant);
@@ -88,20 +108,39 @@ export async function recoverAccount(
     return recovery === undefined
       ? op("participant.recover", { participant, key, proof })
       : op("participant.recoverSecond", { participant, key });
-  });
-  return { due: (await client.require(participants, participant)).recovery?.due };
-}
+  }),
+  async report({ client, input: { request } }) {
+    const [{ recovery }, participant] = [await client.require(participants, request.participant), idToText("acct", request.participant)];
+    return {
+      message: `The recovery of ${await participantName(client, request.participant)} is in progress.`,
+      fields: { participant, takesEffect: recovery && timeToText(recovery.due) },
+      next: [suggest("participant.show", participant)],
+    };
+  },
+});
 
-/** Objects to the pending recovery or recovery key. The ledger never has both. */
-export async function objectToKeyChange(client: WorkflowClient): Promise<void> {
-  await client.submit("participant.object", {}, async () => {
+/** The ledger never has a pending recovery and a pending recovery key at the same time. */
+export const objectToKeyChange = task({
+  name: "participant.object",
+  title: "Object to the key change",
+  summary: "Object to a recovery or a new recovery key that you did not ask for",
+  examples: ["--as dana"],
+  input: {},
+  inbox: ["participant.object"],
+  execute: (client, _, run) =>
+    run.submitOnly(async () => {
     const { recovery, pendingRecoveryKey } = await client.require(participants, await client.me());
     if (recovery === undefined && pendingRecoveryKey === undefined)
       throw new InputError(
         "no recovery or new recovery key is pending",
-        "If your key was stolen, run `touchmark participant rotate`.",
+        "If your key was stolen, replace it.",
         "WRONG_STATUS",
+        { fix: suggest("participant.rotate") },
       );
     return op("participant.object", { to: recovery === undefined ? "recoveryKey" : "recovery" });
-  });
-}
+  }),
+  async report({ client }) {
+    const participant = idToText("acct", await client.me());
+    return { message: "Recorded your objection.", fields: { participant }, next: [suggest("participant.show", participant)] };
+  },
+});

@@ -1,19 +1,50 @@
 /** The scope (L-8) of a session or a delegation, from operation names and decimal limits. */
 
+import { parseMoney } from "@touchmark/client";
+import { fromBech32m, isRejection } from "@touchmark/core";
+import type { FieldContext, Values } from "../runtime/field.ts";
 import { InputError } from "@touchmark/client";
 import { type Amount, closestMatch, type Duration, durationToText } from "@touchmark/core";
 import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
 
-export interface ScopeInput {
-  /** Operations such as `pay.transfer`. A noun such as `job` stands for all of its operations that can be delegated. */
-  readonly operations: readonly string[];
-  /** The only ids that the operations may touch. The default is any. */
-  readonly objects?: readonly Uint8Array[] | undefined;
-  /** The total that may be spent in each currency. Other currencies cannot be spent. */
-  readonly limits: readonly { readonly currency: string; readonly amount: Amount }[];
-  readonly validFor: Duration;
+const operationsField = field
+  .parsed<string>("Allowed operations", "An operation such as pay.transfer, or a noun such as job for all of its operations", { argument: "operation", parse: (it) => it })
+  .list()
+  .flag("allow");
+
+/** Each limit has its own currency. */
+async function parseLimit(text: string, { client }: FieldContext) {
+  const { number, code } = splitAmount(text);
+  const format = await client.currency(code);
+  return { currency: format.code, amount: parseMoney(number, format) };
 }
+
+/** A scope can list records of any kind, so a name would not say where to look. */
+function parseAnyId(text: string): Uint8Array {
+  const parsed = fromBech32m(text);
+  if (isRejection(parsed)) throw new InputError(`invalid id ${JSON.stringify(text)}`, "Use a full id, such as ordr1….");
+  return parsed.bytes;
+}
+
+export function scopeFields(defaultPeriod: string) {
+  return {
+    operations: operationsField,
+    limits: field
+      .parsed("Spending limits", "The total that may be spent in one currency, such as 50EUR. Other currencies cannot be spent", { argument: "amount", parse: parseLimit })
+      .list()
+      .optional()
+      .flag("limit"),
+    objects: field
+      .parsed("Only these records", "Allow the operations only on the record with this full id", { argument: "id", parse: parseAnyId })
+      .list()
+      .optional()
+      .flag("only"),
+    validFor: field.duration("Valid for", "How long it lasts").default(defaultPeriod).flag("expires"),
+  };
+}
+
+export type ScopeInput = Values<ReturnType<typeof scopeFields>>;
 
 export function operationNamed(name: string): number {
   const found = registry.operations.find((it) => it.name === name);
@@ -24,7 +55,7 @@ export function operationNamed(name: string): number {
   );
   throw new InputError(
     `unknown operation ${JSON.stringify(name)}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`,
-    "Write NOUN.VERB, such as pay.transfer. See `touchmark op --help`.",
+    "Write NOUN.VERB, such as pay.transfer.",
   );
 }
 
@@ -56,7 +87,7 @@ export async function buildScope(
   input: ScopeInput,
   via: "session" | "delegation",
 ): Promise<Scope> {
-  const { operations, objects, limits, validFor } = input;
+  const { operations, objects, limits = [], validFor } = input;
   const max = await client.parameter("sessionMax");
   if (validFor > max)
     throw new InputError(
@@ -64,7 +95,7 @@ export async function buildScope(
       `This network allows at most ${durationToText(max)}.`,
     );
   return {
-    ops: [...new Set(operations.flatMap((it) => delegableOperations(it, via)))],
+    ops: [...new Set(operations.flatMap((it) => it.split(",")).flatMap((it) => delegableOperations(it, via)))],
     objects,
     limits: limits.map(({ currency, amount }) => ({ currency, left: amount })),
     until: client.after(validFor),

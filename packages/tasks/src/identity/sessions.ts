@@ -1,5 +1,7 @@
 /** Temporary keys that act within a scope (I-8). */
 
+import { timeToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import type { AsyncSigner } from "@touchmark/client";
 import { InputError, op } from "@touchmark/client";
 import { durationToText, type Id, type Nanos } from "@touchmark/core";
@@ -8,28 +10,28 @@ import type { WorkflowClient } from "../runtime/client.ts";
 import { requireUnusedKey } from "./participants.ts";
 import { buildScope, describeScope, type ScopeInput } from "./scopes.ts";
 
-export interface SessionInput extends ScopeInput {
-  /** The session's key, which the caller has stored. */
-  readonly signer: AsyncSigner;
-  readonly mayRead: boolean;
-  /** Replaces a long list of operations in the summary. */
-  readonly operationsText?: string;
-}
+const SCOPE_FIELDS = scopeFields("1d");
 
-export async function grantSession(
-  client: WorkflowClient,
-  { signer, ...input }: SessionInput,
-): Promise<{ readonly session: Id<"sess">; readonly until: Nanos }> {
-  const { publicKey: key } = signer;
-  const { mayRead } = input;
-  if (input.operations.length === 0 && !mayRead)
-    throw new InputError(
-      "the session would not be allowed to do anything",
-      "Pass --allow OPERATION, --read, or both.",
-    );
-  const receipt = await client.submit("session.grant", { key, ...input }, async () => {
+export const createSession = task({
+  name: "participant.session.create",
+  title: "Create a session",
+  summary: "Create a temporary key with limited rights, for a script or a device",
+  examples: ["till --allow pay.transfer --limit 50EUR --expires 8h --as cy"],
+  input: {
+    ...SCOPE_FIELDS,
+    operations: SCOPE_FIELDS.operations.optional(),
+    mayRead: field.flag("May read", "Also let the key read everything that you can read").flag("read"),
+    /** Replaces a long list of operations in the summary. */
+    operationsText: field.provided<string>("Description of the operations", (it) => it).optional(),
+    signer: newKeyField,
+  },
+  async execute(client, { signer, mayRead, operations = [], ...input }, run) {
+    const { publicKey: key } = signer;
+    if (operations.length === 0 && !mayRead)
+      throw new InputError("the session would not be allowed to do anything", "Allow an operation, reading, or both.");
+    const receipt = await run.submitOnly(async () => {
     await requireUnusedKey(client, key);
-    const scope = await buildScope(client, input, "session");
+    const scope = await buildScope(client, { ...input, operations }, "session");
     const notes = mayRead ? ["The key can read everything that you can read."] : [];
     const lines = await describeScope(client, scope, input.operationsText);
     const title = `Grant a session for ${durationToText(input.validFor)}`;
@@ -39,11 +41,23 @@ export async function grantSession(
   });
   const session = receipt.id("sess", "session.granted", "session");
   return { session, until: (await client.require(sessions, session)).until };
-}
+  },
+  report: ({ result }) => ({
+    message: "Granted a session.",
+    fields: { session: idToText("sess", result.session), expires: timeToText(result.until) },
+  }),
+});
 
-export async function revokeSession(
-  client: WorkflowClient,
-  input: { readonly session: Id<"sess"> },
-): Promise<void> {
-  await client.submit("session.revoke", input, () => op("session.revoke", input));
-}
+export const revokeSession = task({
+  name: "participant.session.revoke",
+  title: "Revoke the session",
+  summary: "End a session",
+  examples: ["till --as cy"],
+  input: {
+    session: field
+      .record(sessions, { hint: "The session's id, or the name of its local key", where: (it, { isMe }) => isMe(it.grantor) && !it.revoked })
+      .positional(),
+  },
+  execute: (_, input, run) => run.submitOnly(() => op("session.revoke", input)),
+  report: "Revoked the session.",
+});

@@ -21,10 +21,17 @@ export interface RecordControl {
   fits(record: unknown, viewer: Viewer, id: Uint8Array): boolean | Promise<boolean>;
 }
 
+export interface ControlOption {
+  readonly value: string;
+  readonly label: string;
+}
+
 /** How the CLI and the web app ask for a value. */
 export type Control =
   | { readonly kind: "text" | "paragraph" | "number" | "money" | "currency" | "duration" | "flag" }
   | { readonly kind: "choice"; readonly choices: readonly string[]; readonly isFlags: boolean }
+  /** A form lists the values that `load` returns. A command takes text. */
+  | { readonly kind: "options"; load(client: WorkflowClient): readonly ControlOption[] | Promise<readonly ControlOption[]> }
   | { readonly kind: "participant"; readonly role: Role | undefined }
   | { readonly kind: "file"; readonly accept: string | undefined }
   | RecordControl

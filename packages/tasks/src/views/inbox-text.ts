@@ -91,8 +91,11 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
 };
 
 function takesRecord(task: AnyTask, record: string): boolean {
-  const takesParticipant = Object.values(task.input)[0]?.kind.control.kind === "participant";
-  return recordFieldOf(task, record) !== undefined || (takesParticipant && record.startsWith("acct1"));
+  if (recordFieldOf(task, record) !== undefined) return true;
+  const [first] = Object.values(task.input);
+  if (first?.kind.control.kind === "participant") return record.startsWith("acct1");
+  // An argument that takes several kinds of record, such as an arbitration case, is a text field.
+  return first?.kind.control.kind === "text" && first.options.isPositional === true && !recordFieldOf(task);
 }
 
 const REFUSING_VERBS = ["reject", "cancel", "dispute"];

@@ -12,7 +12,7 @@ import {
 import { type WorkflowClient } from "@touchmark/tasks";
 import {
   DAILY_OPERATION_NAMES,
-  grantSession,
+  createSession,
   revokeSession,
   type ScopeInput,
   sessionOfKey,
@@ -67,7 +67,7 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
     const session = limits && (await newWebCryptoKey().catch(unsupported));
     if (limits !== undefined && session !== undefined) {
       const signer = webCryptoSigner(session);
-      await grantSession(client, {
+      await createSession(client, {
         ...limits,
         operations: DAILY_OPERATION_NAMES,
         operationsText: DAILY_WORK,

@@ -1,47 +1,108 @@
-import { idToText } from "@touchmark/client";
+/** The dialog in which an operator chooses a kind of proposal and fills in its fields. */
+import { PARAMETER_NAMES, parameterOf } from "@touchmark/client";
+import { type AnyTask, tasksIn } from "@touchmark/tasks";
+import * as governance from "@touchmark/tasks/governance";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { ActionPrompt } from "../account/action-controls.tsx";
-import { DurationField } from "../ui/forms/duration-field.tsx";
-import { Select } from "../ui/forms/fields.tsx";
-import { type Draft, emptyDraft, KIND_LABELS, type ProposalKind, proposeDraft } from "./proposal-draft.ts";
-import { PROPOSAL_FIELDS } from "./proposal-fields.tsx";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { Form, Select, TextField } from "../ui/forms/fields.tsx";
 
-function isKind(name: string): name is ProposalKind {
-  return Object.hasOwn(KIND_LABELS, name);
+const KINDS = tasksIn(governance)
+  .filter((it) => it.name.startsWith("governance.proposal.create."))
+  .toSorted((a, b) => a.title.localeCompare(b.title));
+const FIRST_PARAMETER = "fundBps";
+
+const UNIT_HINTS = {
+  basisPoints: "Enter hundredths of a percent: 150 is 1.5%.",
+  minorUnits: "Enter minor units, such as cents.",
+  mebibytes: "Enter a number of MiB.",
+  switch: "Enter 1 for yes or 0 for no.",
+} as const;
+
+function ParameterFields({ fields }: { readonly fields: TaskFields }) {
+  const client = useClient();
+  const textOf = (name: string) => [fields.entries[name] ?? []].flat().join("");
+  const parameter = PARAMETER_NAMES.find((it) => it === textOf("parameter")) ?? FIRST_PARAMETER;
+  const row = valueOfLoad(useLoad(() => governance.readParameter(client, parameter), [client, parameter]));
+  const options = PARAMETER_NAMES.filter((it) => parameterOf(it).by !== "genesis")
+    .map((it) => ({ value: it, label: PARAMETER_LABELS[it].label }))
+    .sort((a, b) => a.label.localeCompare(b.label));
+  const { unit } = PARAMETER_LABELS[parameter];
+  const format =
+    parameterOf(parameter).unit === "duration"
+      ? "Enter a duration such as 14d, 12h or 30m."
+      : unit && UNIT_HINTS[unit];
+  const bounds =
+    row && `It is now ${parameterValueText(parameter, row.value)}, and can be from ${row.min} to ${row.max}.`;
+  return (
+    <>
+      <Select
+        label="Parameter"
+        options={options}
+        value={parameter}
+        onChange={(it) => {
+fields.set("parameter", it);
+fields.set("value", "");
+}}
+      />
+      <TextField
+        label="New value"
+        required
+        hint={[format, bounds].join(" ").trim()}
+        value={textOf("value")}
+        onChange={(it) => fields.set("value", it)}
+      />
+    </>
+  );
+}
+
+interface ProposalFormProps {
+  readonly task: AnyTask;
+  readonly onCancel: () => void;
+}
+
+function ProposalForm({ task, onCancel }: ProposalFormProps) {
+  const [{ route }, start] = [useLocation(), useStartTask()];
+  const fields = useTaskFields(task, { initial: { parameter: FIRST_PARAMETER }, fixed: { wait: "false" } });
+  const onDone = (report: TaskReport) => route(`/governance/${report.fields?.["proposal"]}`);
+  return (
+    <Form onSubmit={() => start(task, fields.entries, { onDone })}>
+      <p class="muted">{task.summary}.</p>
+      {task === governance.proposeParameter && <ParameterFields fields={fields} />}
+      {fields.renderRest("parameter", "value")}
+      <div class="dialog-actions">
+        <Button onClick={onCancel}>Cancel</Button>
+        <Button submit variant="primary">
+          Continue
+        </Button>
+      </div>
+    </Form>
+  );
 }
 
 export function ProposalPrompt() {
-  const { route } = useLocation();
-  const [draft, setDraft] = useState(emptyDraft("params.set"));
-  const change = (fields: Partial<Draft>) => setDraft((before) => ({ ...before, ...fields }));
-  const kinds = Object.keys(KIND_LABELS).filter(isKind);
-  const Fields = PROPOSAL_FIELDS[draft.kind];
+  const [name, setName] = useState<string>();
+  const task = KINDS.find((it) => it.name === name);
+  const close = () => setName(undefined);
   return (
-    <ActionPrompt
-      variant="primary"
-      icon={Plus}
-      buttonLabel="New proposal"
-      title="Open a proposal"
-      success="You opened the proposal."
-      run={(client) => proposeDraft(client, draft)}
-      onDone={({ proposal }) => route(`/governance/${idToText("prop", proposal)}`)}
-    >
-      <Select
-        label="Kind of proposal"
-        hint="Opening a proposal counts as your vote in favour."
-        options={kinds.map((value) => ({ value, label: KIND_LABELS[value] }))}
-        value={draft.kind}
-        onChange={(kind) => setDraft(emptyDraft(kind))}
-      />
-      <Fields key={draft.kind} draft={draft} change={change} />
-      <DurationField
-        label="Voting period"
-        hint="Leave it empty for the longest period that the network allows."
-        value={draft.votingPeriod}
-        onChange={(votingPeriod) => change({ votingPeriod })}
-      />
-    </ActionPrompt>
+    <>
+      <Button variant="primary" icon={Plus} onClick={() => setName(governance.proposeParameter.name)}>
+        New proposal
+      </Button>
+      {task && (
+        <Dialog title="Open a proposal" onClose={close}>
+          <Select
+            label="Kind of proposal"
+            hint="Opening a proposal counts as your vote in favour."
+            options={KINDS.map((it) => ({ value: it.name, label: it.title }))}
+            value={task.name}
+            onChange={setName}
+          />
+          <ProposalForm key={task.name} task={task} onCancel={close} />
+        </Dialog>
+      )}
+    </>
   );
 }

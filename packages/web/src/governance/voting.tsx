@@ -1,3 +1,4 @@
+import { idToText } from "@touchmark/client";
 import { type Id } from "@touchmark/client";
 import { type Ballots, type MemberBallot, voteOnProposal } from "@touchmark/tasks/governance";
 import { ThumbsDown, ThumbsUp } from "lucide-preact";
@@ -28,16 +29,11 @@ interface VoteButtonProps {
 /** The ledger accepts a vote only from the participant key, so a session cannot sign it. */
 function VoteButton(props: VoteButtonProps) {
   const { proposal, approves, asMember } = props;
-  const side = approves ? "in favour" : "against";
+  const fixed = { proposal: idToText("prop", proposal), approves: approves ? "yes" : "no", asMember: `${asMember}`, wait: "false" };
   return (
-    <ActionButton
-      icon={approves ? ThumbsUp : ThumbsDown}
-      title={`Vote ${side}`}
-      success={`You voted ${side}.`}
-      run={(client) => voteOnProposal(client, { proposal, approves, asMember })}
-    >
-      Vote {side}
-    </ActionButton>
+    <TaskButton task={voteOnProposal} fixed={fixed} icon={approves ? ThumbsUp : ThumbsDown}>
+      Vote {approves ? "in favour" : "against"}
+    </TaskButton>
   );
 }
 

@@ -1,5 +1,7 @@
 /** A registrar checks an application and approves it. */
 
+import { Button } from "../ui/button.tsx";
+import { Form } from "../ui/forms/fields.tsx";
 import { bytesToHex, equalBytes, type Id, InputError } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
 import {
@@ -27,15 +29,6 @@ import { RolesField } from "./roles.tsx";
 
 type Request = KeyRequestOf<"registration">;
 
-/** The SDK's advice for these errors names command-line flags. */
-const ADVICE: Readonly<Record<string, string>> = {
-  WRONG_CHAIN: "Ask the applicant to apply on this network.",
-  POSSESSION_UNPROVEN: "Do not approve it. Ask the applicant to send it again.",
-  NOT_YOURS: "Pass it on, or ask the applicant to choose you as the registrar.",
-  DIGEST_MISMATCH: "Ask the applicant for a new application with a register number.",
-  DUPLICATE: "Ask the applicant to choose another name.",
-};
-
 interface Checked {
   readonly request: Request;
   /** Set once the key belongs to the participant that the application describes. */
@@ -44,16 +37,11 @@ interface Checked {
 
 async function check(client: WorkflowClient, application: Application): Promise<Checked> {
   const request = requestOf(application);
-  try {
     verifyKeyRequest(client, request);
     const holder = await findHolder(client, request.key);
     const isApproved = holder !== undefined && equalBytes(holder.record.legalDigest, request.legalDigest);
     if (!isApproved) await checkApproval(client, { request, roles: [] });
     return { request, approvedAs: isApproved ? holder.id : undefined };
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    throw Object.assign(error, { advice: ADVICE[error.code] ?? error.advice });
-  }
 }
 
 function Approved({ request, participant }: { readonly request: Request; readonly participant: Id<"acct"> }) {
@@ -83,13 +71,9 @@ function ApprovalForm({
 }) {
   const [roles, setRoles] = useState(application.roles);
   const { name, country, legalId, key } = request;
+  const start = useStartTask();
   return (
-    <ActionForm
-      title="Approve the application"
-      success={`${name} is now a participant.`}
-      submitLabel="Approve"
-      run={(client) => approveRegistration(client, { request, roles })}
-    >
+    <Form onSubmit={() => start(approveRegistration, {}, { provide: () => ({ request, roles }) })}>
       <Details
         items={[
           ["Name", <bdi>{name}</bdi>],
@@ -108,7 +92,10 @@ function ApprovalForm({
         value={roles}
         onChange={setRoles}
       />
-    </ActionForm>
+      <div>
+<Button submit variant="primary">Approve</Button>
+</div>
+    </Form>
   );
 }
 

@@ -15,7 +15,7 @@ import {
   reinstateParticipant,
   suspendParticipant,
   verifyParticipant,
-  withdrawRoles,
+  revokeRoles,
 } from "@touchmark/tasks/identity";
 import { Search } from "lucide-preact";
 import { useState } from "preact/hooks";
@@ -58,70 +58,23 @@ function rolesOf({ record }: Row): readonly Role[] {
   return record.roles.map((it) => it.role);
 }
 
-function RolesPrompt({ row }: { readonly row: Row }) {
-  const current = rolesOf(row).filter((it) => TRADING_ROLES.has(it));
-  const [chosen, setChosen] = useState(current);
-  const change = async (client: WorkflowClient): Promise<void> => {
-    const added = chosen.filter((it) => !current.includes(it));
-    const removed = current.filter((it) => !chosen.includes(it));
-    if (added.length + removed.length === 0)
-      throw new InputError("no role was changed", "Select or clear a role.");
-    const lines = [
-      { label: "Grant", value: added.join(", ") || "nothing" },
-      { label: "Withdraw", value: removed.join(", ") || "nothing" },
-    ];
-    await client.confirm({ title: await participantName(client, row.id), lines });
-    if (added.length > 0) await grantRoles(client, { participant: row.id, roles: added });
-    if (removed.length > 0) await withdrawRoles(client, { participant: row.id, roles: removed });
-  };
-  const title = `Roles of ${nameOf(row)}`;
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Roles"
-      label={title}
-      title={title}
-      success="The roles were changed."
-      run={change}
-    >
-      <RolesField
-        label="Roles"
-        hint="Other roles need a governance proposal."
-        value={chosen}
-        onChange={(it) => setChosen([...it])}
-      />
-    </ActionPrompt>
-  );
-}
-
-const STATUS_ACTIONS = {
-  UNVERIFIED: { verb: "Verify", done: "verified", workflow: verifyParticipant },
-  VERIFIED: { verb: "Suspend", done: "suspended", workflow: suspendParticipant },
-  SUSPENDED: { verb: "Reinstate", done: "reinstated", workflow: reinstateParticipant },
-} as const;
+const STATUS_TASKS = { UNVERIFIED: verifyParticipant, VERIFIED: suspendParticipant, SUSPENDED: reinstateParticipant };
 
 function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
   const { status, registrar } = row.record;
   if (status === "CLOSED" || status === "FUND" || equalBytes(row.id, me.id)) return null;
-  const { verb, done, workflow } = STATUS_ACTIONS[status];
-  const title = `${verb} ${nameOf(row)}`;
-  const run = async (client: WorkflowClient) => void (await workflow(client, { participant: row.id }));
+  const [task, fixed] = [STATUS_TASKS[status], { participant: idToText("acct", row.id) }];
   const isMine = registrar !== undefined && equalBytes(registrar, me.id);
   return (
     <div class="row participant-actions">
       {(isMine || status === "UNVERIFIED") && (
-        <ActionButton
-          small
-          variant="quiet"
-          label={title}
-          title={title}
-          success={`${nameOf(row)} is ${done}.`}
-          run={run}
-        >
-          {verb}
-        </ActionButton>
+        <TaskButton small variant="quiet" label={`${task.title} ${nameOf(row)}`} task={task} fixed={fixed} />
       )}
-      {status === "VERIFIED" && <RolesPrompt key={rolesOf(row).join()} row={row} />}
+      {status === "VERIFIED" && (
+        <TaskButton small label={`Roles of ${nameOf(row)}`} task={[grantRoles, revokeRoles]} fixed={fixed}>
+          Roles
+        </TaskButton>
+      )}
     </div>
   );
 }

@@ -48,15 +48,14 @@ function SessionItem({
     <li class="stack-tight">
       <div class="row-between">
         <h3>{name}</h3>
-        <ActionButton
+        <TaskButton
           small
           label={`Revoke the session of ${name.toLowerCase()} (${shortId("sess", id)})`}
-          title="Revoke a session"
-          success="You revoked the session."
-          run={(client) => revokeSession(client, { session: id })}
+          task={revokeSession}
+          fixed={{ session: idToText("sess", id) }}
         >
           Revoke
-        </ActionButton>
+        </TaskButton>
       </div>
       <Details
         items={[

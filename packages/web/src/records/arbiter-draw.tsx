@@ -1,8 +1,11 @@
+import { idToText } from "@touchmark/client";
 import { type ArbitrationCase, equalBytes } from "@touchmark/client";
 import { describeDraw, readDraw, rejectArbiter } from "@touchmark/tasks/governance";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+
+const CASE_ID_KINDS = { contest: "vers", challenge: "freq", core: "core", warranty: "wclm" } as const;
 
 /** The draw of a case's arbiter, while it lasts. The other side can reject the candidate here. */
 export function ArbiterDraw({ of }: { readonly of: ArbitrationCase }) {
@@ -18,14 +21,7 @@ export function ArbiterDraw({ of }: { readonly of: ArbitrationCase }) {
     <div class="row">
       <span>{draw.text}</span>
       {isRespondent && draw.candidate !== undefined && !draw.isRejected && (
-        <ActionButton
-          small
-          title="Reject the arbiter"
-          success="You rejected the arbiter."
-          run={(it) => rejectArbiter(it, of)}
-        >
-          Reject the arbiter
-        </ActionButton>
+        <TaskButton small task={rejectArbiter} fixed={{ case: idToText(CASE_ID_KINDS[of.kind], of.id) }} />
       )}
     </div>
   );

@@ -1,4 +1,5 @@
 /** Renders the fields of a task. */
+import type { Control, ControlOption } from "@touchmark/tasks";
 import { type AnyField, type AnyTask, applies, type Entries, type Entry } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
@@ -22,22 +23,22 @@ interface ControlProps {
 function hintOf({ kind: { control }, options: { hint, isList } }: AnyField): string {
   const notes = [
     hint,
-    isList && control.kind !== "file" && control.kind !== "choice" && "Write one on each line",
+    isList && control.kind !== "file" && control.kind !== "choice" && control.kind !== "options" && "Write one on each line",
     control.kind === "duration" && "For example 14d, 12h or 30m",
   ];
   return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");
 }
 
-function ChoiceList({ field, entries, onChange, choices }: ControlProps & { readonly choices: readonly string[] }) {
-  const id = useId();
+function ChoiceList({ field, entries, onChange, options }: Omit<ControlProps, "currency"> & { readonly options: readonly ControlOption[] }) {
+  const [id, values] = [useId(), options.map((it) => it.value)];
   return (
     <fieldset class="stack-tight" aria-describedby={id}>
       <legend>{field.options.label}</legend>
-      {choices.map((it) => (
+      {options.map(({ value, label }) => (
         <Checkbox
-          label={capitalize(it)}
-          value={entries.includes(it)}
-          onChange={(isSet) => onChange(choices.filter((other) => (other === it ? isSet : entries.includes(other))))}
+          label={label}
+          value={entries.includes(value)}
+          onChange={(isSet) => onChange(values.filter((it) => (it === value ? isSet : entries.includes(it))))}
         />
       ))}
       <p id={id} class="muted small">
@@ -45,6 +46,24 @@ function ChoiceList({ field, entries, onChange, choices }: ControlProps & { read
       </p>
     </fieldset>
   );
+}
+
+function OptionsControl({ field, entries, onChange, load }: ControlProps & Extract<Control, { kind: "options" }>) {
+  const client = useClient();
+  const options = valueOfLoad(useLoad(async () => await load(client), [client, field])) ?? [];
+  const { label, isRequired, isList } = field.options;
+  if (!isList)
+    return (
+      <Select
+        label={label}
+        hint={hintOf(field)}
+        required={isRequired}
+        options={[{ value: "", label: isRequired ? "Choose one" : "Not set" }, ...options]}
+        value={entries.join("")}
+        onChange={(it) => onChange([it])}
+      />
+    );
+  return <ChoiceList field={field} entries={entries} onChange={onChange} options={options} />;
 }
 
 function FieldControl(props: ControlProps) {
@@ -68,7 +87,8 @@ function FieldControl(props: ControlProps) {
   if (control.kind === "flag")
     return <Checkbox {...shared} value={value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />;
   if (control.kind === "choice")
-    return isList ? <ChoiceList {...props} choices={control.choices} /> : select(control.choices, required ? "Choose one" : "Not set");
+    return isList ? <ChoiceList {...props} options={control.choices.map((value) => ({ value, label: capitalize(value) }))} /> : select(control.choices, required ? "Choose one" : "Not set");
+  if (control.kind === "options") return <OptionsControl {...props} {...control} />;
   if (control.kind === "currency") return codes.length > 1 ? select(codes, "Automatic") : null;
   if (isList || control.kind === "paragraph") return <TextArea {...text} />;
   if (control.kind === "participant") return <ParticipantField {...text} {...(control.role && { withRole: control.role })} />;

@@ -23,9 +23,7 @@ async function licenseCurrency(actors: Actors): Promise<void> {
   const { code: currency, decimals } = COMMUNITY_CURRENCY;
   if ((await proposer.get(currencies, currency)) !== undefined) return;
   const offices = { issuer: actors.account("bank"), attestor: actors.account("attestor") };
-  const { proposal } = await openProposal(proposer, {
-    action: { kind: "currency.license", currency, decimals, ...offices },
-  });
+  const { proposal } = await proposeCurrency(proposer, { code: currency, decimals, ...offices });
   for (let voter = 1; (await proposer.require(proposals, proposal)).status === "OPEN"; voter++) {
     const operator = await actors.as(`operator-${voter}`);
     await voteOnProposal(operator, { proposal, approves: true });

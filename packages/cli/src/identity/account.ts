@@ -1,0 +1,82 @@
+/** The commands that show a participant and its reputation. */
+import { participants } from "@touchmark/client";
+import type { Command } from "commander";
+import { bytesToHex, type Id, idToText, type Nanos, type Participant, timeToText } from "@touchmark/client";
+import type { Row } from "../terminal/output.ts";
+
+function untilText(until: Nanos | undefined): string {
+  return until === undefined ? "" : ` until ${timeToText(until)}`;
+}
+
+function recoveryText({ recovery }: Participant): string | undefined {
+  if (recovery === undefined) return undefined;
+  const [key, due] = [bytesToHex(recovery.key), timeToText(recovery.due)];
+  return recovery.objected && recovery.second === undefined
+    ? `objected to, and ends unless a second registrar confirms key ${key} by ${due}`
+    : `key ${key} takes over at ${due}`;
+}
+
+/** The fields of `participant show`. Fields that do not apply are undefined. */
+function participantFields(id: Id<"acct">, record: Participant): Row {
+  const { name, status, country, key, roles, registrar, affiliates, suspendedUntil, recoveryKey } = record;
+  const pending = record.pendingRecoveryKey;
+  return {
+    id: idToText("acct", id),
+    name,
+    status,
+    suspendedUntil: suspendedUntil === undefined ? undefined : timeToText(suspendedUntil),
+    country,
+    roles: roles.map((it) => `${it.role}${untilText(it.until)}`).join(", "),
+    registrar: registrar && idToText("acct", registrar),
+    affiliates: affiliates.map((it) => idToText("acct", it)).join(", ") || undefined,
+    key: bytesToHex(key),
+    recoveryKey: recoveryKey && bytesToHex(recoveryKey),
+    pendingRecoveryKey: pending && `${bytesToHex(pending.key)} from ${timeToText(pending.due)}`,
+    recovery: recoveryText(record),
+  };
+}
+
+export function addAccountCommands(program: Command, sessionOf: SessionOf): void {
+  const reputation = withCsv(group(program, "participant").command("reputation <account>"))
+    .description("Show a participant's reputation, as counts of distinct trading partners")
+    .option(...AS_OF)
+    .action(async (text: string, { height }: AsOf, command: Command) => {
+      const session = sessionOf(command);
+      const account = await resolveAccount(session, text);
+      const counts = await session.api.reputation(account, asOf(height));
+      const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
+      session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
+      session.out.unproven();
+      if (session.isJson || height !== undefined || (await session.trusted()) === undefined) return;
+      await withInvocation(session, {}, async ({ client }) => {
+        session.out.note(await describeCredit(client, account));
+      });
+    });
+  withExample(reputation, "participant reputation mia");
+
+  const show = group(program, "participant")
+    .command("show <account>")
+    .description("Show a participant by name, id, public key or key name")
+    .option(...AS_OF)
+    .action(async (text: string, { height }: AsOf, command: Command) => {
+      const session = sessionOf(command);
+      const id = await resolveAccount(session, text);
+      const light = await lightAsOf(session, height);
+      const record = light
+        ? (await light.read(participants, id)).value
+        : (await session.api.participant(id, asOf(height))).record;
+      if (record === undefined)
+        throw new CliError(
+          "RECORD_NOT_FOUND",
+          EXIT.notFound,
+          `${text} not found`,
+          "Check the id, and that you are using the right network.",
+        );
+      session.out.record({
+        ...participantFields(id, record),
+        ...(session.isJson ? { isProven: light !== undefined } : {}),
+      });
+      printVerification(session, light, height);
+    });
+  withExample(show, "participant show mia");
+}

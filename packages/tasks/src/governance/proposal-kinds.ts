@@ -1,0 +1,294 @@
+/** One task for each kind of proposal (G-5). The tasks of a channel propose changes of its members. */
+import { Field } from "../runtime/field.ts";
+import { digestOfSource, InputError } from "@touchmark/client";
+import { Height, idToText } from "@touchmark/core";
+import { currencies, PARAMETER_NAMES, parameterOf, recalls, ROLES, STORAGE_LIMIT_MIB_MAX, TRADING_ROLES, VERSION_MAX } from "@touchmark/state";
+
+const DECIMALS_MAX = 9;
+
+function plainOptions(values: readonly string[]) {
+  return values.map((value) => ({ value, label: value }));
+}
+
+const participant = field.participant("Participant").positional();
+
+const currency = field
+  .parsed<string>("Currency", "The currency's code", {
+    control: { kind: "options", load: async ({ api }) => plainOptions((await api.list(currencies, {})).items.map((it) => it.id)) },
+    parse: async (code, { client }) => (await client.currency(code)).code,
+  })
+  .positional();
+
+const operation = field
+  .parsed<number>("Operation", "The operation's name, such as lot.merge", {
+    control: { kind: "options", load: () => plainOptions(disableableOperations().toSorted()) },
+    parse: operationNamed,
+  })
+  .positional();
+
+export const proposeParameter = proposalTask({
+  verb: "set",
+  title: "Change a parameter",
+  summary: "Change a governance parameter",
+  example: "holdMax 365d",
+  input: {
+    parameter: field
+      .parsed<string>("Parameter", "A name from the list of parameters", {
+        control: { kind: "options", load: () => plainOptions(PARAMETER_NAMES.filter((it) => parameterOf(it).by !== "genesis")) },
+        parse: (it) => it,
+      })
+      .positional(),
+    value: field.text("New value", "A number, or a duration such as 14d").positional(),
+  },
+  action: ({ parameter, value }, client) => parameterAction(client, { name: parameter, value }),
+});
+
+function storageLimit(label: string) {
+  return field.integer(label, `${label}, or 0 for the limit that applies to everyone`, 0, STORAGE_LIMIT_MIB_MAX).default("0");
+}
+
+export const proposeStorageLimits = proposalTask({
+  verb: "set-storage",
+  title: "Raise a participant's storage limits",
+  summary: "Replace one participant's daily storage budget and state quota",
+  example: "mia --daily-mib 2048 --state-mib 8192",
+  input: {
+    participant,
+    dailyBudgetMiB: storageLimit("Daily budget in MiB").flag("daily-mib"),
+    stateQuotaMiB: storageLimit("State quota in MiB").flag("state-mib"),
+  },
+  action: ({ participant, dailyBudgetMiB, stateQuotaMiB }) => ({ kind: "storage.set", participant, dailyBudgetMiB, stateQuotaMiB }),
+});
+
+export const proposeSpending = task({
+  name: "governance.proposal.create.spend",
+  title: "Pay from the community fund",
+  summary: "Pay from the community fund",
+  details: "This opens a proposal, which members can veto. You must operate a validator.",
+  examples: ["ada 1.00EUR grant.pdf --as operator-0"],
+  input: {
+    to: field.participant("Recipient").flag("participant").positional(),
+    amount: field.money("Amount").positional(),
+    currency: field.currency(),
+    document: field.file("Justification", "This document is published, so that members can read it before they vote").positional(),
+    ...VOTING_FIELDS,
+  },
+  async execute(client, { to, amount, currency, document, votingPeriod }, run) {
+    const digest = document.digest ?? (await digestOfSource(document.source, client.hasher));
+    // The proposal comes first, so that a cancelled or refused one publishes nothing.
+    const opened = await submitProposal(client, run, () => ({ kind: "fund.spend", to, amount, currency, digest }), votingPeriod);
+    return { ...opened, file: (await storeFile(client, { ...document, digest, isPublic: true }, run)).id };
+  },
+  async report({ client, input, result }) {
+    const { fields, next } = await reportProposal(client, result.proposal, input.wait);
+    return { message: "Opened the proposal.", fields: { ...fields, file: idToText("file", result.file) }, next };
+  },
+});
+
+export const proposeRoleGrant = proposalTask({
+  verb: "grant-role",
+  title: "Grant a role",
+  summary: "Grant a role that a registrar cannot grant",
+  example: "dave arbiter",
+  input: {
+    participant,
+    role: roleField("Role", "A registrar grants the trading roles, such as designer and maker", ROLES.filter((it) => !TRADING_ROLES.has(it))).positional(),
+    validFor: field.duration("Valid for", "How long the role lasts, from now. By default it does not expire").optional().flag("expires"),
+  },
+  action: ({ participant, role, validFor }, client) => ({ kind: "role.grant", participant, role, until: validFor === undefined ? undefined : client.after(validFor) }),
+});
+
+export const proposeRoleRevocation = proposalTask({
+  verb: "revoke-role",
+  title: "Revoke a role",
+  summary: "Revoke any role",
+  example: "moe maker",
+  input: { participant, role: roleField("Role", undefined, ROLES).positional() },
+  action: ({ participant, role }) => ({ kind: "role.withdraw", participant, role }),
+});
+
+export const proposeSuspension = proposalTask({
+  verb: "suspend",
+  title: "Suspend a participant",
+  summary: "Suspend a participant indefinitely",
+  example: "moe",
+  input: { participant },
+  action: ({ participant }) => ({ kind: "participant.suspend", participant }),
+});
+
+export const proposeReinstatement = proposalTask({
+  verb: "reinstate",
+  title: "Reinstate a participant",
+  summary: "End any suspension",
+  example: "moe",
+  input: { participant },
+  action: ({ participant }) => ({ kind: "participant.reinstate", participant }),
+});
+
+export const proposeRecoveryStop = proposalTask({
+  verb: "stop-recovery",
+  title: "Stop the recovery of an account",
+  summary: "Stop the recovery of an account",
+  example: "dana",
+  input: { participant },
+  action: ({ participant }) => ({ kind: "recovery.stop", participant }),
+});
+
+export const proposeRecallCancellation = proposalTask({
+  verb: "cancel-recall",
+  title: "Cancel a recall",
+  summary: "Cancel a recall, and return its fund to the issuer",
+  example: "rcll1q8x",
+  input: { recall: field.record(recalls, { where: async (it, { client }) => it.status !== "WITHDRAWN" && (await isVoter(client)) }).positional() },
+  action: ({ recall }) => ({ kind: "recall.withdraw", recall }),
+});
+
+export const proposeArbiter = proposalTask({
+  verb: "add-arbiter",
+  title: "Add an arbiter",
+  summary: "Let orders name a participant that has the role arbiter",
+  example: "dave",
+  input: { participant },
+  action: ({ participant }) => ({ kind: "arbiter.add", participant }),
+});
+
+export const proposeArbiterRemoval = proposalTask({
+  verb: "remove-arbiter",
+  title: "Remove an arbiter",
+  summary: "Stop new orders from naming an arbiter",
+  example: "backup",
+  input: { participant },
+  action: ({ participant }) => ({ kind: "arbiter.remove", participant }),
+});
+
+export const proposeValidator = proposalTask({
+  verb: "add-validator",
+  title: "Add a validator",
+  summary: "Add a validator, from its operator's request",
+  example: "validator.json",
+  input: { request: keyRequestField("validator", "Validator request", "The file that the new operator created on its node") },
+  action: ({ request }, client) => {
+    verifyKeyRequest(client, request);
+    return { kind: "validator.add", participant: request.participant, key: request.key, proof: request.proof };
+  },
+});
+
+export const proposeValidatorRemoval = proposalTask({
+  verb: "remove-validator",
+  title: "Remove a validator",
+  summary: "Remove the validator that a participant operates",
+  example: "operator-3",
+  input: { participant },
+  action: ({ participant }) => ({ kind: "validator.remove", participant }),
+});
+
+export const proposeCurrency = proposalTask({
+  verb: "add-currency",
+  title: "Create a currency",
+  summary: "Create a currency",
+  example: "USD --issuer bank --attestor attestor",
+  input: {
+    code: field.text("Currency code", "For example USD").positional(),
+    issuer: field.participant("Issuer", "Mints the currency. It needs the role issuer", "issuer"),
+    attestor: field.participant("Attestor", "Confirms the reserves. It must be independent, and have the role attestor", "attestor"),
+    decimals: field.integer("Decimal places", undefined, 0, DECIMALS_MAX).default("2"),
+  },
+  action: ({ code, issuer, attestor, decimals }) => ({ kind: "currency.license", currency: code.toUpperCase(), issuer, attestor, decimals }),
+});
+
+export const proposeCurrencyPause = proposalTask({
+  verb: "pause-currency",
+  title: "Pause a currency",
+  summary: "Pause a currency",
+  example: "EUR",
+  input: { currency },
+  action: ({ currency }) => ({ kind: "currency.pause", currency }),
+});
+
+export const proposeCurrencyResumption = proposalTask({
+  verb: "resume-currency",
+  title: "Resume a currency",
+  summary: "Resume a paused currency",
+  example: "EUR",
+  input: { currency },
+  action: ({ currency }) => ({ kind: "currency.resume", currency }),
+});
+
+export const proposeDisabling = proposalTask({
+  verb: "disable",
+  title: "Disable an operation",
+  summary: "Disable an operation",
+  example: "lot.merge",
+  input: { operation },
+  action: ({ operation }) => ({ kind: "kind.withdraw", operation }),
+});
+
+export const proposeEnabling = proposalTask({
+  verb: "enable",
+  title: "Enable an operation",
+  summary: "Enable a disabled operation",
+  example: "lot.merge",
+  input: { operation },
+  action: ({ operation }) => ({ kind: "kind.restore", operation }),
+});
+
+/** Parses "1200", or "+50" for 50 blocks from now. */
+async function parseHeight(client: WorkflowClient, text: string): Promise<Height> {
+  const base = text.startsWith("+") ? (await client.ledgerVersions()).height : 0;
+  const blocks = /^\+?\d{1,15}$/.test(text) ? Number(text) : 0;
+  if (blocks >= 1 && blocks <= Height.max - base) return Height.of(base + blocks);
+  throw new InputError(`invalid first block ${JSON.stringify(text)}`, "Expected a height such as 1200, or +50.");
+}
+
+export const proposeVersion = proposalTask({
+  verb: "activate-version",
+  title: "Activate a ledger version",
+  summary: "Activate a ledger version. Nodes that do not support it stop at its first block",
+  example: "2 --in 21d",
+  input: {
+    version: field.integer("Ledger version", undefined, 2, VERSION_MAX).positional(),
+    notice: field.duration("Activate in", "When to activate it, at the average block rate. The default is twice the parameter versionDelay").optional().flag("in"),
+    height: field.text("First block", "The first block of the new version, or +N for N blocks from now").optional(),
+  },
+  action: async ({ version, notice, height }, client) => {
+    if (notice !== undefined && height !== undefined)
+      throw new InputError("both a time and a first block are given", "Leave one of them out.");
+    const first = await (height === undefined ? activationHeight(client, notice) : parseHeight(client, height));
+    return { kind: "version.activate", version, height: first };
+  },
+});
+
+export const proposeDeadlinePause = proposalTask({
+  verb: "pause-deadlines",
+  title: "Pause deadlines",
+  summary: "Pause every period for a response, while a bug prevents participants from responding",
+  example: "10d",
+  input: { duration: field.duration("Pause for", "The pause cannot be ended early").positional() },
+  action: ({ duration }) => ({ kind: "timer.pause", duration }),
+});
+
+export const proposeTimerRetry = proposalTask({
+  verb: "retry-timers",
+  title: "Retry the parked timers",
+  summary: "Run every timer again that was parked because of a bug",
+  example: "",
+  input: {},
+  action: () => ({ kind: "timer.retry" }),
+});
+
+async function parkedTimerOptions(client: WorkflowClient) {
+  const { timers } = await listParkedTimers(client);
+  return timers.map((it) => ({ value: `${it.number}`, label: `${it.number}: ${it.name} of ${parkedSubjects(it)}` }));
+}
+
+const timerNumber = field.integer("Parked timer", "The timer's record ends, and its money returns to the payers", 1, Number.MAX_SAFE_INTEGER);
+
+export const proposeTimerRefund = proposalTask({
+  verb: "refund-timer",
+  title: "Refund a parked timer",
+  summary: "Remove a parked timer, and return its money to the payers",
+  example: "1",
+  input: { number: new Field<number>({ ...timerNumber.kind, control: { kind: "options", load: parkedTimerOptions } }, timerNumber.options).positional() },
+  action: ({ number }) => ({ kind: "timer.refund", parked: number }),
+});
+

@@ -1,0 +1,97 @@
+/** Voting on a proposal, as an operator or as a member (G-1, G-3). */
+import { InputError, op } from "@touchmark/client";
+import { ACTION_RULES, proposals } from "@touchmark/state";
+import { equalBytes, type Id } from "@touchmark/core";
+import { memberVotes, type Proposal, participants } from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Tally } from "./proposals.ts";
+
+export type MemberBallot = "open" | "for" | "against" | "notVerified" | "tooNew";
+
+export interface Ballots {
+  /** Undefined unless the caller operates a validator that may vote. An operator can change its vote. */
+  readonly operator: "open" | "for" | "against" | undefined;
+  /** Undefined unless members can veto the proposal. A legal entity votes once. */
+  readonly member: MemberBallot | undefined;
+}
+
+async function memberBallot(
+  client: WorkflowClient,
+  id: Id<"prop">,
+  { openedAt }: Proposal,
+): Promise<MemberBallot> {
+  const { legalDigest, memberSince } = await client.require(participants, await client.me());
+  if (memberSince === undefined) return "notVerified";
+  const approves = await client.get(memberVotes, { proposal: id, legalDigest });
+  if (approves !== undefined) return approves ? "for" : "against";
+  return memberSince < openedAt ? "open" : "tooNew";
+}
+
+export async function ballotsOf(
+  client: WorkflowClient,
+  { id, record }: { readonly id: Id<"prop">; readonly record: Proposal },
+  tally: Tally,
+): Promise<Ballots> {
+  const me = await client.me();
+  const voters = { for: tally.inFavour, against: tally.against, open: tally.notVoted };
+  return {
+    operator: (["for", "against", "open"] as const).find((it) =>
+      voters[it].some((voter) => equalBytes(voter, me)),
+    ),
+    member: tally.isVetoable ? await memberBallot(client, id, record) : undefined,
+  };
+}
+
+export const PROPOSAL_HINT = "The proposal's id, or the participant, parameter, currency or operation that it affects";
+
+export const voteOnProposal = task({
+  name: "governance.proposal.vote",
+  title: "Vote",
+  summary: "Vote on a proposal",
+  details:
+    "The validators' operators decide. Other participants vote as members, and can veto proposals about the community fund and the list of arbiters.",
+  examples: ["holdMax yes --as operator-1"],
+  input: {
+    proposal: field
+      .record(proposals, {
+        hint: PROPOSAL_HINT,
+        where: async (it, { client }) => isPendingProposal(it) && (ACTION_RULES[it.action.kind].veto || (await isVoter(client))),
+        find: (text, { client }) => findProposal(client, text),
+      })
+      .positional(),
+    approves: field
+      .parsed<boolean>("In favour", "Whether you are in favour", {
+        control: { kind: "choice", choices: ["yes", "no"], isFlags: false },
+        parse(text) {
+          if (text === "yes" || text === "no") return text === "yes";
+          throw new InputError(`invalid vote ${JSON.stringify(text)}`, "Choose yes or no.");
+        },
+      })
+      .flag("vote")
+      .positional(),
+    asMember: field.flag("Vote as a member", "Cast your vote as a member, even though you operate a validator").flag("member"),
+    wait: WAIT_FIELD,
+  },
+  inbox: ["proposal.vote", "proposal.memberVote"],
+  execute: (client, { proposal, approves, asMember }, run) =>
+    run.submitOnly(async () => {
+    const record = await client.require(proposals, proposal);
+    if (!isPendingProposal(record))
+      throw new InputError(
+        `the proposal is ${record.status}, so voting has ended`,
+        "A validator's operator can open a new proposal.",
+        "WRONG_STATUS",
+      );
+    if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
+    const isMemberVote = asMember || !(await isVoter(client));
+    const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
+    const { lines, notes } = await outlookOf(client, record.action, record.status === "PASSED");
+    const memberNotes = isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [];
+    await client.confirm({ title, lines, notes: [...notes, ...memberNotes] });
+    return op(isMemberVote ? "proposal.memberVote" : "proposal.vote", { proposal, approves });
+  }),
+  report: async ({ client, input }) => ({
+    message: `Voted ${input.approves ? "yes" : "no"}.`,
+    ...(await reportProposal(client, input.proposal, input.wait)),
+  }),
+});

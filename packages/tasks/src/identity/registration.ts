@@ -1,0 +1,218 @@
+/** N-233: an applicant requests admission, and a registrar approves it. */
+
+import { idToText } from "@touchmark/core";
+import type { AsyncSigner } from "@touchmark/client";
+import { InputError, op, shortId } from "@touchmark/client";
+import {
+  type Digest,
+  type Duration,
+  equalBytes,
+  type Id,
+  type Nanos,
+  portableHasher,
+  utf8ToBytes,
+} from "@touchmark/core";
+import {
+  hasRole,
+  keys,
+  nameKey,
+  participantNames,
+  participants,
+  type Role,
+  TRADING_ROLES,
+} from "@touchmark/state";
+import { participantName } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { type KeyRequestOf, verifyKeyRequest } from "./key-requests.ts";
+
+const NAME_BYTES_MAX = 64;
+const LEGAL_ID_BYTES_MAX = 128;
+const REGISTRAR_SEARCH_MAX = 1_000;
+
+/** I-4: spelling variants of one register number must give one digest, or they would count as independent. */
+export function legalDigestOf(country: string, legalId: string): Digest {
+  const normalised = legalId
+    .normalize("NFKC")
+    .toUpperCase()
+    .replaceAll(/[\s\p{P}]/gu, "");
+  return portableHasher.sha256(utf8ToBytes(`legal entity ${country} ${normalised}`));
+}
+
+export interface RegistrationInput {
+  readonly name: string;
+  /** ISO 3166-1 alpha-2. */
+  readonly country: string;
+  /** A register number, or the digest of a document as in a genesis. The default is the name. */
+  readonly legal?: string | Digest | undefined;
+  /** The default is the network's only registrar. */
+  readonly registrar?: Id<"acct"> | undefined;
+  /** Creates or unlocks the applicant's key. It is called only once the input is valid. */
+  readonly signer: () => Promise<AsyncSigner>;
+}
+
+/** Signs a request for a registrar. Nothing is sent. */
+export async function requestRegistration(
+  client: WorkflowClient,
+  input: RegistrationInput,
+): Promise<KeyRequestOf<"registration">> {
+  const [name, country] = [input.name.trim(), input.country.toUpperCase()];
+  const { legal = name } = input;
+  requireLength("name", name, NAME_BYTES_MAX);
+  requireClearName(name);
+  if (!/^[A-Z]{2}$/.test(country))
+    throw new InputError(
+      `invalid country ${JSON.stringify(input.country)}`,
+      "Use a two-letter code, such as DE.",
+    );
+  const legalId = typeof legal === "string" ? legal : undefined;
+  if (legalId !== undefined) requireLength("register number", legalId, LEGAL_ID_BYTES_MAX);
+  const legalDigest = typeof legal === "string" ? legalDigestOf(country, legal) : legal;
+  const registrar = input.registrar ?? (await onlyRegistrar(client));
+  await requireRegistrar(client, registrar);
+  const signer = await input.signer();
+  await requireUnusedKey(client, signer.publicKey);
+  const applicant = { name, country, legalDigest };
+  const proof = await client.proofs.firstKey(signer, applicant, registrar);
+  return {
+    kind: "registration",
+    ...applicant,
+    legalId,
+    registrar,
+    chainId: client.chainId,
+    key: signer.publicKey,
+    proof,
+  };
+}
+
+function requireLength(label: string, value: string, max: number): void {
+  const { length } = utf8ToBytes(value);
+  if (length === 0 || length > max)
+    throw new InputError(`the ${label} has ${length} bytes`, `Use 1 to ${max} bytes.`);
+}
+
+/** The registrars that a node lists. `requestRegistration` proves the role of the chosen one. */
+export async function listRegistrars(client: WorkflowClient) {
+  const { items, next } = await client.api.list(participants, { limit: REGISTRAR_SEARCH_MAX });
+  const registrars = items.filter(
+    ({ record }) => record.status === "VERIFIED" && hasRole(record, "registrar", client.now()),
+  );
+  return { registrars, isComplete: next === undefined };
+}
+
+async function onlyRegistrar(client: WorkflowClient): Promise<Id<"acct">> {
+  const { registrars, isComplete } = await listRegistrars(client);
+  const [only] = registrars;
+  if (only !== undefined && registrars.length === 1 && isComplete) return only.id;
+  const names = await Promise.all(registrars.map((it) => participantName(client, it.id)));
+  throw new InputError("no registrar given", `Choose one of these registrars: ${names.join(", ")}.`);
+}
+
+interface Approval {
+  readonly request: KeyRequestOf<"registration">;
+  /** The digest of the applicant's legal document, if the request has no register number. */
+  readonly legalDigest?: Digest | undefined;
+  readonly allowsSameName?: boolean | undefined;
+}
+
+export const approveRegistration = task({
+  name: "participant.approve",
+  title: "Approve the application",
+  summary: "Register and verify an applicant, as a registrar",
+  examples: ["dana.json --role designer --as registrar"],
+  input: {
+    request: keyRequestField("registration", "Application", "The file that the applicant sent"),
+    roles: roleField("Roles to grant", `Any of ${[...TRADING_ROLES].join(", ")}. A customer needs no role`, TRADING_ROLES).list().optional().flag("role"),
+    legal: field.file("Legal document", "The applicant's legal document, if the request was made with one").optional(),
+    allowsSameName: field
+      .flag("Allow the same name", "Approve even if another participant has this name. Neither can be found by name again")
+      .flag("allow-same-name"),
+  },
+  async execute(client, input, run) {
+    const { key, proof, legalDigest, name, country, legalId = "see the document" } = input.request;
+    const roles = [...new Set(input.roles)];
+    requireTradingRoles(roles, "grant");
+    const registered = await run.submit("register", async () => {
+      await checkApproval(client, { ...input, legalDigest: input.legal?.digest });
+      await client.confirm({
+        title: `Register ${name} as a verified participant`,
+        lines: [
+          { label: "Country", value: country },
+          { label: "Legal entity", value: legalId },
+          { label: "Roles", value: roles.join(", ") || "none" },
+        ],
+        notes: ["You vouch that the request comes from this legal entity."],
+      });
+      return op("participant.register", { key, proof, legalDigest, name, country });
+    });
+    const participant = registered.id("acct", "participant.registered", "participant");
+    if (roles.length > 0)
+      await run.submit("grant", () =>
+        roles.map((role) => op("participant.grant", { participant, role, until: undefined })),
+      );
+    return { participant };
+  },
+  report({ input, shown, result }) {
+    const participant = idToText("acct", result.participant);
+    return {
+      message: `Registered ${input.request.name}${shown.roles === "" ? "" : ` as ${shown.roles}`}.`,
+      fields: { participant },
+      next: [suggest("participant.show", participant)],
+    };
+  },
+});
+
+/** Names that a reader could mistake for another participant's name or id. */
+const MISLEADING_NAMES = [
+  [/[\p{C}\p{Zl}\p{Zp}]|^\s|\s$|\s\s/u, "has invisible characters or extra spaces"],
+  [/acct1[0-9a-z]{4}/i, "contains an account id"],
+  [
+    /\p{sc=Latn}[\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}]\p{sc=Latn}/u,
+    "mixes alphabets within a word",
+  ],
+] as const;
+
+function requireClearName(name: string): void {
+  const [, defect] = MISLEADING_NAMES.find(([pattern]) => pattern.test(name)) ?? [];
+  if (defect !== undefined)
+    throw new InputError(
+      `the name ${JSON.stringify(name)} ${defect}`,
+      "It could be mistaken for another participant. The applicant must choose another name.",
+    );
+}
+
+/** I-14: whether a verified participant has, or has had, this name. */
+export async function isNameTaken(client: WorkflowClient, name: string): Promise<boolean> {
+  return (await client.get(participantNames, nameKey(client.light.chain, name))) !== undefined;
+}
+
+/** Throws the error that `approveRegistration` would throw before it signs. */
+export async function checkApproval(client: WorkflowClient, input: Approval): Promise<void> {
+  const { request } = input;
+  const { name, country, legalId, registrar } = request;
+  verifyKeyRequest(client, request);
+  requireClearName(name);
+  const me = await client.me();
+  await requireRegistrar(client, me);
+  if (!equalBytes(me, registrar))
+    throw new InputError(
+      `the request is addressed to ${await participantName(client, registrar)}`,
+      `Pass it on, or ask the applicant to choose you (${shortId("acct", me)}) as the registrar.`,
+      "NOT_YOURS",
+    );
+  // The registrar recomputes the digest. Otherwise one legal entity could register two accounts that count as independent.
+  const expected = input.legalDigest ?? (legalId === undefined ? undefined : legalDigestOf(country, legalId));
+  if (expected === undefined || !equalBytes(expected, request.legalDigest))
+    throw new InputError(
+      "the request's legal digest does not match its register number or document",
+      "If the applicant used a document, supply the same file as the legal document. Otherwise ask for a new request.",
+      "DIGEST_MISMATCH",
+    );
+  await requireUnusedKey(client, request.key);
+  if (input.allowsSameName !== true && (await isNameTaken(client, name)))
+    throw new InputError(
+      `a participant named ${JSON.stringify(name)} already exists`,
+      "Ask the applicant to choose another name. If you allow the same name, neither participant can be found by name again.",
+      "DUPLICATE",
+    );
+}
+
