@@ -1,9 +1,9 @@
 /** How a client schedules a ledger version. `test/e2e/faults/upgrade.test.ts` has the activation itself. */
 
-import { DAY, Duration, Height, HOUR, SECOND } from "@touchmark/core";
+import { DAY, Duration, HOUR, SECOND } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
 import { type Summary, WorkflowClient } from "@touchmark/tasks";
-import { activationHeight, openProposal, voteOnProposal } from "@touchmark/tasks/governance";
+import { activationHeight, proposeVersion, voteOnProposal } from "@touchmark/tasks/governance";
 import { expect, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, submitterOf, TRUSTED } from "../support/provable-node.ts";

@@ -10,12 +10,12 @@ export * from "./records/record-names.ts";
 export * from "./records/related.ts";
 export * from "./runtime/client.ts";
 export { ALREADY_SIGNED, DryRunStop } from "./runtime/dry-run.ts";
-export * from "./runtime/preview.ts";
 export type { AnyField, Control, Entry, Field, Fields, Input, Viewer } from "./runtime/field.ts";
-export { type RecordControl } from "./runtime/field.ts";
+export { type ControlOption, type RecordControl } from "./runtime/field.ts";
 export * from "./runtime/ids.ts";
-export { applies, currencyOfRecord, type Entries, viewerOf } from "./runtime/input.ts";
+export { applies, currencyOfRecord, type Entries, TaskInput, viewerOf } from "./runtime/input.ts";
 export { getIfReadable } from "./runtime/ledger-reads.ts";
+export * from "./runtime/preview.ts";
 export * from "./runtime/receipt.ts";
 export {
   type BuildStep,

@@ -11,15 +11,10 @@ import {
   feedEvent,
   formatDecimal,
   Height,
-  hexToBytes,
-  type Id,
-  idFromText,
   idToText,
-  isRejection,
   type LedgerVersions,
   type LightClient,
   parseCursor,
-  participants,
   peersResponse,
   readEvents,
   readVerifiedEvents,
@@ -29,13 +24,20 @@ import {
   versionsResponse,
 } from "@touchmark/client";
 import { KeyFileError } from "@touchmark/client/native";
-import { describeCredit } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
-import { accountOfKey, listBalances, proveBalances } from "../session/accounts.ts";
-import { withInvocation } from "../session/invocation.ts";
+import { listBalances, proveBalances } from "../session/accounts.ts";
+import {
+  ACCOUNT_ADVICE,
+  AS_OF,
+  type AsOf,
+  asOf,
+  lightAsOf,
+  printVerification,
+  resolveAccount,
+} from "../session/as-of.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { parseLimit, withCsv } from "../terminal/csv.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { CliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
@@ -216,7 +218,6 @@ export function addBalanceCommand(program: Command, sessionOf: SessionOf): void 
     });
   withExample(balanceCommand, "pay balance --as ada", "pay balance acct1…");
 }
-
 
 interface EventsOptions {
   readonly from?: string;

@@ -1,9 +1,10 @@
 /** Commands for the sides of a case whose arbiter is drawn. */
 
 import { idToText } from "@touchmark/client";
-import { describeDraw, rejectArbiter, requireDraw, resolveCase } from "@touchmark/tasks/governance";
+import { TaskInput } from "@touchmark/tasks";
+import { CASE_HINT, describeDraw, requireDraw, resolveCase } from "@touchmark/tasks/governance";
 import type { Command } from "commander";
-import { defineCommand, onRead, onWrite } from "../session/invocation.ts";
+import { defineCommand, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
 import { group } from "../terminal/groups.ts";
 

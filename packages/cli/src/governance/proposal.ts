@@ -1,50 +1,23 @@
 /** The commands that read proposals, parameters and parked timers. */
 
+import { idToText, timeToText } from "@touchmark/client";
 import {
-  bytesToHex,
-  type Id,
-  idToText,
-  type Proposal,
-  proposals,
-  shortId,
-  signerOf,
-  timeToText,
-} from "@touchmark/client";
-import { participantName } from "@touchmark/tasks";
-import { describeCustodyImpact } from "@touchmark/tasks/files";
-import {
-  activationOutlook,
   describeAction,
   findProposal,
-  isPendingProposal,
   listParameters,
   listParkedTimers,
   listProposals,
-  openProposal,
+  PROPOSAL_HINT,
   parkedSubjects,
-  proposeSpending,
-  requestValidator,
-  tallyProposal,
-  voteOnProposal,
   waitForProposal,
 } from "@touchmark/tasks/governance";
-import { Argument, type Command } from "commander";
-import { printKeyRequest } from "../identity/key-request-output.ts";
-import {
-  type CommandResult,
-  defineCommand,
-  type Invocation,
-  onRead,
-  onWrite,
-  parsePeriod,
-} from "../session/invocation.ts";
+import { type Command } from "commander";
+import { defineCommand, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
-import { fileInput } from "../terminal/files.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
-import { type FormFlags, PROPOSAL_FORMS } from "./proposal-forms.ts";
 
 function addReading(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show <proposal>", {
@@ -54,7 +27,7 @@ function addReading(noun: Command, sessionOf: SessionOf): void {
   }).option("--wait", "If the proposal has passed, wait until it is executed");
   onRead(show, sessionOf, async (cli, text: string, { wait }: { readonly wait?: boolean }) => {
     const { id, record } = await findProposal(cli.client, text);
-    const fields = await describeProposal(
+    const fields = await proposalDetails(
       cli.client,
       id,
       wait === true ? await waitForProposal(cli.client, id) : record,

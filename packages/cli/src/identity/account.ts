@@ -1,7 +1,23 @@
 /** The commands that show a participant and its reputation. */
-import { participants } from "@touchmark/client";
+
+import {
+  bytesToHex,
+  type Id,
+  idToText,
+  type Nanos,
+  type Participant,
+  participants,
+  timeToText,
+} from "@touchmark/client";
+import { describeCredit } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
-import { bytesToHex, type Id, idToText, type Nanos, type Participant, timeToText } from "@touchmark/client";
+import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
+import { withInvocation } from "../session/invocation.ts";
+import { type SessionOf } from "../session/session.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { CliError, EXIT } from "../terminal/errors.ts";
+import { withExample } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
 
 function untilText(until: Nanos | undefined): string {

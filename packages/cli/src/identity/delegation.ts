@@ -1,19 +1,11 @@
-import { shortIdText } from "@touchmark/client";
-import { idToText, shortId, timeToText } from "@touchmark/client";
-import { participantName } from "@touchmark/tasks";
-import {
-  acceptDelegation,
-  delegationsWith,
-  describeScope,
-  offerDelegation,
-  revokeDelegations,
-} from "@touchmark/tasks/identity";
+import { idToText, shortIdText, timeToText } from "@touchmark/client";
+import { participantName, performTask } from "@touchmark/tasks";
+import { acceptDelegation, delegationsWith, describeScope } from "@touchmark/tasks/identity";
 import type { Command } from "commander";
-import { defineCommand, onRead, onWrite } from "../session/invocation.ts";
+import { defineCommand, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
-import { usageError } from "../terminal/errors.ts";
+import { addTaskCommand } from "../session/task-command.ts";
 import { group } from "../terminal/groups.ts";
-import { parseScope, type ScopeFlags, withScopeFlags } from "./scope-flags.ts";
 
 function addShow(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show <participant>", {

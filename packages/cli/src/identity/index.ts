@@ -1,9 +1,10 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../session/session.ts";
+import { addAccountCommands } from "./account.ts";
+import { addDelegationCommands } from "./delegation.ts";
 import { addParticipantCommands } from "./participant.ts";
 import { addParticipantKeyCommands } from "./participant-keys.ts";
 import { addSessionCommands } from "./session.ts";
-import { addDelegationCommands } from "./delegation.ts";
 
 export function addCommands(program: Command, sessionOf: SessionOf): void {
   addParticipantCommands(program, sessionOf);

@@ -1,22 +1,15 @@
 /** Replacing and recovering a participant's key. */
 
-import { bytesToHex, idToText, type Nanos, participants, shortId, timeToText } from "@touchmark/client";
-import { participantName } from "@touchmark/tasks";
-import {
-  objectToKeyChange,
-  parseKeyRequest,
-  recoverAccount,
-  requestRecovery,
-  rotateKey,
-  setRecoveryKey,
-} from "@touchmark/tasks/identity";
+import { bytesToHex, participants } from "@touchmark/client";
+import { performTask } from "@touchmark/tasks";
+import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/identity";
 import type { Command } from "commander";
 import { withChannelFlag } from "../session/channel-hints.ts";
-import { defineCommand, type Invocation, onRead, onWrite } from "../session/invocation.ts";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import type { SessionOf } from "../session/session.ts";
+import { addTaskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";
-import { readJson } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { printKeyRequest } from "./key-request-output.ts";
@@ -44,21 +37,21 @@ function addRotate(program: Command, sessionOf: SessionOf): void {
   const command = addTaskCommand(program, rotateKey, sessionOf, {
     async run(cli, entries) {
       const flags = command.opts<KeyFlags>();
-    const { client, session } = cli;
-    const name = session.keyName(flags.as);
-    const oldKey = await session.keys.publicKey(name);
-    const { recoveryKey } = await client.require(participants, await client.me());
-    if (flags.key === undefined && recoveryKey !== undefined && bytesToHex(recoveryKey) === oldKey)
-      throw usageError(
-        `${name} is your recovery key, which is not replaced`,
-        "Name the new key with --key NAME.",
-      );
-    const pending = flags.key ?? `${name}.new`;
-    const signer = await openOrCreateKey(cli, pending, flags);
-    const { report } = await performTask(client, rotateKey, entries, { signer });
-    const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
-    if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
-    warnOfOtherChains(cli, kept ?? name, flags.key ?? name);
+      const { client, session } = cli;
+      const name = session.keyName(flags.as);
+      const oldKey = await session.keys.publicKey(name);
+      const { recoveryKey } = await client.require(participants, await client.me());
+      if (flags.key === undefined && recoveryKey !== undefined && bytesToHex(recoveryKey) === oldKey)
+        throw usageError(
+          `${name} is your recovery key, which is not replaced`,
+          "Name the new key with --key NAME.",
+        );
+      const pending = flags.key ?? `${name}.new`;
+      const signer = await openOrCreateKey(cli, pending, flags);
+      const { report } = await performTask(client, rotateKey, entries, { signer });
+      const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
+      if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
+      warnOfOtherChains(cli, kept ?? name, flags.key ?? name);
       cli.done({
         message: report.message,
         fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
@@ -70,7 +63,10 @@ function addRotate(program: Command, sessionOf: SessionOf): void {
     .description(
       `${rotateKey.summary}.\n\nThe new key takes over the name of the old one, which is kept as NAME.old-…. Keep the old key until \`file rekey --all\` has succeeded. It can decrypt your files until you run \`file reencrypt --all\`.`,
     )
-    .option("--key <name>", "Store the new key under this name instead. Required if you sign with your recovery key")
+    .option(
+      "--key <name>",
+      "Store the new key under this name instead. Required if you sign with your recovery key",
+    )
     .option(...PLAIN_KEYS_FLAG);
 }
 
@@ -84,7 +80,9 @@ function addRecoveryKey(program: Command, sessionOf: SessionOf): void {
       await cli.report({ ...report, fields: { key, file: cli.session.keys.path(key), ...report.fields } });
     },
   });
-  command.option("--key <name>", "Name of the new key (default: your key's name and -recovery)").option(...PLAIN_KEYS_FLAG);
+  command
+    .option("--key <name>", "Name of the new key (default: your key's name and -recovery)")
+    .option(...PLAIN_KEYS_FLAG);
 }
 
 function addRecoveryRequest(program: Command, sessionOf: SessionOf): void {

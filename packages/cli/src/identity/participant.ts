@@ -1,28 +1,20 @@
 /** N-233: joining a network, and reading a participant's storage limits. */
 
-import { type Digest, idToText, portableHasher, shortId, TRADING_ROLES, timeToText } from "@touchmark/client";
-import { participantName } from "@touchmark/tasks";
+import { type Digest, idToText, portableHasher } from "@touchmark/client";
+import { participantName, performTask, suggest } from "@touchmark/tasks";
 import {
   approveRegistration,
-  closeAccount,
   describeLedgerStorage,
-  grantRoles,
-  parseKeyRequest,
   readLedgerStorage,
-  reinstateParticipant,
   requestRegistration,
-  setAffiliation,
-  suspendParticipant,
-  verifyParticipant,
-  withdrawRoles,
 } from "@touchmark/tasks/identity";
 import { type Command, Option } from "commander";
-import { defineCommand, type Invocation, onRead, onWrite, parsePeriod } from "../session/invocation.ts";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import { parseRole } from "../session/roles.ts";
 import type { SessionOf } from "../session/session.ts";
-import { readFileOrInput, readJson } from "../terminal/files.ts";
-import { collect, requiredOption } from "../terminal/flags.ts";
+import { addTaskCommand } from "../session/task-command.ts";
+import { readFileOrInput } from "../terminal/files.ts";
+import { requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { printKeyRequest } from "./key-request-output.ts";
 
@@ -101,7 +93,9 @@ function addApprove(program: Command, sessionOf: SessionOf): void {
   addTaskCommand(program, approveRegistration, sessionOf, {
     async run(cli, entries) {
       const { result, report } = await performTask(cli.client, approveRegistration, entries);
-      const fund = cli.session.keys.isDevnet ? [suggest("devnet.fund", idToText("acct", result.participant))] : [];
+      const fund = cli.session.keys.isDevnet
+        ? [suggest("devnet.fund", idToText("acct", result.participant))]
+        : [];
       await cli.report({ ...report, next: [...(report.next ?? []), ...fund] });
     },
   });

@@ -1,12 +1,11 @@
-import { hexToBytes, type Id, idToText, keys, sessions, timeToText } from "@touchmark/client";
-import { resolve } from "@touchmark/tasks";
-import { grantSession, revokeSession } from "@touchmark/tasks/identity";
+import { idToText, keys } from "@touchmark/client";
+import { performTask, suggest, TaskInput } from "@touchmark/tasks";
+import { createSession, revokeSession } from "@touchmark/tasks/identity";
 import type { Command } from "commander";
-import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
+import { type Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import type { SessionOf } from "../session/session.ts";
-import { group } from "../terminal/groups.ts";
-import { parseScope, type ScopeFlags, withScopeFlags } from "./scope-flags.ts";
+import { addTaskCommand } from "../session/task-command.ts";
 
 /** The id of the session whose local key has this name. */
 async function sessionOfLocalKey(cli: Invocation, name: string): Promise<string | undefined> {

@@ -1,12 +1,19 @@
 /** The parts that commands share to read an account, now or as of a past height. */
+
 import { Height, hexToBytes, type Id, idFromText, isRejection, type LightClient } from "@touchmark/client";
+import { usageError } from "../terminal/errors.ts";
+import { parseInteger } from "../terminal/flags.ts";
+import { accountOfKey } from "./accounts.ts";
 import { withInvocation } from "./invocation.ts";
 import type { Session } from "./session.ts";
 
 export const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
 const KEY_BYTES = 32;
 /** N-115: the flag that reads state as of a past height. */
-export const AS_OF = ["--height <height>", "Read as of this height (requires storage.history on the node)"] as const;
+export const AS_OF = [
+  "--height <height>",
+  "Read as of this height (requires storage.history on the node)",
+] as const;
 
 export interface AsOf {
   readonly height?: string;
@@ -30,7 +37,10 @@ export async function resolveAccount(session: Session, text: string): Promise<Id
 }
 
 /** Nodes prove only the latest state. */
-export async function lightAsOf(session: Session, height: string | undefined): Promise<LightClient | undefined> {
+export async function lightAsOf(
+  session: Session,
+  height: string | undefined,
+): Promise<LightClient | undefined> {
   return height === undefined ? await session.light() : undefined;
 }
 
@@ -42,4 +52,3 @@ export function printVerification(
   if (height === undefined) out.verification(light !== undefined);
   else out.unproven("Only the latest state has proofs.");
 }
-

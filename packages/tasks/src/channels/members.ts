@@ -16,13 +16,8 @@ import {
   validatorSet,
   validators,
 } from "@touchmark/state";
-import {
-  openProposal,
-  type Tally,
-  tallyProposal,
-  voteOnProposal,
-  waitForProposal,
-} from "../governance/proposals.ts";
+import { openProposal, type Tally, tallyProposal, waitForProposal } from "../governance/proposals.ts";
+import { voteOnProposal } from "../governance/votes.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { FAULT_TOLERANT_MEMBERS_MIN } from "./join.ts";

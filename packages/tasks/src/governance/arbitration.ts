@@ -1,7 +1,7 @@
 /** AR-2: the draw of a case's arbiter, and its rejection by the other side. */
 
-import type { Id, IdKind } from "@touchmark/core";
 import { InputError, op, timeToText } from "@touchmark/client";
+import type { Id, IdKind } from "@touchmark/core";
 import { equalBytes } from "@touchmark/core";
 import {
   type ArbiterDraw,
@@ -11,21 +11,30 @@ import {
   fileRequests,
   warrantyClaims,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { lookUpId } from "../fields/records.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { task } from "../runtime/task.ts";
 
-export const CASE_HINT = "The contested design, or the id of the file request, core deposit or warranty claim";
+export const CASE_HINT =
+  "The contested design, or the id of the file request, core deposit or warranty claim";
 
 export async function resolveCase(context: FieldContext, text: string): Promise<ArbitrationCase> {
   const { client } = context;
   const find = <Kind extends IdKind>(kind: Kind, found: () => Promise<{ readonly id: Id<Kind> }>) =>
     lookUpId(context, kind, text, async () => (await found()).id);
-  if (text.startsWith("freq1")) return { kind: "challenge", id: await find("freq", () => resolve(client, fileRequests, text)) };
-  if (text.startsWith("core1")) return { kind: "core", id: await find("core", () => resolve(client, coreDeposits, text)) };
-  if (text.startsWith("wclm1")) return { kind: "warranty", id: await find("wclm", () => resolve(client, warrantyClaims, text)) };
-  const contested = () => resolveVersion(client, text, { where: (it) => it.status === "CONTESTED", that: "that is contested" });
+  if (text.startsWith("freq1"))
+    return { kind: "challenge", id: await find("freq", () => resolve(client, fileRequests, text)) };
+  if (text.startsWith("core1"))
+    return { kind: "core", id: await find("core", () => resolve(client, coreDeposits, text)) };
+  if (text.startsWith("wclm1"))
+    return { kind: "warranty", id: await find("wclm", () => resolve(client, warrantyClaims, text)) };
+  const contested = () =>
+    resolveVersion(client, text, { where: (it) => it.status === "CONTESTED", that: "that is contested" });
   return { kind: "contest", id: await find("vers", contested) };
 }
 
@@ -60,25 +69,29 @@ export const rejectArbiter = task({
   summary: "Reject the arbiter that was drawn for a case against you",
   details: "You can reject one draw.",
   examples: ['"Wheel hub" --as ada'],
-  input: { case: field.parsed<ArbitrationCase>("Case", CASE_HINT, { parse: (text, context) => resolveCase(context, text) }).positional() },
+  input: {
+    case: field
+      .parsed<ArbitrationCase>("Case", CASE_HINT, { parse: (text, context) => resolveCase(context, text) })
+      .positional(),
+  },
   inbox: ["arbiter.reject"],
   execute: (client, { case: key }, run) =>
     run.submitOnly(async () => {
-    const draw = await requireDraw(client, key);
-    const { candidate, respondent, isRejected } = draw;
-    if (candidate === undefined || isRejected || !equalBytes(respondent, await client.me()))
-      throw new InputError(
-        "there is no draw that you can reject",
-        await describeDraw(client, draw),
-        "WRONG_STATUS",
-      );
-    const notes = ["Another arbiter is drawn, and you cannot reject that one."];
-    await client.confirm({
-      title: `Reject ${await participantName(client, candidate)} as arbiter`,
-      lines: [],
-      notes,
-    });
-    return op("arbiter.reject", { case: key });
-  }),
+      const draw = await requireDraw(client, key);
+      const { candidate, respondent, isRejected } = draw;
+      if (candidate === undefined || isRejected || !equalBytes(respondent, await client.me()))
+        throw new InputError(
+          "there is no draw that you can reject",
+          await describeDraw(client, draw),
+          "WRONG_STATUS",
+        );
+      const notes = ["Another arbiter is drawn, and you cannot reject that one."];
+      await client.confirm({
+        title: `Reject ${await participantName(client, candidate)} as arbiter`,
+        lines: [],
+        notes,
+      });
+      return op("arbiter.reject", { case: key });
+    }),
   report: "Rejected the arbiter. Another is drawn when the rejection period ends.",
 });

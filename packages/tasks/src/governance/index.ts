@@ -1,9 +1,9 @@
-export { activationHeight } from "./activation.ts";
+export { activationHeight, activationOutlook } from "./activation.ts";
 export * from "./arbitration.ts";
 export { listParameters, type ParameterRow, readParameter } from "./parameters.ts";
 export * from "./parked-timers.ts";
 export * from "./proposal-kinds.ts";
-export { describeProposal } from "./proposal-report.ts";
+export { proposalDetails } from "./proposal-report.ts";
 export * from "./proposal-text.ts";
 export {
   findProposal,

@@ -1,8 +1,32 @@
 /** One task for each kind of proposal (G-5). The tasks of a channel propose changes of its members. */
-import { Field } from "../runtime/field.ts";
+
+import type { Id } from "@touchmark/core";
 import { digestOfSource, InputError } from "@touchmark/client";
 import { Height, idToText } from "@touchmark/core";
-import { currencies, PARAMETER_NAMES, parameterOf, recalls, ROLES, STORAGE_LIMIT_MIB_MAX, TRADING_ROLES, VERSION_MAX } from "@touchmark/state";
+import {
+  currencies,
+  PARAMETER_NAMES,
+  parameterOf,
+  ROLES,
+  recalls,
+  STORAGE_LIMIT_MIB_MAX,
+  TRADING_ROLES,
+  VERSION_MAX,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { roleField } from "../fields/roles.ts";
+import { storeFile } from "../files/store-file.ts";
+import { keyRequestField, verifyKeyRequest } from "../identity/key-requests.ts";
+import { disableableOperations, operationNamed } from "../identity/scopes.ts";
+import { WorkflowClient } from "../runtime/client.ts";
+import { Field } from "../runtime/field.ts";
+import { task } from "../runtime/task.ts";
+import { activationHeight } from "./activation.ts";
+import { parameterAction } from "./parameters.ts";
+import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
+import { reportProposal } from "./proposal-report.ts";
+import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
+import { isVoter, submitProposal } from "./proposals.ts";
 
 const DECIMALS_MAX = 9;
 
@@ -14,7 +38,10 @@ const participant = field.participant("Participant").positional();
 
 const currency = field
   .parsed<string>("Currency", "The currency's code", {
-    control: { kind: "options", load: async ({ api }) => plainOptions((await api.list(currencies, {})).items.map((it) => it.id)) },
+    control: {
+      kind: "options",
+      load: async ({ api }) => plainOptions((await api.list(currencies, {})).items.map((it) => it.id)),
+    },
     parse: async (code, { client }) => (await client.currency(code)).code,
   })
   .positional();
@@ -34,7 +61,10 @@ export const proposeParameter = proposalTask({
   input: {
     parameter: field
       .parsed<string>("Parameter", "A name from the list of parameters", {
-        control: { kind: "options", load: () => plainOptions(PARAMETER_NAMES.filter((it) => parameterOf(it).by !== "genesis")) },
+        control: {
+          kind: "options",
+          load: () => plainOptions(PARAMETER_NAMES.filter((it) => parameterOf(it).by !== "genesis")),
+        },
         parse: (it) => it,
       })
       .positional(),
@@ -44,7 +74,9 @@ export const proposeParameter = proposalTask({
 });
 
 function storageLimit(label: string) {
-  return field.integer(label, `${label}, or 0 for the limit that applies to everyone`, 0, STORAGE_LIMIT_MIB_MAX).default("0");
+  return field
+    .integer(label, `${label}, or 0 for the limit that applies to everyone`, 0, STORAGE_LIMIT_MIB_MAX)
+    .default("0");
 }
 
 export const proposeStorageLimits = proposalTask({
@@ -57,7 +89,12 @@ export const proposeStorageLimits = proposalTask({
     dailyBudgetMiB: storageLimit("Daily budget in MiB").flag("daily-mib"),
     stateQuotaMiB: storageLimit("State quota in MiB").flag("state-mib"),
   },
-  action: ({ participant, dailyBudgetMiB, stateQuotaMiB }) => ({ kind: "storage.set", participant, dailyBudgetMiB, stateQuotaMiB }),
+  action: ({ participant, dailyBudgetMiB, stateQuotaMiB }) => ({
+    kind: "storage.set",
+    participant,
+    dailyBudgetMiB,
+    stateQuotaMiB,
+  }),
 });
 
 export const proposeSpending = task({
@@ -70,18 +107,29 @@ export const proposeSpending = task({
     to: field.participant("Recipient").flag("participant").positional(),
     amount: field.money("Amount").positional(),
     currency: field.currency(),
-    document: field.file("Justification", "This document is published, so that members can read it before they vote").positional(),
+    document: field
+      .file("Justification", "This document is published, so that members can read it before they vote")
+      .positional(),
     ...VOTING_FIELDS,
   },
-  async execute(client, { to, amount, currency, document, votingPeriod }, run) {
+  async execute(client, { to, amount, currency, document, votingPeriod }, run): Promise<{ readonly proposal: Id<"prop">; readonly file: Id<"file"> }> {
     const digest = document.digest ?? (await digestOfSource(document.source, client.hasher));
     // The proposal comes first, so that a cancelled or refused one publishes nothing.
-    const opened = await submitProposal(client, run, () => ({ kind: "fund.spend", to, amount, currency, digest }), votingPeriod);
+    const opened = await submitProposal(
+      client,
+      run,
+      () => ({ kind: "fund.spend", to, amount, currency, digest }),
+      votingPeriod,
+    );
     return { ...opened, file: (await storeFile(client, { ...document, digest, isPublic: true }, run)).id };
   },
   async report({ client, input, result }) {
     const { fields, next } = await reportProposal(client, result.proposal, input.wait);
-    return { message: "Opened the proposal.", fields: { ...fields, file: idToText("file", result.file) }, next };
+    return {
+      message: "Opened the proposal.",
+      fields: { ...fields, file: idToText("file", result.file) },
+      next,
+    };
   },
 });
 
@@ -92,10 +140,22 @@ export const proposeRoleGrant = proposalTask({
   example: "dave arbiter",
   input: {
     participant,
-    role: roleField("Role", "A registrar grants the trading roles, such as designer and maker", ROLES.filter((it) => !TRADING_ROLES.has(it))).positional(),
-    validFor: field.duration("Valid for", "How long the role lasts, from now. By default it does not expire").optional().flag("expires"),
+    role: roleField(
+      "Role",
+      "A registrar grants the trading roles, such as designer and maker",
+      ROLES.filter((it) => !TRADING_ROLES.has(it)),
+    ).positional(),
+    validFor: field
+      .duration("Valid for", "How long the role lasts, from now. By default it does not expire")
+      .optional()
+      .flag("expires"),
   },
-  action: ({ participant, role, validFor }, client) => ({ kind: "role.grant", participant, role, until: validFor === undefined ? undefined : client.after(validFor) }),
+  action: ({ participant, role, validFor }, client) => ({
+    kind: "role.grant",
+    participant,
+    role,
+    until: validFor === undefined ? undefined : client.after(validFor),
+  }),
 });
 
 export const proposeRoleRevocation = proposalTask({
@@ -139,7 +199,13 @@ export const proposeRecallCancellation = proposalTask({
   title: "Cancel a recall",
   summary: "Cancel a recall, and return its fund to the issuer",
   example: "rcll1q8x",
-  input: { recall: field.record(recalls, { where: async (it, { client }) => it.status !== "WITHDRAWN" && (await isVoter(client)) }).positional() },
+  input: {
+    recall: field
+      .record(recalls, {
+        where: async (it, { client }) => it.status !== "WITHDRAWN" && (await isVoter(client)),
+      })
+      .positional(),
+  },
   action: ({ recall }) => ({ kind: "recall.withdraw", recall }),
 });
 
@@ -166,10 +232,21 @@ export const proposeValidator = proposalTask({
   title: "Add a validator",
   summary: "Add a validator, from its operator's request",
   example: "validator.json",
-  input: { request: keyRequestField("validator", "Validator request", "The file that the new operator created on its node") },
+  input: {
+    request: keyRequestField(
+      "validator",
+      "Validator request",
+      "The file that the new operator created on its node",
+    ),
+  },
   action: ({ request }, client) => {
     verifyKeyRequest(client, request);
-    return { kind: "validator.add", participant: request.participant, key: request.key, proof: request.proof };
+    return {
+      kind: "validator.add",
+      participant: request.participant,
+      key: request.key,
+      proof: request.proof,
+    };
   },
 });
 
@@ -190,10 +267,20 @@ export const proposeCurrency = proposalTask({
   input: {
     code: field.text("Currency code", "For example USD").positional(),
     issuer: field.participant("Issuer", "Mints the currency. It needs the role issuer", "issuer"),
-    attestor: field.participant("Attestor", "Confirms the reserves. It must be independent, and have the role attestor", "attestor"),
+    attestor: field.participant(
+      "Attestor",
+      "Confirms the reserves. It must be independent, and have the role attestor",
+      "attestor",
+    ),
     decimals: field.integer("Decimal places", undefined, 0, DECIMALS_MAX).default("2"),
   },
-  action: ({ code, issuer, attestor, decimals }) => ({ kind: "currency.license", currency: code.toUpperCase(), issuer, attestor, decimals }),
+  action: ({ code, issuer, attestor, decimals }) => ({
+    kind: "currency.license",
+    currency: code.toUpperCase(),
+    issuer,
+    attestor,
+    decimals,
+  }),
 });
 
 export const proposeCurrencyPause = proposalTask({
@@ -237,7 +324,10 @@ async function parseHeight(client: WorkflowClient, text: string): Promise<Height
   const base = text.startsWith("+") ? (await client.ledgerVersions()).height : 0;
   const blocks = /^\+?\d{1,15}$/.test(text) ? Number(text) : 0;
   if (blocks >= 1 && blocks <= Height.max - base) return Height.of(base + blocks);
-  throw new InputError(`invalid first block ${JSON.stringify(text)}`, "Expected a height such as 1200, or +50.");
+  throw new InputError(
+    `invalid first block ${JSON.stringify(text)}`,
+    "Expected a height such as 1200, or +50.",
+  );
 }
 
 export const proposeVersion = proposalTask({
@@ -247,13 +337,23 @@ export const proposeVersion = proposalTask({
   example: "2 --in 21d",
   input: {
     version: field.integer("Ledger version", undefined, 2, VERSION_MAX).positional(),
-    notice: field.duration("Activate in", "When to activate it, at the average block rate. The default is twice the parameter versionDelay").optional().flag("in"),
-    height: field.text("First block", "The first block of the new version, or +N for N blocks from now").optional(),
+    notice: field
+      .duration(
+        "Activate in",
+        "When to activate it, at the average block rate. The default is twice the parameter versionDelay",
+      )
+      .optional()
+      .flag("in"),
+    height: field
+      .text("First block", "The first block of the new version, or +N for N blocks from now")
+      .optional(),
   },
   action: async ({ version, notice, height }, client) => {
     if (notice !== undefined && height !== undefined)
       throw new InputError("both a time and a first block are given", "Leave one of them out.");
-    const first = await (height === undefined ? activationHeight(client, notice) : parseHeight(client, height));
+    const first = await (height === undefined
+      ? activationHeight(client, notice)
+      : parseHeight(client, height));
     return { kind: "version.activate", version, height: first };
   },
 });
@@ -278,17 +378,29 @@ export const proposeTimerRetry = proposalTask({
 
 async function parkedTimerOptions(client: WorkflowClient) {
   const { timers } = await listParkedTimers(client);
-  return timers.map((it) => ({ value: `${it.number}`, label: `${it.number}: ${it.name} of ${parkedSubjects(it)}` }));
+  return timers.map((it) => ({
+    value: `${it.number}`,
+    label: `${it.number}: ${it.name} of ${parkedSubjects(it)}`,
+  }));
 }
 
-const timerNumber = field.integer("Parked timer", "The timer's record ends, and its money returns to the payers", 1, Number.MAX_SAFE_INTEGER);
+const timerNumber = field.integer(
+  "Parked timer",
+  "The timer's record ends, and its money returns to the payers",
+  1,
+  Number.MAX_SAFE_INTEGER,
+);
 
 export const proposeTimerRefund = proposalTask({
   verb: "refund-timer",
   title: "Refund a parked timer",
   summary: "Remove a parked timer, and return its money to the payers",
   example: "1",
-  input: { number: new Field<number>({ ...timerNumber.kind, control: { kind: "options", load: parkedTimerOptions } }, timerNumber.options).positional() },
+  input: {
+    number: new Field<number>(
+      { ...timerNumber.kind, control: { kind: "options", load: parkedTimerOptions } },
+      timerNumber.options,
+    ).positional(),
+  },
   action: ({ number }) => ({ kind: "timer.refund", parked: number }),
 });
-

@@ -1,9 +1,18 @@
 /** The state of a proposal, as the tasks and the `show` command report it. */
+
 import { timeToText } from "@touchmark/client";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { type Proposal, proposals } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { describeCustodyImpact } from "../files/custodians.ts";
+import { participantName } from "../records/names.ts";
+import { WorkflowClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
+import { activationOutlook } from "./activation.ts";
+import { describeAction } from "./proposal-text.ts";
+import { isPendingProposal, tallyProposal, waitForProposal } from "./proposals.ts";
 
-export async function describeProposal(client: WorkflowClient, id: Id<"prop">, record: Proposal) {
+export async function proposalDetails(client: WorkflowClient, id: Id<"prop">, record: Proposal) {
   const { needed, inFavour, against, notVoted, isVetoable } = await tallyProposal(client, record);
   const names = async (ids: readonly Id<"acct">[]) =>
     (await Promise.all(ids.map((it) => participantName(client, it)))).sort().join(", ") || undefined;
@@ -51,5 +60,8 @@ export async function reportProposal(client: WorkflowClient, id: Id<"prop">, sho
     record.status === "OPEN"
       ? suggest("governance.proposal.vote", text, { approves: "yes" })
       : suggest("governance.proposal.show", text);
-  return { fields: await describeProposal(client, id, record), next: isPendingProposal(record) ? [next] : [] };
+  return {
+    fields: await proposalDetails(client, id, record),
+    next: isPendingProposal(record) ? [next] : [],
+  };
 }

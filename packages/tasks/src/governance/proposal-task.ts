@@ -1,11 +1,20 @@
 /** Declares the task for one kind of proposal. */
+
 import type { Id } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { WorkflowClient } from "../runtime/client.ts";
 import type { Field, Fields, Values } from "../runtime/field.ts";
+import { type AnyTask, type Task, task } from "../runtime/task.ts";
+import { reportProposal, WAIT_FIELD } from "./proposal-report.ts";
+import { submitProposal } from "./proposals.ts";
 
 export const VOTING_FIELDS = {
   votingPeriod: field
-    .duration("Voting period", "How long validators can vote. The default is the longest period that the network allows")
+    .duration(
+      "Voting period",
+      "How long validators can vote. The default is the longest period that the network allows",
+    )
     .optional()
     .under("Voting"),
   wait: WAIT_FIELD.under("Voting"),
@@ -32,7 +41,8 @@ export function proposalTask(kind: ProposalKind<Record<string, Field<unknown, bo
     details: "This opens a proposal, which counts as your vote in favour. You must operate a validator.",
     examples: [`${kind.example} --as operator-0`.trim()],
     input: { ...kind.input, ...VOTING_FIELDS },
-    execute: (client, input, run) => submitProposal(client, run, () => kind.action(input, client), input.votingPeriod),
+    execute: (client, input, run) =>
+      submitProposal(client, run, () => kind.action(input, client), input.votingPeriod),
     report: async ({ client, input, result }) => ({
       message: "Opened the proposal.",
       ...(await reportProposal(client, result.proposal, input.wait)),

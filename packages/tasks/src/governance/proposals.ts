@@ -1,8 +1,8 @@
 /** Opening and finding governance proposals, and counting their votes (G-1 to G-3). */
 
 import type { AsyncSigner } from "@touchmark/client";
-import { digestOfSource, type FileInput, InputError, op, shortId } from "@touchmark/client";
-import { type Amount, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
+import { InputError, op, shortId } from "@touchmark/client";
+import { Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   ACTION_RULES,
   type Action,
@@ -16,11 +16,11 @@ import {
   validatorSet,
   validators,
 } from "@touchmark/state";
-import { storeFile } from "../files/store-file.ts";
-import { type KeyRequestOf, parseKeyRequest, verifyKeyRequest } from "../identity/key-requests.ts";
+import { type KeyRequestOf } from "../identity/key-requests.ts";
 import { type Found, participantName, resolve } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
 import { activationOutlook, checkActivation } from "./activation.ts";
 import { describeAction, subjectOf } from "./proposal-text.ts";
 
@@ -115,12 +115,9 @@ export async function findProposal(client: WorkflowClient, text: string): Promis
   const pending = matches.filter((it) => isPendingProposal(it.record));
   const [found] = [...pending, ...matches];
   if (found === undefined)
-    throw new InputError(
-      `no proposal is about ${JSON.stringify(text)}`,
-      "",
-      "NOT_FOUND",
-      { fix: suggest("governance.proposal.list") },
-    );
+    throw new InputError(`no proposal is about ${JSON.stringify(text)}`, "", "NOT_FOUND", {
+      fix: suggest("governance.proposal.list"),
+    });
   if (pending.length <= 1) return found;
   const choices = await Promise.all(
     pending.map(
@@ -141,8 +138,13 @@ export interface ProposalInput {
 }
 
 /** Opens a proposal for any action, such as a change of a channel's members. */
-export function openProposal(client: WorkflowClient, input: ProposalInput): Promise<{ readonly proposal: ProposalId }> {
-  return client.run("proposal.open", input, (run) => submitProposal(client, run, () => input.action, input.votingPeriod));
+export function openProposal(
+  client: WorkflowClient,
+  input: ProposalInput,
+): Promise<{ readonly proposal: ProposalId }> {
+  return client.run("proposal.open", input, (run) =>
+    submitProposal(client, run, () => input.action, input.votingPeriod),
+  );
 }
 
 /** The proposal counts as the proposer's vote in favour. `actionOf` may depend on the time and on the ledger. */
@@ -204,4 +206,3 @@ export async function requestValidator(
   const proof = await client.proofs.validatorKey(signer, participant);
   return { kind: "validator", participant, chainId: client.chainId, key: signer.publicKey, proof };
 }
-

@@ -1,10 +1,15 @@
 /** Voting on a proposal, as an operator or as a member (G-1, G-3). */
+
 import { InputError, op } from "@touchmark/client";
-import { ACTION_RULES, proposals } from "@touchmark/state";
 import { equalBytes, type Id } from "@touchmark/core";
-import { memberVotes, type Proposal, participants } from "@touchmark/state";
+import { ACTION_RULES, memberVotes, type Proposal, participants, proposals } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { task } from "../runtime/task.ts";
+import { reportProposal, WAIT_FIELD } from "./proposal-report.ts";
+import { describeAction } from "./proposal-text.ts";
 import type { Tally } from "./proposals.ts";
+import { findProposal, isPendingProposal, isVoter, outlookOf, requireVoter } from "./proposals.ts";
 
 export type MemberBallot = "open" | "for" | "against" | "notVerified" | "tooNew";
 
@@ -42,7 +47,8 @@ export async function ballotsOf(
   };
 }
 
-export const PROPOSAL_HINT = "The proposal's id, or the participant, parameter, currency or operation that it affects";
+export const PROPOSAL_HINT =
+  "The proposal's id, or the participant, parameter, currency or operation that it affects";
 
 export const voteOnProposal = task({
   name: "governance.proposal.vote",
@@ -55,7 +61,8 @@ export const voteOnProposal = task({
     proposal: field
       .record(proposals, {
         hint: PROPOSAL_HINT,
-        where: async (it, { client }) => isPendingProposal(it) && (ACTION_RULES[it.action.kind].veto || (await isVoter(client))),
+        where: async (it, { client }) =>
+          isPendingProposal(it) && (ACTION_RULES[it.action.kind].veto || (await isVoter(client))),
         find: (text, { client }) => findProposal(client, text),
       })
       .positional(),
@@ -69,27 +76,29 @@ export const voteOnProposal = task({
       })
       .flag("vote")
       .positional(),
-    asMember: field.flag("Vote as a member", "Cast your vote as a member, even though you operate a validator").flag("member"),
+    asMember: field
+      .flag("Vote as a member", "Cast your vote as a member, even though you operate a validator")
+      .flag("member"),
     wait: WAIT_FIELD,
   },
   inbox: ["proposal.vote", "proposal.memberVote"],
   execute: (client, { proposal, approves, asMember }, run) =>
     run.submitOnly(async () => {
-    const record = await client.require(proposals, proposal);
-    if (!isPendingProposal(record))
-      throw new InputError(
-        `the proposal is ${record.status}, so voting has ended`,
-        "A validator's operator can open a new proposal.",
-        "WRONG_STATUS",
-      );
-    if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
-    const isMemberVote = asMember || !(await isVoter(client));
-    const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
-    const { lines, notes } = await outlookOf(client, record.action, record.status === "PASSED");
-    const memberNotes = isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [];
-    await client.confirm({ title, lines, notes: [...notes, ...memberNotes] });
-    return op(isMemberVote ? "proposal.memberVote" : "proposal.vote", { proposal, approves });
-  }),
+      const record = await client.require(proposals, proposal);
+      if (!isPendingProposal(record))
+        throw new InputError(
+          `the proposal is ${record.status}, so voting has ended`,
+          "A validator's operator can open a new proposal.",
+          "WRONG_STATUS",
+        );
+      if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
+      const isMemberVote = asMember || !(await isVoter(client));
+      const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
+      const { lines, notes } = await outlookOf(client, record.action, record.status === "PASSED");
+      const memberNotes = isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [];
+      await client.confirm({ title, lines, notes: [...notes, ...memberNotes] });
+      return op(isMemberVote ? "proposal.memberVote" : "proposal.vote", { proposal, approves });
+    }),
   report: async ({ client, input }) => ({
     message: `Voted ${input.approves ? "yes" : "no"}.`,
     ...(await reportProposal(client, input.proposal, input.wait)),

@@ -1,12 +1,18 @@
 /** The checks that several identity tasks share. */
+
 import { InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { hasRole, keys, participants, type Role, TRADING_ROLES } from "@touchmark/state";
+import { participantName } from "../records/names.ts";
+import { WorkflowClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
 
 export async function requireRegistrar(client: WorkflowClient, id: Id<"acct">): Promise<void> {
   if (hasRole(await client.require(participants, id), "registrar", client.now())) return;
   const message = `${await participantName(client, id)} is not a registrar`;
-  throw new InputError(message, "", "ROLE_MISSING", { fix: suggest("participant.show", idToText("acct", id)) });
+  throw new InputError(message, "", "ROLE_MISSING", {
+    fix: suggest("participant.show", idToText("acct", id)),
+  });
 }
 
 export async function requireUnusedKey(client: WorkflowClient, key: Uint8Array): Promise<void> {

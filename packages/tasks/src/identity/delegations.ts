@@ -1,12 +1,14 @@
 /** Letting another participant act within a scope (I-9). */
 
-import { idToText } from "@touchmark/core";
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
 import type { Id } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
 import { delegations } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { buildScope, describeScope, type ScopeInput } from "./scopes.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { buildScope, describeScope, scopeFields } from "./scopes.ts";
 
 function participantArgument(label: string) {
   return field.participant(label).flag("participant").positional();
@@ -20,24 +22,23 @@ export const createDelegation = task({
   input: { to: participantArgument("Delegate"), ...scopeFields("30d") },
   async execute(client, { to, ...input }, run) {
     const receipt = await run.submitOnly(async () => {
-    const name = await participantName(client, to);
-    if ((await client.get(delegations, { from: await client.me(), to })) !== undefined)
-      throw new InputError(
-        `${name} already has a delegation from you`,
-        "End it first.",
-        "DUPLICATE",
-        { fix: suggest("participant.delegation.revoke", idToText("acct", to)) },
-      );
-    const scope = await buildScope(client, input, "delegation");
-    await client.confirm({ title: `Let ${name} act for you`, lines: await describeScope(client, scope) });
-    return op("delegation.offer", { to, ...scope });
-  });
-  return { delegation: receipt.id("dlgt", "delegation.offered", "delegation") };
+      const name = await participantName(client, to);
+      if ((await client.get(delegations, { from: await client.me(), to })) !== undefined)
+        throw new InputError(`${name} already has a delegation from you`, "End it first.", "DUPLICATE", {
+          fix: suggest("participant.delegation.revoke", idToText("acct", to)),
+        });
+      const scope = await buildScope(client, input, "delegation");
+      await client.confirm({ title: `Let ${name} act for you`, lines: await describeScope(client, scope) });
+      return op("delegation.offer", { to, ...scope });
+    });
+    return { delegation: receipt.id("dlgt", "delegation.offered", "delegation") };
   },
   report: async ({ client, shown, result }) => ({
     message: `Offered a delegation, which ${shown.to} must accept.`,
     fields: { delegation: idToText("dlgt", result.delegation) },
-    next: [{ ...suggest("participant.delegation.accept", idToText("acct", await client.me())), by: shown.to }],
+    next: [
+      { ...suggest("participant.delegation.accept", idToText("acct", await client.me())), by: shown.to },
+    ],
   }),
 });
 
@@ -50,19 +51,22 @@ export const acceptDelegation = task({
   inbox: ["delegation.accept"],
   execute: (client, { from }, run) =>
     run.submitOnly(async () => {
-    const offered = await client.get(delegations, { from, to: await client.me() });
-    const name = await participantName(client, from);
-    if (offered === undefined)
-      throw new InputError(
-        `${name} has offered you no delegation`,
-        `Ask ${name} to create one.`,
-        "NOT_FOUND",
-      );
-    const notes = [`While it lasts, you are not independent of ${name}.`];
-    await client.confirm({ title: `Act for ${name}`, lines: await describeScope(client, offered), notes });
-    return op("delegation.accept", { from, delegation: offered.id });
+      const offered = await client.get(delegations, { from, to: await client.me() });
+      const name = await participantName(client, from);
+      if (offered === undefined)
+        throw new InputError(
+          `${name} has offered you no delegation`,
+          `Ask ${name} to create one.`,
+          "NOT_FOUND",
+        );
+      const notes = [`While it lasts, you are not independent of ${name}.`];
+      await client.confirm({ title: `Act for ${name}`, lines: await describeScope(client, offered), notes });
+      return op("delegation.accept", { from, delegation: offered.id });
+    }),
+  report: ({ input, shown }) => ({
+    message: `You can now act for ${shown.from}.`,
+    fields: { for: idToText("acct", input.from) },
   }),
-  report: ({ input, shown }) => ({ message: `You can now act for ${shown.from}.`, fields: { for: idToText("acct", input.from) } }),
 });
 
 /** The delegations between the caller and another participant, in both directions. */
@@ -89,6 +93,11 @@ export const revokeDelegations = task({
   examples: ["ben --as cy"],
   input: { other: participantArgument("Participant") },
   execute: (client, { other }, run) =>
-    run.submitOnly(async () => (await delegationsWith(client, other)).map(({ from, to }) => op("delegation.revoke", { from, to }))),
-  report: ({ input, shown }) => ({ message: `Ended the delegation with ${shown.other}.`, fields: { participant: idToText("acct", input.other) } }),
+    run.submitOnly(async () =>
+      (await delegationsWith(client, other)).map(({ from, to }) => op("delegation.revoke", { from, to })),
+    ),
+  report: ({ input, shown }) => ({
+    message: `Ended the delegation with ${shown.other}.`,
+    fields: { participant: idToText("acct", input.other) },
+  }),
 });

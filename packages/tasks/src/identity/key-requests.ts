@@ -20,6 +20,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { firstKeyBinding, possessionDigest } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 
 const KEY_BYTES = 32;
@@ -66,7 +67,9 @@ export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, lab
       return parseKeyRequest(kind, JSON.parse(content));
     } catch (cause) {
       if (!(cause instanceof SyntaxError)) throw cause;
-      throw new InputError(`${name} is not valid JSON`, "Check that it is the right file.", "USAGE", { cause });
+      throw new InputError(`${name} is not valid JSON`, "Check that it is the right file.", "USAGE", {
+        cause,
+      });
     }
   };
   return field.textFile(label, hint, parse).flag("request-file").positional();
@@ -76,7 +79,11 @@ export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, lab
 export function verifyKeyRequest(client: WorkflowClient, request: KeyRequest): void {
   const { kind, chainId, key, proof } = request;
   if (chainId !== client.chainId)
-    throw new InputError(`the request is for chain ${chainId}, not ${client.chainId}`, "Ask for a new request for this network.", "WRONG_CHAIN");
+    throw new InputError(
+      `the request is for chain ${chainId}, not ${client.chainId}`,
+      "Ask for a new request for this network.",
+      "WRONG_CHAIN",
+    );
   const binding =
     request.kind === "registration" ? firstKeyBinding(request, request.registrar) : request.participant;
   const message = possessionDigest(
@@ -86,5 +93,9 @@ export function verifyKeyRequest(client: WorkflowClient, request: KeyRequest): v
     binding,
   );
   if (!portableVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature: proof }))
-    throw new InputError("the request was changed after it was signed", "Do not approve it. Ask for a new request.", "POSSESSION_UNPROVEN");
+    throw new InputError(
+      "the request was changed after it was signed",
+      "Do not approve it. Ask for a new request.",
+      "POSSESSION_UNPROVEN",
+    );
 }

@@ -1,15 +1,15 @@
 /** Replacing a participant's key (I-6, I-7). The caller stores a new key before passing it in. */
 
-import { timeToText } from "@touchmark/client";
-import { idToText } from "@touchmark/core";
 import type { AsyncSigner } from "@touchmark/client";
-import { InputError, op } from "@touchmark/client";
-import { bytesToHex, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { InputError, op, timeToText } from "@touchmark/client";
+import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type KeyRequestOf, verifyKeyRequest } from "./key-requests.ts";
-import { requireRegistrar, requireUnusedKey } from "./participants.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { requireRegistrar, requireUnusedKey } from "./checks.ts";
+import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
 
 /** The caller has stored this key durably. Only its public part identifies the request. */
 export const newKeyField = field.provided<AsyncSigner>("New key", (it) => it.publicKey);
@@ -23,7 +23,8 @@ export const rotateKey = task({
   name: "participant.rotate",
   title: "Replace your key",
   summary: "Replace your key with a new one",
-  details: "Keep the old key until you have rekeyed all your files. It can decrypt them until you re-encrypt them.",
+  details:
+    "Keep the old key until you have rekeyed all your files. It can decrypt them until you re-encrypt them.",
   examples: ["--as dana", "--as dana-recovery --key dana-new"],
   input: { signer: newKeyField },
   async execute(client, { signer }, run) {
@@ -31,15 +32,15 @@ export const rotateKey = task({
     const me = await client.me();
     if (equalBytes((await client.require(participants, me)).key, key)) return;
     await run.submitOnly(async () => {
-    await requireUnusedKey(client, key);
-    const title = `Replace the key of ${await participantName(client, me)}`;
-    await client.confirm({
-      title,
-      lines: [],
-      notes: ["The old key can no longer sign transactions, and all sessions end."],
+      await requireUnusedKey(client, key);
+      const title = `Replace the key of ${await participantName(client, me)}`;
+      await client.confirm({
+        title,
+        lines: [],
+        notes: ["The old key can no longer sign transactions, and all sessions end."],
+      });
+      return op("participant.rotate", { key, proof: await client.proofs.participantKey(signer, me) });
     });
-    return op("participant.rotate", { key, proof: await client.proofs.participantKey(signer, me) });
-  });
     client.warn(OLD_KEY_OPENS_FILES);
   },
   report: "Replaced your key.",
@@ -56,7 +57,10 @@ export const setRecoveryKey = task({
     run.submitOnly(async () => {
       const { publicKey: key } = signer;
       await requireUnusedKey(client, key);
-      return op("participant.setRecoveryKey", { key, proof: await client.proofs.recoveryKey(signer, await client.me()) });
+      return op("participant.setRecoveryKey", {
+        key,
+        proof: await client.proofs.recoveryKey(signer, await client.me()),
+      });
     }),
   async report({ client }) {
     const { pendingRecoveryKey } = await client.require(participants, await client.me());
@@ -81,36 +85,40 @@ export const recoverAccount = task({
   name: "participant.recover",
   title: "Recover an account",
   summary: "Give an account a new key, as a registrar",
-  details: "The key takes effect after a delay. If the participant objects, a second registrar must confirm the same request.",
+  details:
+    "The key takes effect after a delay. If the participant objects, a second registrar must confirm the same request.",
   examples: ["recovery.json --as registrar"],
   input: { request: keyRequestField("recovery", "Recovery request", "The file that the participant sent") },
   execute: (client, { request }, run) =>
     run.submitOnly(async () => {
       const { participant, key, proof } = request;
-    verifyKeyRequest(client, request);
-    await requireRegistrar(client, await client.me());
-    const { recovery } = await client.require(participants, participant);
-    const name = await participantName(client, participant);
-    if (recovery !== undefined && (!recovery.objected || recovery.second !== undefined))
-      throw new InputError(
-        `a recovery of ${name} is already in progress`,
-        "It completes by itself unless the participant objects.",
-        "WRONG_STATUS",
-      );
-    await client.confirm({
-      title: `Give the account of ${name} to a new key${recovery === undefined ? "" : ", despite an objection"}`,
-      lines: [{ label: "New key", value: bytesToHex(key) }],
-      notes: [
-        `Anyone can create such a request. Check with ${name} that this key is theirs.`,
-        OLD_KEY_OPENS_FILES,
-      ],
-    });
-    return recovery === undefined
-      ? op("participant.recover", { participant, key, proof })
-      : op("participant.recoverSecond", { participant, key });
-  }),
+      verifyKeyRequest(client, request);
+      await requireRegistrar(client, await client.me());
+      const { recovery } = await client.require(participants, participant);
+      const name = await participantName(client, participant);
+      if (recovery !== undefined && (!recovery.objected || recovery.second !== undefined))
+        throw new InputError(
+          `a recovery of ${name} is already in progress`,
+          "It completes by itself unless the participant objects.",
+          "WRONG_STATUS",
+        );
+      await client.confirm({
+        title: `Give the account of ${name} to a new key${recovery === undefined ? "" : ", despite an objection"}`,
+        lines: [{ label: "New key", value: bytesToHex(key) }],
+        notes: [
+          `Anyone can create such a request. Check with ${name} that this key is theirs.`,
+          OLD_KEY_OPENS_FILES,
+        ],
+      });
+      return recovery === undefined
+        ? op("participant.recover", { participant, key, proof })
+        : op("participant.recoverSecond", { participant, key });
+    }),
   async report({ client, input: { request } }) {
-    const [{ recovery }, participant] = [await client.require(participants, request.participant), idToText("acct", request.participant)];
+    const [{ recovery }, participant] = [
+      await client.require(participants, request.participant),
+      idToText("acct", request.participant),
+    ];
     return {
       message: `The recovery of ${await participantName(client, request.participant)} is in progress.`,
       fields: { participant, takesEffect: recovery && timeToText(recovery.due) },
@@ -129,18 +137,22 @@ export const objectToKeyChange = task({
   inbox: ["participant.object"],
   execute: (client, _, run) =>
     run.submitOnly(async () => {
-    const { recovery, pendingRecoveryKey } = await client.require(participants, await client.me());
-    if (recovery === undefined && pendingRecoveryKey === undefined)
-      throw new InputError(
-        "no recovery or new recovery key is pending",
-        "If your key was stolen, replace it.",
-        "WRONG_STATUS",
-        { fix: suggest("participant.rotate") },
-      );
-    return op("participant.object", { to: recovery === undefined ? "recoveryKey" : "recovery" });
-  }),
+      const { recovery, pendingRecoveryKey } = await client.require(participants, await client.me());
+      if (recovery === undefined && pendingRecoveryKey === undefined)
+        throw new InputError(
+          "no recovery or new recovery key is pending",
+          "If your key was stolen, replace it.",
+          "WRONG_STATUS",
+          { fix: suggest("participant.rotate") },
+        );
+      return op("participant.object", { to: recovery === undefined ? "recoveryKey" : "recovery" });
+    }),
   async report({ client }) {
     const participant = idToText("acct", await client.me());
-    return { message: "Recorded your objection.", fields: { participant }, next: [suggest("participant.show", participant)] };
+    return {
+      message: "Recorded your objection.",
+      fields: { participant },
+      next: [suggest("participant.show", participant)],
+    };
   },
 });

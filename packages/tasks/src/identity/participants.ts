@@ -1,8 +1,16 @@
 /** A registrar manages the roles and the standing of participants. */
+
 import { InputError, op, timeToText } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { hasRole, type Participant, participants, type Role, TRADING_ROLES } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { roleField } from "../fields/roles.ts";
+import { participantName, resolveParticipant } from "../records/names.ts";
+import { WorkflowClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
+import { viewerOf } from "../runtime/input.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { requireRegistrar, requireTradingRoles } from "./checks.ts";
 
 /** A participant other than the viewer, on whom the viewer can act as a registrar. */
 function managedParticipant(fits: (record: Participant, viewer: Viewer) => boolean) {
@@ -19,17 +27,31 @@ function managedParticipant(fits: (record: Participant, viewer: Viewer) => boole
     .positional();
 }
 
-const rolesField = roleField("Roles", `Any of ${[...TRADING_ROLES].join(", ")}. Other roles need a proposal`, TRADING_ROLES)
+const rolesField = roleField(
+  "Roles",
+  `Any of ${[...TRADING_ROLES].join(", ")}. Other roles need a proposal`,
+  TRADING_ROLES,
+)
   .list()
   .flag("role")
   .positional();
 
-async function confirmRoles(client: WorkflowClient, participant: Id<"acct">, roles: readonly Role[], verb: "grant" | "revoke") {
+async function confirmRoles(
+  client: WorkflowClient,
+  participant: Id<"acct">,
+  roles: readonly Role[],
+  verb: "grant" | "revoke",
+) {
   requireTradingRoles(roles, verb);
   await requireRegistrar(client, await client.me());
-  const [record, name] = [await client.require(participants, participant), await participantName(client, participant)];
+  const [record, name] = [
+    await client.require(participants, participant),
+    await participantName(client, participant),
+  ];
   const isGrant = verb === "grant";
-  const wrong = roles.find((role) => (isGrant ? hasRole(record, role, client.now()) : !record.roles.some((it) => it.role === role)));
+  const wrong = roles.find((role) =>
+    isGrant ? hasRole(record, role, client.now()) : !record.roles.some((it) => it.role === role),
+  );
   if (wrong !== undefined)
     throw new InputError(
       `${name} ${isGrant ? "already has" : "does not have"} the role ${wrong}`,
@@ -37,7 +59,10 @@ async function confirmRoles(client: WorkflowClient, participant: Id<"acct">, rol
       isGrant ? "DUPLICATE" : "ROLE_MISSING",
       { fix: suggest("participant.show", idToText("acct", participant)) },
     );
-  await client.confirm({ title: `Change the roles of ${name}`, lines: [{ label: isGrant ? "Grant" : "Revoke", value: roles.join(", ") }] });
+  await client.confirm({
+    title: `Change the roles of ${name}`,
+    lines: [{ label: isGrant ? "Grant" : "Revoke", value: roles.join(", ") }],
+  });
 }
 
 export const grantRoles = task({
@@ -48,7 +73,10 @@ export const grantRoles = task({
   input: {
     participant: managedParticipant((it) => it.status === "VERIFIED"),
     roles: rolesField,
-    validFor: field.duration("Valid for", "How long the roles last. By default they do not expire").optional().flag("expires"),
+    validFor: field
+      .duration("Valid for", "How long the roles last. By default they do not expire")
+      .optional()
+      .flag("expires"),
   },
   execute: (client, { participant, roles, validFor }, run) =>
     run.submitOnly(async () => {
@@ -67,13 +95,17 @@ export const revokeRoles = task({
   title: "Revoke roles",
   summary: "Revoke roles, as a registrar",
   examples: ["cy designer --as registrar"],
-  input: { participant: managedParticipant((it) => it.roles.some(({ role }) => TRADING_ROLES.has(role))), roles: rolesField },
+  input: {
+    participant: managedParticipant((it) => it.roles.some(({ role }) => TRADING_ROLES.has(role))),
+    roles: rolesField,
+  },
   execute: (client, { participant, roles }, run) =>
     run.submitOnly(async () => {
       await confirmRoles(client, participant, roles, "revoke");
       return roles.map((role) => op("participant.withdraw", { participant, role }));
     }),
-  report: async ({ client, input, shown }) => `Revoked from ${await participantName(client, input.participant)}: ${shown.roles}.`,
+  report: async ({ client, input, shown }) =>
+    `Revoked from ${await participantName(client, input.participant)}: ${shown.roles}.`,
 });
 
 /** I-5: only a participant's own registrar decides on its suspension. */
@@ -94,7 +126,9 @@ export const suspendParticipant = task({
   summary: "Suspend a participant that you registered",
   details: "The suspension lasts for the period in the parameter suspensionTerm.",
   examples: ["dana --as registrar"],
-  input: { participant: managedParticipant((it, { isMe }) => it.status === "VERIFIED" && isMe(it.registrar)) },
+  input: {
+    participant: managedParticipant((it, { isMe }) => it.status === "VERIFIED" && isMe(it.registrar)),
+  },
   execute: (client, { participant }, run) =>
     run.submitOnly(async () => {
       await requireOwnRegistrar(client, participant, "suspend");
@@ -117,7 +151,9 @@ export const reinstateParticipant = task({
   title: "Reinstate",
   summary: "End a suspension that you imposed",
   examples: ["dana --as registrar"],
-  input: { participant: managedParticipant((it, { isMe }) => it.status === "SUSPENDED" && isMe(it.registrar)) },
+  input: {
+    participant: managedParticipant((it, { isMe }) => it.status === "SUSPENDED" && isMe(it.registrar)),
+  },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       await requireOwnRegistrar(client, input.participant, "reinstate");
@@ -188,5 +224,8 @@ export const closeAccount = task({
       await client.confirm({ title, lines: [], notes: ["This cannot be undone."] });
       return op("participant.close", {});
     }),
-  report: async ({ client }) => ({ message: "Closed the account.", fields: { participant: idToText("acct", await client.me()) } }),
+  report: async ({ client }) => ({
+    message: "Closed the account.",
+    fields: { participant: idToText("acct", await client.me()) },
+  }),
 });

@@ -1,29 +1,16 @@
 /** N-233: an applicant requests admission, and a registrar approves it. */
 
-import { idToText } from "@touchmark/core";
 import type { AsyncSigner } from "@touchmark/client";
 import { InputError, op, shortId } from "@touchmark/client";
-import {
-  type Digest,
-  type Duration,
-  equalBytes,
-  type Id,
-  type Nanos,
-  portableHasher,
-  utf8ToBytes,
-} from "@touchmark/core";
-import {
-  hasRole,
-  keys,
-  nameKey,
-  participantNames,
-  participants,
-  type Role,
-  TRADING_ROLES,
-} from "@touchmark/state";
+import { type Digest, equalBytes, type Id, idToText, portableHasher, utf8ToBytes } from "@touchmark/core";
+import { hasRole, nameKey, participantNames, participants, TRADING_ROLES } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { roleField } from "../fields/roles.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type KeyRequestOf, verifyKeyRequest } from "./key-requests.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { requireRegistrar, requireTradingRoles, requireUnusedKey } from "./checks.ts";
+import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
 
 const NAME_BYTES_MAX = 64;
 const LEGAL_ID_BYTES_MAX = 128;
@@ -121,10 +108,22 @@ export const approveRegistration = task({
   examples: ["dana.json --role designer --as registrar"],
   input: {
     request: keyRequestField("registration", "Application", "The file that the applicant sent"),
-    roles: roleField("Roles to grant", `Any of ${[...TRADING_ROLES].join(", ")}. A customer needs no role`, TRADING_ROLES).list().optional().flag("role"),
-    legal: field.file("Legal document", "The applicant's legal document, if the request was made with one").optional(),
+    roles: roleField(
+      "Roles to grant",
+      `Any of ${[...TRADING_ROLES].join(", ")}. A customer needs no role`,
+      TRADING_ROLES,
+    )
+      .list()
+      .optional()
+      .flag("role"),
+    legal: field
+      .file("Legal document", "The applicant's legal document, if the request was made with one")
+      .optional(),
     allowsSameName: field
-      .flag("Allow the same name", "Approve even if another participant has this name. Neither can be found by name again")
+      .flag(
+        "Allow the same name",
+        "Approve even if another participant has this name. Neither can be found by name again",
+      )
       .flag("allow-same-name"),
   },
   async execute(client, input, run) {
@@ -215,4 +214,3 @@ export async function checkApproval(client: WorkflowClient, input: Approval): Pr
       "DUPLICATE",
     );
 }
-

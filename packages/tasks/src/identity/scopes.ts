@@ -1,15 +1,19 @@
 /** The scope (L-8) of a session or a delegation, from operation names and decimal limits. */
 
-import { parseMoney } from "@touchmark/client";
-import { fromBech32m, isRejection } from "@touchmark/core";
-import type { FieldContext, Values } from "../runtime/field.ts";
-import { InputError } from "@touchmark/client";
-import { type Amount, closestMatch, type Duration, durationToText } from "@touchmark/core";
+import { InputError, parseMoney } from "@touchmark/client";
+import { closestMatch, durationToText, fromBech32m, isRejection } from "@touchmark/core";
 import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { FieldContext, Values } from "../runtime/field.ts";
+import { splitAmount } from "../runtime/input.ts";
 
 const operationsField = field
-  .parsed<string>("Allowed operations", "An operation such as pay.transfer, or a noun such as job for all of its operations", { argument: "operation", parse: (it) => it })
+  .parsed<string>(
+    "Allowed operations",
+    "An operation such as pay.transfer, or a noun such as job for all of its operations",
+    { argument: "operation", parse: (it) => it },
+  )
   .list()
   .flag("allow");
 
@@ -23,7 +27,8 @@ async function parseLimit(text: string, { client }: FieldContext) {
 /** A scope can list records of any kind, so a name would not say where to look. */
 function parseAnyId(text: string): Uint8Array {
   const parsed = fromBech32m(text);
-  if (isRejection(parsed)) throw new InputError(`invalid id ${JSON.stringify(text)}`, "Use a full id, such as ordr1….");
+  if (isRejection(parsed))
+    throw new InputError(`invalid id ${JSON.stringify(text)}`, "Use a full id, such as ordr1….");
   return parsed.bytes;
 }
 
@@ -31,12 +36,19 @@ export function scopeFields(defaultPeriod: string) {
   return {
     operations: operationsField,
     limits: field
-      .parsed("Spending limits", "The total that may be spent in one currency, such as 50EUR. Other currencies cannot be spent", { argument: "amount", parse: parseLimit })
+      .parsed(
+        "Spending limits",
+        "The total that may be spent in one currency, such as 50EUR. Other currencies cannot be spent",
+        { argument: "amount", parse: parseLimit },
+      )
       .list()
       .optional()
       .flag("limit"),
     objects: field
-      .parsed("Only these records", "Allow the operations only on the record with this full id", { argument: "id", parse: parseAnyId })
+      .parsed("Only these records", "Allow the operations only on the record with this full id", {
+        argument: "id",
+        parse: parseAnyId,
+      })
       .list()
       .optional()
       .flag("only"),
@@ -95,7 +107,9 @@ export async function buildScope(
       `This network allows at most ${durationToText(max)}.`,
     );
   return {
-    ops: [...new Set(operations.flatMap((it) => it.split(",")).flatMap((it) => delegableOperations(it, via)))],
+    ops: [
+      ...new Set(operations.flatMap((it) => it.split(",")).flatMap((it) => delegableOperations(it, via))),
+    ],
     objects,
     limits: limits.map(({ currency, amount }) => ({ currency, left: amount })),
     until: client.after(validFor),

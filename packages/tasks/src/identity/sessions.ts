@@ -1,14 +1,13 @@
 /** Temporary keys that act within a scope (I-8). */
 
-import { timeToText } from "@touchmark/client";
-import { idToText } from "@touchmark/core";
-import type { AsyncSigner } from "@touchmark/client";
-import { InputError, op } from "@touchmark/client";
-import { durationToText, type Id, type Nanos } from "@touchmark/core";
+import { InputError, op, timeToText } from "@touchmark/client";
+import { durationToText, idToText } from "@touchmark/core";
 import { sessions } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
-import { requireUnusedKey } from "./participants.ts";
-import { buildScope, describeScope, type ScopeInput } from "./scopes.ts";
+import { field } from "../fields/field.ts";
+import { task } from "../runtime/task.ts";
+import { requireUnusedKey } from "./checks.ts";
+import { newKeyField } from "./participant-keys.ts";
+import { buildScope, describeScope, scopeFields } from "./scopes.ts";
 
 const SCOPE_FIELDS = scopeFields("1d");
 
@@ -28,19 +27,22 @@ export const createSession = task({
   async execute(client, { signer, mayRead, operations = [], ...input }, run) {
     const { publicKey: key } = signer;
     if (operations.length === 0 && !mayRead)
-      throw new InputError("the session would not be allowed to do anything", "Allow an operation, reading, or both.");
+      throw new InputError(
+        "the session would not be allowed to do anything",
+        "Allow an operation, reading, or both.",
+      );
     const receipt = await run.submitOnly(async () => {
-    await requireUnusedKey(client, key);
-    const scope = await buildScope(client, { ...input, operations }, "session");
-    const notes = mayRead ? ["The key can read everything that you can read."] : [];
-    const lines = await describeScope(client, scope, input.operationsText);
-    const title = `Grant a session for ${durationToText(input.validFor)}`;
-    await client.confirm({ title, lines, notes });
-    const proof = await client.proofs.sessionKey(signer, await client.me());
-    return op("session.grant", { key, ...scope, read: mayRead, proof });
-  });
-  const session = receipt.id("sess", "session.granted", "session");
-  return { session, until: (await client.require(sessions, session)).until };
+      await requireUnusedKey(client, key);
+      const scope = await buildScope(client, { ...input, operations }, "session");
+      const notes = mayRead ? ["The key can read everything that you can read."] : [];
+      const lines = await describeScope(client, scope, input.operationsText);
+      const title = `Grant a session for ${durationToText(input.validFor)}`;
+      await client.confirm({ title, lines, notes });
+      const proof = await client.proofs.sessionKey(signer, await client.me());
+      return op("session.grant", { key, ...scope, read: mayRead, proof });
+    });
+    const session = receipt.id("sess", "session.granted", "session");
+    return { session, until: (await client.require(sessions, session)).until };
   },
   report: ({ result }) => ({
     message: "Granted a session.",
@@ -55,7 +57,10 @@ export const revokeSession = task({
   examples: ["till --as cy"],
   input: {
     session: field
-      .record(sessions, { hint: "The session's id, or the name of its local key", where: (it, { isMe }) => isMe(it.grantor) && !it.revoked })
+      .record(sessions, {
+        hint: "The session's id, or the name of its local key",
+        where: (it, { isMe }) => isMe(it.grantor) && !it.revoked,
+      })
       .positional(),
   },
   execute: (_, input, run) => run.submitOnly(() => op("session.revoke", input)),

@@ -1,13 +1,19 @@
 /** The dialog in which an operator chooses a kind of proposal and fills in its fields. */
+
 import { PARAMETER_NAMES, parameterOf } from "@touchmark/client";
-import { type AnyTask, tasksIn } from "@touchmark/tasks";
+import { type AnyTask, type TaskReport, tasksIn } from "@touchmark/tasks";
 import * as governance from "@touchmark/tasks/governance";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { type TaskFields, useTaskFields } from "../tasks/task-fields.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Form, Select, TextField } from "../ui/forms/fields.tsx";
+import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 
 const KINDS = tasksIn(governance)
   .filter((it) => it.name.startsWith("governance.proposal.create."))
@@ -43,9 +49,9 @@ function ParameterFields({ fields }: { readonly fields: TaskFields }) {
         options={options}
         value={parameter}
         onChange={(it) => {
-fields.set("parameter", it);
-fields.set("value", "");
-}}
+          fields.set("parameter", it);
+          fields.set("value", "");
+        }}
       />
       <TextField
         label="New value"

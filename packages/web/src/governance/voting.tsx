@@ -1,8 +1,7 @@
-import { idToText } from "@touchmark/client";
-import { type Id } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/client";
 import { type Ballots, type MemberBallot, voteOnProposal } from "@touchmark/tasks/governance";
 import { ThumbsDown, ThumbsUp } from "lucide-preact";
-import { ActionButton } from "../account/action-controls.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 
@@ -29,7 +28,12 @@ interface VoteButtonProps {
 /** The ledger accepts a vote only from the participant key, so a session cannot sign it. */
 function VoteButton(props: VoteButtonProps) {
   const { proposal, approves, asMember } = props;
-  const fixed = { proposal: idToText("prop", proposal), approves: approves ? "yes" : "no", asMember: `${asMember}`, wait: "false" };
+  const fixed = {
+    proposal: idToText("prop", proposal),
+    approves: approves ? "yes" : "no",
+    asMember: `${asMember}`,
+    wait: "false",
+  };
   return (
     <TaskButton task={voteOnProposal} fixed={fixed} icon={approves ? ThumbsUp : ThumbsDown}>
       Vote {approves ? "in favour" : "against"}

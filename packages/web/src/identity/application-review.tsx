@@ -1,8 +1,6 @@
 /** A registrar checks an application and approves it. */
 
-import { Button } from "../ui/button.tsx";
-import { Form } from "../ui/forms/fields.tsx";
-import { bytesToHex, equalBytes, type Id, InputError } from "@touchmark/client";
+import { bytesToHex, equalBytes, type Id } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
 import {
   approveRegistration,
@@ -12,14 +10,15 @@ import {
 } from "@touchmark/tasks/identity";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
-import { ActionForm } from "../account/action-controls.tsx";
 import { findHolder } from "../account/connection.ts";
 import type { Application } from "../account/database.ts";
 import { storedKey } from "../account/stored-keys.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
-import { ButtonLink } from "../ui/button.tsx";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { Button, ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
+import { Form } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { requestOf } from "./application-link.ts";
@@ -37,11 +36,11 @@ interface Checked {
 
 async function check(client: WorkflowClient, application: Application): Promise<Checked> {
   const request = requestOf(application);
-    verifyKeyRequest(client, request);
-    const holder = await findHolder(client, request.key);
-    const isApproved = holder !== undefined && equalBytes(holder.record.legalDigest, request.legalDigest);
-    if (!isApproved) await checkApproval(client, { request, roles: [] });
-    return { request, approvedAs: isApproved ? holder.id : undefined };
+  verifyKeyRequest(client, request);
+  const holder = await findHolder(client, request.key);
+  const isApproved = holder !== undefined && equalBytes(holder.record.legalDigest, request.legalDigest);
+  if (!isApproved) await checkApproval(client, { request });
+  return { request, approvedAs: isApproved ? holder.id : undefined };
 }
 
 function Approved({ request, participant }: { readonly request: Request; readonly participant: Id<"acct"> }) {
@@ -93,8 +92,10 @@ function ApprovalForm({
         onChange={setRoles}
       />
       <div>
-<Button submit variant="primary">Approve</Button>
-</div>
+        <Button submit variant="primary">
+          Approve
+        </Button>
+      </div>
     </Form>
   );
 }

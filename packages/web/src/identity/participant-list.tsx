@@ -1,33 +1,31 @@
 import {
   equalBytes,
   type Id,
-  InputError,
   idToText,
   type Participant,
   participants,
   type Role,
   shortId,
-  TRADING_ROLES,
 } from "@touchmark/client";
-import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import { type WorkflowClient } from "@touchmark/tasks";
 import {
   grantRoles,
   reinstateParticipant,
+  revokeRoles,
   suspendParticipant,
   verifyParticipant,
-  revokeRoles,
 } from "@touchmark/tasks/identity";
 import { Search } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { countryName } from "./countries.ts";
-import { RoleBadges, RolesField, StatusBadge } from "./roles.tsx";
+import { RoleBadges, StatusBadge } from "./roles.tsx";
 
 interface Row {
   readonly id: Id<"acct">;
@@ -58,7 +56,11 @@ function rolesOf({ record }: Row): readonly Role[] {
   return record.roles.map((it) => it.role);
 }
 
-const STATUS_TASKS = { UNVERIFIED: verifyParticipant, VERIFIED: suspendParticipant, SUSPENDED: reinstateParticipant };
+const STATUS_TASKS = {
+  UNVERIFIED: verifyParticipant,
+  VERIFIED: suspendParticipant,
+  SUSPENDED: reinstateParticipant,
+};
 
 function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
   const { status, registrar } = row.record;

@@ -12,7 +12,7 @@ import { ShieldCheck } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
-import { ArbiterDraw } from "../records/arbiter-draw.tsx";
+import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe, useProven } from "../records/own-records.tsx";

@@ -1,9 +1,11 @@
 /** Renders the fields of a task. */
+
 import type { Control, ControlOption } from "@touchmark/tasks";
 import { type AnyField, type AnyTask, applies, type Entries, type Entry } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
-import { valueOfLoad } from "../network/use-load.ts";
+import { useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { fileInputOf } from "../records/file-input.ts";
 import { ParticipantField } from "../records/participant-field.tsx";
@@ -23,13 +25,22 @@ interface ControlProps {
 function hintOf({ kind: { control }, options: { hint, isList } }: AnyField): string {
   const notes = [
     hint,
-    isList && control.kind !== "file" && control.kind !== "choice" && control.kind !== "options" && "Write one on each line",
+    isList &&
+      control.kind !== "file" &&
+      control.kind !== "choice" &&
+      control.kind !== "options" &&
+      "Write one on each line",
     control.kind === "duration" && "For example 14d, 12h or 30m",
   ];
   return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");
 }
 
-function ChoiceList({ field, entries, onChange, options }: Omit<ControlProps, "currency"> & { readonly options: readonly ControlOption[] }) {
+function ChoiceList({
+  field,
+  entries,
+  onChange,
+  options,
+}: Omit<ControlProps, "currency"> & { readonly options: readonly ControlOption[] }) {
   const [id, values] = [useId(), options.map((it) => it.value)];
   return (
     <fieldset class="stack-tight" aria-describedby={id}>
@@ -48,7 +59,12 @@ function ChoiceList({ field, entries, onChange, options }: Omit<ControlProps, "c
   );
 }
 
-function OptionsControl({ field, entries, onChange, load }: ControlProps & Extract<Control, { kind: "options" }>) {
+function OptionsControl({
+  field,
+  entries,
+  onChange,
+  load,
+}: ControlProps & Extract<Control, { kind: "options" }>) {
   const client = useClient();
   const options = valueOfLoad(useLoad(async () => await load(client), [client, field])) ?? [];
   const { label, isRequired, isList } = field.options;
@@ -82,19 +98,40 @@ function FieldControl(props: ControlProps) {
   if (control.kind === "provided") return null;
   if (control.kind === "file") {
     const accept = control.accept === undefined ? {} : { accept: control.accept };
-    return <FileField {...shared} {...accept} multiple={!!isList} onChange={(it) => onChange(it.map(fileInputOf))} />;
+    return (
+      <FileField
+        {...shared}
+        {...accept}
+        multiple={!!isList}
+        onChange={(it) => onChange(it.map(fileInputOf))}
+      />
+    );
   }
   if (control.kind === "flag")
     return <Checkbox {...shared} value={value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />;
   if (control.kind === "choice")
-    return isList ? <ChoiceList {...props} options={control.choices.map((value) => ({ value, label: capitalize(value) }))} /> : select(control.choices, required ? "Choose one" : "Not set");
+    return isList ? (
+      <ChoiceList
+        {...props}
+        options={control.choices.map((value) => ({ value, label: capitalize(value) }))}
+      />
+    ) : (
+      select(control.choices, required ? "Choose one" : "Not set")
+    );
   if (control.kind === "options") return <OptionsControl {...props} {...control} />;
   if (control.kind === "currency") return codes.length > 1 ? select(codes, "Automatic") : null;
   if (isList || control.kind === "paragraph") return <TextArea {...text} />;
-  if (control.kind === "participant") return <ParticipantField {...text} {...(control.role && { withRole: control.role })} />;
+  if (control.kind === "participant")
+    return <ParticipantField {...text} {...(control.role && { withRole: control.role })} />;
   if (control.kind === "record") return <RecordField {...text} control={control} />;
   if (control.kind !== "money")
-    return <TextField {...text} example={defaultText} {...(control.kind === "number" && { inputMode: "numeric" })} />;
+    return (
+      <TextField
+        {...text}
+        example={defaultText}
+        {...(control.kind === "number" && { inputMode: "numeric" })}
+      />
+    );
   const unit = currency ?? (codes.length === 1 ? codes[0] : undefined) ?? "";
   return <TextField {...text} example={defaultText} inputMode="decimal" unit={unit} />;
 }
@@ -123,7 +160,10 @@ export function isShown(task: AnyTask, name: string, fixed: Entries): boolean {
 }
 
 /** Holds the entries of a task's form. */
-export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currency }: TaskFieldsOptions = {}): TaskFields {
+export function useTaskFields(
+  task: AnyTask,
+  { fixed = {}, initial = {}, currency }: TaskFieldsOptions = {},
+): TaskFields {
   const [entered, setEntered] = useState(initial);
   const all = { ...entered, ...fixed };
   const names = Object.keys(task.input).filter((it) => applies(task.input, it, all));
@@ -135,7 +175,15 @@ export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currenc
     shown.map((name) => {
       const field = task.input[name];
       if (field === undefined || !names.includes(name) || !isShown(task, name, fixed)) return null;
-      return <FieldControl key={name} field={field} entries={listOf(name)} currency={unit} onChange={(it) => set(name, it)} />;
+      return (
+        <FieldControl
+          key={name}
+          field={field}
+          entries={listOf(name)}
+          currency={unit}
+          onChange={(it) => set(name, it)}
+        />
+      );
     });
   const renderRest = (...except: readonly string[]) => {
     const rest = names.filter((it) => !except.includes(it) && isShown(task, it, fixed));

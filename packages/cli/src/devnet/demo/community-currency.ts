@@ -1,7 +1,8 @@
 /** A second currency, which the validators' operators license by vote. */
+
 import { Amount, balances, currencies, formatMoney, proposals } from "@touchmark/client";
 import { hashFile } from "@touchmark/tasks/files";
-import { openProposal, voteOnProposal, waitForProposal } from "@touchmark/tasks/governance";
+import { proposeCurrency, voteOnProposal, waitForProposal } from "@touchmark/tasks/governance";
 import { attestReserves, mintMoney } from "@touchmark/tasks/payments";
 import { type Actors, sampleFile } from "../actors.ts";
 import { mismatchError } from "./demo.ts";

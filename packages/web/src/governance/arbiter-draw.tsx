@@ -1,9 +1,9 @@
-import { idToText } from "@touchmark/client";
-import { type ArbitrationCase, equalBytes } from "@touchmark/client";
+import { toId } from "@touchmark/client";
+import { type ArbitrationCase, equalBytes, idToText } from "@touchmark/client";
 import { describeDraw, readDraw, rejectArbiter } from "@touchmark/tasks/governance";
 import { useClient, useMe } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 
 const CASE_ID_KINDS = { contest: "vers", challenge: "freq", core: "core", warranty: "wclm" } as const;
 
@@ -16,12 +16,13 @@ export function ArbiterDraw({ of }: { readonly of: ArbitrationCase }) {
   };
   const draw = valueOfLoad(useLoad(read, [client], { live: true }));
   if (draw === undefined) return null;
+  const kind = CASE_ID_KINDS[of.kind];
   const isRespondent = me !== undefined && equalBytes(me.id, draw.respondent);
   return (
     <div class="row">
       <span>{draw.text}</span>
       {isRespondent && draw.candidate !== undefined && !draw.isRejected && (
-        <TaskButton small task={rejectArbiter} fixed={{ case: idToText(CASE_ID_KINDS[of.kind], of.id) }} />
+        <TaskButton small task={rejectArbiter} fixed={{ case: idToText(kind, toId(kind, of.id)) }} />
       )}
     </div>
   );
