@@ -9,6 +9,7 @@ import {
   listProposals,
   PROPOSAL_HINT,
   parkedSubjects,
+  proposalDetails,
   waitForProposal,
 } from "@touchmark/tasks/governance";
 import { type Command } from "commander";

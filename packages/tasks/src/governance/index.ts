@@ -1,4 +1,4 @@
-export { activationHeight, activationOutlook } from "./activation.ts";
+export { activationHeight } from "./activation.ts";
 export * from "./arbitration.ts";
 export { listParameters, type ParameterRow, readParameter } from "./parameters.ts";
 export * from "./parked-timers.ts";

@@ -30,7 +30,12 @@ export const rotateKey = task({
   async execute(client, { signer }, run) {
     const { publicKey: key } = signer;
     const me = await client.me();
-    if (equalBytes((await client.require(participants, me)).key, key)) return;
+    if (equalBytes((await client.require(participants, me)).key, key)) {
+      // The proven key decides, so the caller can finish even if no node still knows the earlier transaction.
+      if (!(await run.hasEffects())) return;
+      client.reportResumed();
+      return client.warn(OLD_KEY_OPENS_FILES);
+    }
     await run.submitOnly(async () => {
       await requireUnusedKey(client, key);
       const title = `Replace the key of ${await participantName(client, me)}`;

@@ -359,6 +359,12 @@ export class WorkflowClient {
     this.options.onWarning?.(message);
   }
 
+  /** Tells the user once that an earlier, interrupted call has signed a step. */
+  reportResumed(): void {
+    if (!this.hasResumed) this.warn(RESUMED);
+    this.hasResumed = true;
+  }
+
   /** Stores a secret that outlives a run, such as a bid's salt, or returns the one that has this name. */
   keepSecret(name: string, make: () => Uint8Array | Promise<Uint8Array>): Promise<Uint8Array> {
     return getOrCreate(this.store.open(SECRETS), storageName([this.chainId, name]), make);
@@ -444,8 +450,7 @@ export class WorkflowClient {
     };
     const limits = { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const outcome = await submitOnce({ outbox, submitter }, { key, ops: [], fingerprint: key, sign }, limits);
-    if (outcome.isResent && !this.hasResumed) this.warn(RESUMED);
-    this.hasResumed ||= outcome.isResent;
+    if (outcome.isResent) this.reportResumed();
     if (outcome.code === "RESUMING" && retries < RESUMING_RETRIES_MAX && isSafeToSignAgain(outcome)) {
       this.progress({ message: "Waiting for the chain to extend its deadlines" });
       await this.sleep(RESUMING_RETRY_MS * 2 ** retries);
