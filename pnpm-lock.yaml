@@ -80,6 +80,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@touchmark/devnet':
+        specifier: workspace:*
+        version: link:../packages/devnet
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node
@@ -135,6 +138,9 @@ importers:
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/devnet':
+        specifier: workspace:*
+        version: link:../devnet
       '@touchmark/gateway':
         specifier: workspace:*
         version: link:../gateway
@@ -226,6 +232,21 @@ importers:
       vitest:
         specifier: 5.1.1
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/devnet:
+    dependencies:
+      '@touchmark/client':
+        specifier: workspace:*
+        version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
 
   packages/gateway:
     dependencies:
@@ -488,6 +509,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@touchmark/devnet':
+        specifier: workspace:*
+        version: link:../packages/devnet
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node

@@ -29,6 +29,7 @@ const PACKAGES = [
   "integrations",
   "gateway",
   "node",
+  "devnet",
   "cli",
 ] as const;
 type Package = (typeof PACKAGES)[number];

@@ -17,6 +17,7 @@ const ALL_ENTRIES = [
   "integrations",
   "gateway",
   "node",
+  "devnet",
   "cli",
   "web",
 ] as const;
@@ -38,7 +39,8 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["standards", ["client", "tasks"]],
   ["integrations", ["client", "client/native", "tasks", "standards"]],
   ["gateway", ["client", "client/native", "tasks", "standards"]],
-  ["cli", ["client", "client/native", "tasks", "standards", "integrations", "gateway"]],
+  ["devnet", ["client", "core", "state", "tasks", "client/native"]],
+  ["cli", ["devnet", "client", "client/native", "tasks", "standards", "integrations", "gateway"]],
   ["web", ["client", "tasks", "standards"]],
   // An example stands for a package outside this repository.
   ["examples", ["core", "consensus", "state"]],

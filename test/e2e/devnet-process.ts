@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { existingDevnet } from "@touchmark/cli";
+import { existingDevnet } from "@touchmark/devnet";
 import { claimPorts } from "../support/ports.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../scripts/touchmark.ts");

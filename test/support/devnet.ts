@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Actors, existingDevnet } from "@touchmark/cli";
+import { Actors, existingDevnet } from "@touchmark/devnet";
 import { inject, vi } from "vitest";
 import { type RunOptions, type RunResult, TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { claimPorts } from "./ports.ts";

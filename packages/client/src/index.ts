@@ -423,6 +423,7 @@ export {
 } from "./state-entries.ts";
 export * from "./statement.ts";
 export * from "./submission/failure.ts";
+export { RUN_REQUEST_KEY, type WorkflowStore } from "./submission/run-store.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";
 export * from "./taps/protocol.ts";

@@ -15,15 +15,8 @@ export * from "./runtime/ids.ts";
 export { applies, currencyOfRecord, type Entries, viewerOf } from "./runtime/input.ts";
 export { getIfReadable } from "./runtime/ledger-reads.ts";
 export * from "./runtime/receipt.ts";
-export {
-  type BuildStep,
-  isStepKey,
-  RUN_REQUEST_KEY,
-  type Run,
-  type StepOptions,
-  storageName,
-} from "./runtime/run.ts";
-export { memoryStore, type WorkflowStore } from "./runtime/store.ts";
+export { type BuildStep, isStepKey, type Run, type StepOptions, storageName } from "./runtime/run.ts";
+export { memoryStore } from "./runtime/store.ts";
 export * from "./runtime/summary.ts";
 export {
   type AnyTask,

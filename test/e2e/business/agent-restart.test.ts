@@ -1,5 +1,5 @@
-import { publishProduct } from "@touchmark/cli";
 import { Amount, idToText, rfqs } from "@touchmark/client";
+import { publishProduct } from "@touchmark/devnet";
 import { cancelRfq, placeOrder, receiveOrder } from "@touchmark/tasks/trade";
 import { expect, onTestFinished, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";

@@ -1,5 +1,5 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
-import { publishProduct } from "@touchmark/cli";
+
 import {
   Amount,
   Api,
@@ -15,6 +15,7 @@ import {
   subOrdersResponse,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { publishProduct } from "@touchmark/devnet";
 import { numberOfKey, rfqs } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";

@@ -4,7 +4,6 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Actors, equipMaker, giveMoney } from "@touchmark/cli";
 import {
   Amount,
   bytesSource,
@@ -22,6 +21,7 @@ import {
   SECOND,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";

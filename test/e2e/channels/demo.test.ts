@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Actors, CHANNEL_NAME, existingDevnet, nodeHome } from "@touchmark/cli";
 import { Api } from "@touchmark/client";
 import { Amount, bytesToHex, encode, Height, idToText, must, toId } from "@touchmark/core";
+import { Actors, CHANNEL_NAME, existingDevnet, nodeHome } from "@touchmark/devnet";
 import { disclosures, ENTITIES, files, isListed, orders } from "@touchmark/state";
 import { type WorkflowClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, expect, test } from "vitest";

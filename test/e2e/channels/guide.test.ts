@@ -1,10 +1,10 @@
 /** Runs the channel guide's blocks for setup, membership and recovery, in the order of one channel's life. */
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { giveMoney } from "@touchmark/cli";
 import { Api, op, trustGenesis } from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
+import { giveMoney } from "@touchmark/devnet";
 import { balances, channels } from "@touchmark/state";
 import { resolveParticipant, WorkflowClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Actors, nodeHome } from "@touchmark/cli";
 import { Amount, bytesToHex } from "@touchmark/core";
+import { type Actors, nodeHome } from "@touchmark/devnet";
 import { runNode } from "@touchmark/node";
 import {
   type Action,

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { EXIT, nodeHome } from "@touchmark/cli";
+import { EXIT } from "@touchmark/cli";
 import {
   Amount,
   balances,
@@ -17,6 +17,7 @@ import {
   signerOf,
 } from "@touchmark/client";
 import { ZERO_DIGEST } from "@touchmark/core";
+import { nodeHome } from "@touchmark/devnet";
 import { channelIdOf, channelJoinDigest } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { pidOfNode } from "../../support/node-pid.ts";

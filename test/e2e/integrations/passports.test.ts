@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Actors } from "@touchmark/cli";
 import { idToText, units } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import type { Actors } from "@touchmark/devnet";
 import { resolveUnit } from "@touchmark/tasks";
 import { openRecall } from "@touchmark/tasks/recalls";
 import { decodeJwt, jwtVerify } from "jose";

@@ -1,5 +1,5 @@
-import { makeStock, publishProduct } from "@touchmark/cli";
 import { idToText } from "@touchmark/client";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { test } from "vitest";
 import { openTab, visit } from "./support/browser.ts";
 import { button, press } from "./support/controls.ts";

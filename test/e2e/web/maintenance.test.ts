@@ -1,6 +1,6 @@
-import { makeStock, publishProduct } from "@touchmark/cli";
 import { bytesToHex, idToText, newKey, signerOf, toJson } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { signedReadingSchema, signReading } from "@touchmark/tasks/service";
 import { expect, test } from "vitest";
 import { actAs, goTo, openTab, visit } from "./support/browser.ts";

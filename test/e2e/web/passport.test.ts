@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
-import { makeStock, publishProduct } from "@touchmark/cli";
 import {
   bytesToHex,
   exportPassport,
@@ -13,6 +12,7 @@ import {
   storeKey,
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { checkSeal } from "@touchmark/tasks";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";

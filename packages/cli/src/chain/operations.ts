@@ -14,10 +14,10 @@ import {
   submitOnce,
   type Wait,
 } from "@touchmark/client";
+import { Journal } from "@touchmark/client/native";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
 import { fullId } from "../session/ids.ts";
-import { Journal } from "../session/journal.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";

@@ -6,9 +6,9 @@ import {
   type Outcome,
   readTransaction,
 } from "@touchmark/client";
+import { Journal } from "@touchmark/client/native";
 import { isStepKey } from "@touchmark/tasks";
 import type { Command } from "commander";
-import { Journal } from "../session/journal.ts";
 import { outcomeRow, settle } from "../session/outcomes.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";

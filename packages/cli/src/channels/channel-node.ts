@@ -11,17 +11,22 @@ import {
   type Signer,
   signerOf,
 } from "@touchmark/client";
-import { currentEncryptionKey, encryptionKeyPathOf, readEncryptionKeys } from "@touchmark/client/native";
+import {
+  currentEncryptionKey,
+  encryptionKeyPathOf,
+  readEncryptionKeys,
+  runNodeCommand,
+  writeDurably,
+} from "@touchmark/client/native";
 import {
   type ChannelAccess,
   type ChannelGenesis,
   type ChannelPeers,
   type ChannelRequestInput,
 } from "@touchmark/tasks/channels";
-import { runNodeCommand } from "../session/node-command.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson, writeDurably } from "../terminal/files.ts";
+import { readJson } from "../terminal/files.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { objectOf } from "../terminal/output.ts";
 

@@ -11,7 +11,7 @@ import {
   idToText,
   type Json,
 } from "@touchmark/client";
-import { readPublicKey } from "@touchmark/client/native";
+import { readPublicKey, writeDurably } from "@touchmark/client/native";
 import { participantName, storageName } from "@touchmark/tasks";
 import {
   type ChannelGenesis,
@@ -39,7 +39,7 @@ import { parseRole } from "../session/roles.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson, writeDurably } from "../terminal/files.ts";
+import { readJson } from "../terminal/files.ts";
 import { collect, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { objectOf } from "../terminal/output.ts";

@@ -14,6 +14,7 @@ import {
   toJson,
   verifyRightOfUse,
 } from "@touchmark/client";
+import { writeDurably } from "@touchmark/client/native";
 import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
 import {
   CLOSING_TEXTS,
@@ -29,7 +30,7 @@ import { defineCommand, type Invocation, onRead, withInvocation } from "../sessi
 import type { SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
-import { readJson, writeDurably } from "../terminal/files.ts";
+import { readJson } from "../terminal/files.ts";
 import { checkName, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { documentJson, printDocuments } from "../trade/order-show.ts";

@@ -1,30 +1,35 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type Id, idToText, shortId, systemTimer } from "@touchmark/client";
+import type { Demo } from "@touchmark/devnet";
+import {
+  ACCESS_MODES,
+  type Access,
+  Actors,
+  CURRENCY,
+  DEMOS,
+  type DemoOutput,
+  DevnetChannel,
+  DevnetService,
+  existingDevnet,
+  giveMoney,
+  NodeProcesses,
+  openDevnet,
+  openFollower,
+  runManufacturingDemo,
+  setUp,
+  withOperatorApis,
+} from "@touchmark/devnet";
 import { type Command, Option } from "commander";
+import { statementRows } from "../contracts/contract-output.ts";
 import { runNodeBinary } from "../node/node.ts";
+import { MAINTENANCE_COLUMNS, maintenanceRow } from "../service/service.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../session/session.ts";
 import { toCliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
-import { Actors } from "./actors.ts";
-import { DevnetChannel } from "./channel.ts";
-import { DEMOS } from "./demo/all.ts";
-import type { Demo } from "./demo/demo.ts";
-import { runManufacturingDemo } from "./demo/manufacturing.ts";
-import {
-  ACCESS_MODES,
-  type Access,
-  CURRENCY,
-  existingDevnet,
-  openDevnet,
-  openFollower,
-} from "./devnet-home.ts";
-import { giveMoney } from "./faucet.ts";
-import { NodeProcesses } from "./node-processes.ts";
-import { withOperatorApis } from "./operator-apis.ts";
-import { DevnetService } from "./service.ts";
-import { setUp } from "./setup.ts";
+import { Output } from "../terminal/output.ts";
+import { ThreadFormatter } from "../units/thread-formatter.ts";
 import { printWelcome, saveNetwork } from "./welcome.ts";
 
 const VALIDATORS_MAX = 31;
@@ -162,17 +167,19 @@ async function runDevnet(
     const selection = saveNetwork(session, devnet);
     if (!signal.aborted) await setUp(actors);
     if (!signal.aborted && channel.exists) await channel.start();
-    const unit = await runDemos({ actors, out, channel }, nodes, demo).catch((error: unknown) => {
-      // Users may have changed what the demo needs, and their network must still start.
-      const failure = exit === true || signal.aborted ? undefined : toCliError(error);
-      if (failure === undefined) throw error;
-      out.note(
-        "",
-        `The demo stopped: ${failure.message}.`,
-        `To start again from an empty ledger, delete ${directory}.`,
-      );
-      return undefined;
-    });
+    const unit = await runDemos({ actors, out: demoOutput(out), channel }, nodes, demo).catch(
+      (error: unknown) => {
+        // Users may have changed what the demo needs, and their network must still start.
+        const failure = exit === true || signal.aborted ? undefined : toCliError(error);
+        if (failure === undefined) throw error;
+        out.note(
+          "",
+          `The demo stopped: ${failure.message}.`,
+          `To start again from an empty ledger, delete ${directory}.`,
+        );
+        return undefined;
+      },
+    );
     printWelcome(session, devnet, { selection, unit });
     if (exit !== true) await watch(session, nodes, signal);
     failed.throwIfAborted();
@@ -188,6 +195,21 @@ async function runDevnet(
   }
   await stop();
   out.note("", STOPPED);
+}
+
+function demoOutput(out: Output): DemoOutput {
+  return {
+    note: (...lines) => out.note(...lines),
+    record: (row) => out.record(row),
+    list: (columns, rows, emptyMessage) => out.list(columns, rows, emptyMessage),
+    thread: async ({ api, options }, unit) =>
+      out.note(...(await new ThreadFormatter(api, options.trusted).lines(unit))),
+    maintenance: (items) => out.list(MAINTENANCE_COLUMNS, items.map(maintenanceRow), ""),
+    async statements(client, terms, statements) {
+      const rows = await statementRows(client, terms, statements);
+      out.list(Object.keys(rows[0] ?? {}), rows, "No statements.");
+    },
+  };
 }
 
 /** Returns the unit that the manufacturing demo made, if it ran. */

@@ -1,11 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Id, passportUrl } from "@touchmark/client";
+import { apiUrl, type Devnet, listedParticipants } from "@touchmark/devnet";
 import { Networks } from "../session/networks.ts";
 import type { Session } from "../session/session.ts";
 import { objectOf } from "../terminal/output.ts";
-import { apiUrl, type Devnet } from "./devnet-home.ts";
-import { listedParticipants } from "./participants.ts";
 
 const NETWORK = "devnet";
 

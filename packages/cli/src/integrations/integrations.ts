@@ -2,9 +2,9 @@
 
 import { once } from "node:events";
 import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client";
+import { Journal } from "@touchmark/client/native";
 import type { Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
-import { Journal } from "../session/journal.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";

@@ -16,12 +16,13 @@ import {
   timeFromText,
   toDigest,
 } from "@touchmark/client";
+import { writeDurably } from "@touchmark/client/native";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { type Command, Option } from "commander";
 import type { Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson, writeDurably } from "../terminal/files.ts";
+import { readJson } from "../terminal/files.ts";
 import { collect, requiredOption, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 

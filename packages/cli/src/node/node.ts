@@ -1,10 +1,11 @@
 import { spawn } from "node:child_process";
+import { nodeEnv, stopSignal } from "@touchmark/client/native";
 import type { Command } from "commander";
 import type { GlobalOptions, SessionOf } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { commandPath } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-import { type Io, nodeEnv, stopSignal } from "../terminal/io.ts";
+import { type Io } from "../terminal/io.ts";
 
 /**
  * Commands that are forwarded to the `touchmark-node` binary, which also supplies their help and exit

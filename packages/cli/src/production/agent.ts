@@ -1,11 +1,11 @@
 /** Runs a maker unattended. */
 
 import { Duration, HOUR, MILLISECOND, machines, type Signer, shortIdText } from "@touchmark/client";
+import { Journal } from "@touchmark/client/native";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
 import { type MachineKeys } from "@touchmark/tasks/production";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import { Journal } from "../session/journal.ts";
 import type { SessionOf } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";

@@ -1,11 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { closestMatch, type Json } from "@touchmark/client";
+import { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "@touchmark/client/native";
 import { usageError } from "../terminal/errors.ts";
-import { writeDurably } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject } from "../terminal/output.ts";
-import { DEVNET_FILE } from "./key-store.ts";
 
 /** A channel that this user has joined. */
 export interface SavedChannel {
@@ -13,19 +12,17 @@ export interface SavedChannel {
   readonly genesis: JsonObject;
 }
 
-const FILE = "channel.json";
-
 /** The saved channels. Each has a directory under `channels` in the home, which also holds its node's home. */
 export class Channels {
   private readonly root: string;
 
   constructor(home: string) {
-    this.root = join(home, "channels");
+    this.root = channelsDirectory(home);
   }
 
   get names(): readonly string[] {
     const entries = existsSync(this.root) ? readdirSync(this.root) : [];
-    return entries.filter((it) => existsSync(join(this.root, it, FILE))).sort();
+    return entries.filter((it) => existsSync(join(this.root, it, CHANNEL_FILE))).sort();
   }
 
   directoryOf(name: string): string {
@@ -45,7 +42,7 @@ export class Channels {
   }
 
   get(name: string): SavedChannel {
-    const path = join(this.directoryOf(name), FILE);
+    const path = join(this.directoryOf(name), CHANNEL_FILE);
     if (!existsSync(path)) {
       const suggestion = closestMatch(name, this.names);
       const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
@@ -60,7 +57,7 @@ export class Channels {
   }
 
   put(name: string, { nodes, genesis }: SavedChannel): void {
-    writeDurably(join(this.directoryOf(name), FILE), `${JSON.stringify({ nodes, genesis }, undefined, 2)}\n`);
+    saveChannel(this.directoryOf(name), nodes, genesis);
   }
 }
 

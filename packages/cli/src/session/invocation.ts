@@ -16,11 +16,11 @@ import {
   signerOf,
   TransactionError,
 } from "@touchmark/client";
-import { directorySpool, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
+import { directorySpool, Journal, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
 import {
-  type TaskReport,
   resolveParticipant,
   type Summary,
+  type TaskReport,
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/tasks";
@@ -30,7 +30,6 @@ import { checkName, commandPath, parseDuration, withExample } from "../terminal/
 import { group } from "../terminal/groups.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
-import { Journal } from "./journal.ts";
 import { refusalError } from "./refusals.ts";
 import { RENAMED } from "./renamed.ts";
 import type { Session, SessionOf } from "./session.ts";

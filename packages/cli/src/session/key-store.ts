@@ -4,20 +4,19 @@ import { bytesToHex, type EncryptionKeyPair, type SecretKey } from "@touchmark/c
 import {
   createDirectory,
   currentEncryptionKey,
+  DEVNET_FILE,
   encryptionKeyPathOf,
   KeyFileError,
   readEncryptionKeys,
   readKeyFile,
   readPublicKey,
+  writeDurably,
   writeKeyFile,
 } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { writeDurably } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";
 import type { Io } from "../terminal/io.ts";
 
-/** Marks a home as the directory of a devnet. */
-export const DEVNET_FILE = "devnet.json";
 const EXTENSION = ".json";
 const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";
 

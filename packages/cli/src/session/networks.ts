@@ -9,8 +9,8 @@ import {
   type Witnesses,
   witnesses as witnessesSchema,
 } from "@touchmark/client";
+import { writeDurably } from "@touchmark/client/native";
 import { usageError } from "../terminal/errors.ts";
-import { writeDurably } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject, objectOf } from "../terminal/output.ts";
 

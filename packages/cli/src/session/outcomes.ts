@@ -8,10 +8,10 @@ import {
   readTransaction,
   TransactionError,
 } from "@touchmark/client";
+import { Journal } from "@touchmark/client/native";
 import { StepReceipt } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";
-import { Journal } from "./journal.ts";
 import { refusalError } from "./refusals.ts";
 import type { Session } from "./session.ts";
 

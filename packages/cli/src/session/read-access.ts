@@ -10,8 +10,8 @@ import {
   type TokenNeed,
   type TokenResponse,
 } from "@touchmark/client";
+import { writeDurably } from "@touchmark/client/native";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { writeDurably } from "../terminal/files.ts";
 import type { Io } from "../terminal/io.ts";
 import type { KeyStore } from "./key-store.ts";
 

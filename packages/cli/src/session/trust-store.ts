@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { jsonTrustStore, type TrustStore } from "@touchmark/client";
-import { writeDurably } from "../terminal/files.ts";
+import { writeDurably } from "@touchmark/client/native";
 
 const READ_ONLY_CODES: readonly unknown[] = ["EACCES", "EROFS", "EPERM"];
 

@@ -1,5 +1,6 @@
 import { ApiError, ClientError, type ClientErrorCode, InputError } from "@touchmark/client";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
+import { DevnetError } from "@touchmark/devnet/errors";
 
 /** Exit codes. They are documented in docs/guide/cli.md. */
 export const EXIT = {
@@ -48,10 +49,6 @@ export class CliError extends Error {
 
 export function usageError(message: string, advice: string, cause?: unknown): CliError {
   return new CliError("USAGE", EXIT.usage, message, advice, cause);
-}
-
-export function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && "code" in error && error.code === code;
 }
 
 const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {
@@ -146,6 +143,8 @@ export function toCliError(error: unknown): CliError | undefined {
     const advice = API_ADVICE.get(error.code) ?? `See /v1/problems/${error.code} on the node for details.`;
     return new CliError(error.code, exitCodeFor(error), error.message, advice);
   }
+  if (error instanceof DevnetError)
+    return new CliError(error.code, EXIT.network, error.message, error.advice);
   if (error instanceof ModuleError) return new CliError(error.code, EXIT.usage, error.message, error.advice);
   if (error instanceof KeyFileError) {
     const isMissing = error.code === "KEY_FILE_MISSING";

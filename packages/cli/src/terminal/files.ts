@@ -1,20 +1,10 @@
 /** Reads input files and writes the CLI's own files durably. */
 
-import {
-  accessSync,
-  closeSync,
-  constants,
-  fsyncSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  writeFileSync,
-  writeSync,
-} from "node:fs";
-import { basename, dirname } from "node:path";
+import { accessSync, constants, readFileSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
 import type { FileInput, Json } from "@touchmark/client";
-import { createDirectory, pathSource } from "@touchmark/client/native";
-import { hasCode, usageError } from "./errors.ts";
+import { hasCode, pathSource } from "@touchmark/client/native";
+import { usageError } from "./errors.ts";
 import type { Io } from "./io.ts";
 
 const FILE_BYTES_MAX = 1_048_576;
@@ -53,30 +43,6 @@ export async function readJson(io: Pick<Io, "readInput">, file: string): Promise
     return json;
   } catch (cause) {
     throw usageError(`${file} is not valid JSON`, "Check that it is the right file.", cause);
-  }
-}
-
-/**
- * Atomically replaces a file, with mode 0600. After a crash, either the old or the new contents are present.
- */
-export function writeDurably(path: string, text: string): void {
-  const directory = dirname(path);
-  createDirectory(directory);
-  const temporary = `${path}.${process.pid}.new`;
-  const file = openSync(temporary, "w", 0o600);
-  try {
-    writeSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(temporary, path);
-  // Sync the directory to make the rename durable.
-  const handle = openSync(directory, "r");
-  try {
-    fsyncSync(handle);
-  } finally {
-    closeSync(handle);
   }
 }
 

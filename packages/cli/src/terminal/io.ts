@@ -1,16 +1,16 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
+import { type NodeHost } from "@touchmark/client/native";
 
 /**
  * A command's access to its environment. `process.ts` supplies the real process and tests supply fakes.
  */
-export interface Io {
+export interface Io extends NodeHost {
   /** No newline is appended. */
   out(text: string): void;
   /** Waits until all text passed to `out` is written. Resolves to the error if some of it was lost. */
   flush(): Promise<Error | undefined>;
   err(text: string): void;
-  readonly env: Readonly<Record<string, string | undefined>>;
   /** The operating system user's home directory. */
   readonly homeDirectory: string;
   /** Whether `out` is a terminal. */
@@ -21,10 +21,6 @@ export interface Io {
   promptHidden(question: string): Promise<string | undefined>;
   /** Asks a yes-or-no question. Resolves to undefined if there is no terminal. */
   confirm(question: string): Promise<boolean | undefined>;
-  /** The path of the `touchmark-node` script. The CLI runs it as a child process and never imports it. */
-  readonly nodeBinary: string;
-  /** Aborted on SIGINT or SIGTERM, with the signal's name as the reason, and when `out` fails. */
-  readonly interrupted: AbortSignal;
 }
 
 /**
@@ -98,30 +94,4 @@ export function confirm(
     lines.once("SIGINT", () => lines.close());
     lines.once("close", () => resolve(false));
   });
-}
-
-/** Variables that only the CLI reads. The node would reject them as unknown settings. */
-const CLI_VARIABLES: readonly string[] = [
-  "TOUCHMARK_API_KEY",
-  "TOUCHMARK_AS",
-  "TOUCHMARK_CHANNEL",
-  "TOUCHMARK_NODE",
-  "TOUCHMARK_NETWORK",
-];
-
-/**
- * Picks the signal that stops a child node: SIGINT if the CLI received SIGTERM, and SIGTERM otherwise. The
- * child may have received the CLI's signal too, and the same signal twice would kill it without a clean
- * shutdown.
- */
-export function stopSignal({ interrupted }: Pick<Io, "interrupted">): "SIGINT" | "SIGTERM" {
-  return interrupted.reason === "SIGTERM" ? "SIGINT" : "SIGTERM";
-}
-
-/** The environment for a child node. The node stops by itself if this process is killed. */
-export function nodeEnv(io: Pick<Io, "env">): Record<string, string> {
-  const entries = Object.entries(io.env).flatMap(([name, value]) =>
-    value === undefined || CLI_VARIABLES.includes(name) ? [] : [[name, value] as const],
-  );
-  return { ...Object.fromEntries(entries), STOP_WITH_PARENT_PID: `${process.pid}` };
 }

@@ -2,12 +2,13 @@
 
 import { writeFileSync } from "node:fs";
 import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/client";
+import { hasCode, writeDurably } from "@touchmark/client/native";
 import type { SoftwareTag, TagOptions, TagSettings } from "@touchmark/standards";
 import type { Command } from "commander";
 import { defineCommand } from "../session/invocation.ts";
 import type { Session, SessionOf } from "../session/session.ts";
-import { hasCode, usageError } from "../terminal/errors.ts";
-import { readJson, readText, writeDurably } from "../terminal/files.ts";
+import { usageError } from "../terminal/errors.ts";
+import { readJson, readText } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 

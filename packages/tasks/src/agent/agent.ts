@@ -3,13 +3,13 @@
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 
+import type { WorkflowStore } from "@touchmark/client";
 import { type InboxItem, InputError, readInbox } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { needsRekey, rekeyFile } from "../files/rekey.ts";
 import type { MachineKeys } from "../production/machines.ts";
 import { WorkflowClient, type WorkflowOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
-import type { WorkflowStore } from "../runtime/store.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";

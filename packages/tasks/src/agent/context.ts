@@ -1,9 +1,11 @@
 /** What the parts of an agent share. */
+
+import { type WorkflowStore } from "@touchmark/client";
 import { decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
 import type { MachineKeys } from "../production/machines.ts";
 import { WorkflowClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
-import { getOrCreate, type WorkflowStore } from "../runtime/store.ts";
+import { getOrCreate } from "../runtime/store.ts";
 import type { Commitments } from "./commitments.ts";
 import type { AgentPolicy } from "./policy.ts";
 

@@ -15,6 +15,7 @@ import {
   ProofBuilder,
   type Proven,
   type ReadOptions,
+  RUN_REQUEST_KEY,
   requireValidOps,
   type Spool,
   Submitter,
@@ -22,6 +23,7 @@ import {
   systemTimer,
   TransactionError,
   type TrustPoint,
+  type WorkflowStore,
   withSharedStore,
 } from "@touchmark/client";
 import {
@@ -56,15 +58,8 @@ import {
 } from "@touchmark/state";
 import { keyText } from "./ids.ts";
 import { StepReceipt } from "./receipt.ts";
-import {
-  type BuildStep,
-  RUN_REQUEST_KEY,
-  Run,
-  type StepOptions,
-  type StepRequest,
-  storageName,
-} from "./run.ts";
-import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
+import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import { getOrCreate, memoryStore } from "./store.ts";
 
 /** A key that is unlocked only if something must be signed. */
 export interface LockedKey {

@@ -27,9 +27,6 @@ const NAME_DIGITS = 32;
 const STEPS_KEY = "steps";
 const ONLY_STEP = "only";
 const STEP_PREFIX = "step-";
-/** The entry that binds a run's idempotency key to its request. */
-export const RUN_REQUEST_KEY = "request";
-
 function jsonOf(_: string, value: unknown): unknown {
   if (typeof value === "bigint") return `${value}`;
   return value instanceof Uint8Array ? bytesToHex(value) : value;

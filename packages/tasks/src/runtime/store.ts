@@ -1,15 +1,8 @@
 /** Durable storage for workflows. */
 
 import type { Outbox, OutboxEntry } from "@touchmark/client";
+import { type WorkflowStore } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";
-
-/** It holds secrets, so it must be private to the user. Names and keys are safe to use as file names. */
-export interface WorkflowStore {
-  /** The entries stored under one name. */
-  open(name: string): Outbox;
-  /** Deletes them. A store may delay this until the workflow's result has been shown to the user. */
-  remove(name: string): Promise<void>;
-}
 
 /** A store for callers that do not resume after a restart. */
 export function memoryStore(): WorkflowStore {

@@ -1,6 +1,5 @@
 /** Keeps signed steps and secrets, such as a sealed bid's salt, across reloads. */
-import { equalBytes } from "@touchmark/client";
-import { type WorkflowStore } from "@touchmark/tasks";
+import { equalBytes, type WorkflowStore } from "@touchmark/client";
 import { DURABLE, database, startingWith } from "./database.ts";
 
 export function workflowStore(owner: string): WorkflowStore {

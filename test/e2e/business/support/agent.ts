@@ -1,8 +1,8 @@
 /** Reads and waits that the agent's tests share. */
 import { setTimeout } from "node:timers/promises";
-import type { Actors } from "@touchmark/cli";
 import { balances, type Id, orders } from "@touchmark/client";
 import { Height } from "@touchmark/core";
+import type { Actors } from "@touchmark/devnet";
 import { type WorkflowClient } from "@touchmark/tasks";
 
 const POLL_MS = 300;

@@ -1,4 +1,4 @@
-import { DEMOS } from "@touchmark/cli";
+import { DEMOS } from "@touchmark/devnet";
 import type { RunResult } from "../../../../packages/cli/test/support/test-io.ts";
 import { stoppedDevnet } from "../../../support/devnet.ts";
 

@@ -2,17 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  Actors,
-  type Devnet,
-  DevnetChannel,
-  giveMoney,
-  type Io,
-  NodeProcesses,
-  openDevnet,
-  run,
-} from "@touchmark/cli";
+import { type Io, run } from "@touchmark/cli";
 import { Amount, type Id } from "@touchmark/core";
+import { Actors, type Devnet, DevnetChannel, giveMoney, NodeProcesses, openDevnet } from "@touchmark/devnet";
 import { claimPorts } from "../../../support/ports.ts";
 
 const NODE_BINARY = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");

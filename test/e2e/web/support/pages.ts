@@ -1,6 +1,5 @@
 /** Every page of the app, with the records of the demo. */
 import { randomUUID } from "node:crypto";
-import type { Actors } from "@touchmark/cli";
 import {
   Amount,
   advances,
@@ -14,6 +13,7 @@ import {
   rfqs,
 } from "@touchmark/client";
 import { equalBytes, type Id, must } from "@touchmark/core";
+import type { Actors } from "@touchmark/devnet";
 import {
   type Found,
   resolveVersion,
@@ -22,7 +22,7 @@ import {
   type WorkflowClient,
 } from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
-import { consentToChange, acceptAdvance, createAdvance } from "@touchmark/tasks/finance";
+import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
 import { registerLot } from "@touchmark/tasks/production";
 import { openRecall } from "@touchmark/tasks/recalls";

@@ -5,6 +5,7 @@ import {
   bytesSource,
   type FileInput,
   type Id,
+  InputError,
   newKey,
   type SecretKey,
   type Signer,
@@ -12,10 +13,9 @@ import {
   type TrustPoint,
   trustGenesis,
 } from "@touchmark/client";
-import { NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import { Journal, NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import { idFromText, isRejection } from "@touchmark/core";
 import { memoryStore, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
-import { Journal } from "../session/journal.ts";
-import { parseId } from "../terminal/flags.ts";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
 
 /** Runs public workflows as a devnet's participants, with verified submissions and without confirmation. */
@@ -36,7 +36,7 @@ export class Actors {
   }
 
   account(name: string): Id<"acct"> {
-    return parseId("acct", this.devnet.accounts[name] ?? name);
+    return accountId(this.devnet.accounts[name] ?? name);
   }
 
   /** The key with this name, which is created if necessary. */
@@ -81,4 +81,10 @@ export class Actors {
 
 export function sampleFile(name: string, text: string): FileInput {
   return { name, source: bytesSource(new TextEncoder().encode(text)) };
+}
+
+export function accountId(text: string): Id<"acct"> {
+  const id = idFromText("acct", text);
+  if (!isRejection(id)) return id;
+  throw new InputError(`invalid id ${JSON.stringify(text)}`, "Expected an id that starts with acct1.");
 }

@@ -1,5 +1,4 @@
 import { Amount, type Id } from "@touchmark/client";
-import { ThreadFormatter } from "../../units/thread-formatter.ts";
 import { giveMoney } from "../faucet.ts";
 import { assignDemoGtins } from "../gtins.ts";
 import { publishCatalogue } from "./catalogue.ts";
@@ -99,12 +98,10 @@ async function checkPayouts(demo: Demo, before: Balances): Promise<void> {
 
 /** Verifies a unit's digital thread with a light client that trusts only the genesis. */
 async function showThread(demo: Demo, unit: Id<"unit">): Promise<void> {
-  const { api } = await demo.actors.as("cy");
-  const lines = await new ThreadFormatter(api, demo.actors.trusted).lines(unit);
   demo.out.note(
     "",
     "The first hinge's authenticity and full history (its digital thread), checked against the genesis file:",
     "",
-    ...lines,
   );
+  await demo.out.thread(await demo.actors.as("cy"), unit);
 }

@@ -1,4 +1,5 @@
 /** The devnet's private channel. Its directory has the same layout as a devnet's. */
+
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import {
@@ -9,18 +10,14 @@ import {
   Duration,
   genesisParameter,
   type Id,
+  InputError,
   newKey,
   type Role,
   SINGLETON_KEY,
   signerOf,
 } from "@touchmark/client";
-import { readKeyFile } from "@touchmark/client/native";
+import { channelsDirectory, DEVNET_FILE, type NodeHost, readKeyFile } from "@touchmark/client/native";
 import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
-import { Channels } from "../session/channels.ts";
-import { DEVNET_FILE } from "../session/key-store.ts";
-import { usageError } from "../terminal/errors.ts";
-import type { Io } from "../terminal/io.ts";
-import { objectOf } from "../terminal/output.ts";
 import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";
 import {
@@ -55,7 +52,7 @@ interface DevnetChannelOptions {
 }
 
 export class DevnetChannel {
-  private readonly io: Io;
+  private readonly host: NodeHost;
   private readonly main: Actors;
   private readonly directory: string;
   private readonly members: readonly string[];
@@ -66,11 +63,11 @@ export class DevnetChannel {
   private nodes: NodeProcesses | undefined;
   private started: Promise<Actors> | undefined;
 
-  constructor(io: Io, main: Actors, { size, relays = true }: DevnetChannelOptions = {}) {
+  constructor(host: NodeHost, main: Actors, { size, relays = true }: DevnetChannelOptions = {}) {
     this.relays = relays;
-    this.io = io;
+    this.host = host;
     this.main = main;
-    this.directory = new Channels(main.devnet.directory).directoryOf(CHANNEL_NAME);
+    this.directory = join(channelsDirectory(main.devnet.directory), CHANNEL_NAME);
     this.members = Object.keys(MEMBERS).slice(0, size);
   }
 
@@ -110,19 +107,16 @@ export class DevnetChannel {
   }
 
   private async open(): Promise<Actors> {
-    const { io, main } = this;
+    const { host, main } = this;
     const devnet = this.exists ? existingDevnet(this.directory) : await this.create();
     const credentials = { signer: await main.signer("mia") };
-    const nodes = new NodeProcesses(io, devnet, { main: main.devnet, credentials });
+    const nodes = new NodeProcesses(host, devnet, { main: main.devnet, credentials });
     this.nodes = nodes;
     nodes.failed.addEventListener("abort", () => this.failure.abort(nodes.failed.reason));
     const signal = AbortSignal.any([main.signal, this.failed, this.stopping.signal]);
     await Promise.all([nodes.waitUntilHealthy(signal), this.register(devnet)]);
     const urls = devnet.keys.map((_, index) => apiUrl(devnet, index));
-    new Channels(main.devnet.directory).put(CHANNEL_NAME, {
-      nodes: urls,
-      genesis: objectOf(this.genesis().json),
-    });
+    saveChannel(this.directory, urls, this.genesis().json);
     const actors = new Actors(devnet, signal);
     if (this.relays)
       this.relaying = relay(new Actors(main.devnet, signal), actors, this.id).catch((error: unknown) => {
@@ -133,8 +127,11 @@ export class DevnetChannel {
 
   private async create(): Promise<Devnet> {
     const { main, members, directory } = this;
-    if (new Channels(main.devnet.directory).names.includes(CHANNEL_NAME))
-      throw usageError(`the devnet already has another channel named ${CHANNEL_NAME}`, "Use a new --home.");
+    if (existsSync(join(this.directory, CHANNEL_FILE)))
+      throw new InputError(
+        `the devnet already has another channel named ${CHANNEL_NAME}`,
+        "Use a new --home.",
+      );
     const client = await main.as("mia");
     const chain = await client.get(chainSpace, SINGLETON_KEY);
     if (chain === undefined) throw client.light.unproven("the state has no chain record");
@@ -154,7 +151,7 @@ export class DevnetChannel {
       operators: members,
     } as const;
     const fund = { name: "fund", roles: [], secret: newKey() };
-    return await createChain(this.io, { ...plan, people: [...people, fund] }, (signerNamed) => ({
+    return await createChain(this.host, { ...plan, people: [...people, fund] }, (signerNamed) => ({
       name: CHANNEL_NAME,
       currencies: [],
       arbiters: members.map(signerNamed),
@@ -205,7 +202,7 @@ export class DevnetChannel {
   private genesis(): ChannelGenesis {
     const genesis = channelGenesisOf(JSON.parse(readFileSync(join(this.directory, "genesis.json"), "utf8")));
     if (genesis !== undefined) return genesis;
-    throw usageError(
+    throw new InputError(
       `the genesis in ${this.directory} is corrupt`,
       "Delete the devnet, or use a new --home.",
     );

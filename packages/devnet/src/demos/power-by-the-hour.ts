@@ -38,7 +38,6 @@ import {
   signReading,
   submitReading,
 } from "@touchmark/tasks/service";
-import { statementRows } from "../../contracts/contract-output.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
 import { type Demo, expectRefusal, formatCents, mismatchError } from "./demo.ts";
@@ -233,8 +232,7 @@ export async function runPowerByTheHourDemo(demo: Demo): Promise<void> {
 
   const closed = await provider.require(contracts, contract);
   const statements = await readContractStatements(provider, contract, closed);
-  const rows = await statementRows(provider, closed.terms, statements);
-  out.list(Object.keys(rows[0] ?? {}), rows, "No statements.");
+  await out.statements(provider, closed.terms, statements);
   const total = expectedTotal(start, statements);
   const gains = (await readWorth(lease)).map((it, at) => it - (before[at] ?? 0));
   if (gains.join() !== [total, -total].join())

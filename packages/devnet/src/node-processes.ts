@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Api, type Credentials, MILLISECOND, type StatusResponse } from "@touchmark/client";
-import { CliError, EXIT } from "../terminal/errors.ts";
-import { type Io, stopSignal } from "../terminal/io.ts";
+import { type NodeHost, stopSignal } from "@touchmark/client/native";
 import { apiUrl, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
+import { DevnetError } from "./errors.ts";
 
 /** Long, because startup is slow on a busy host. A crash is reported without waiting for this timeout. */
 const STARTUP_TIMEOUT_MS = 300_000;
@@ -42,16 +42,16 @@ export class NodeProcesses {
   readonly apis: readonly Api[];
   private readonly running: readonly NodeProcess[];
   private readonly devnet: Devnet;
-  private readonly io: Io;
+  private readonly host: NodeHost;
   private readonly serviceUrl: string;
   private readonly failure = new AbortController();
   private stopping = false;
   private hasBeenHealthy = false;
 
-  constructor(io: Io, devnet: Devnet, channel?: ChannelNodes) {
+  constructor(host: NodeHost, devnet: Devnet, channel?: ChannelNodes) {
     this.serviceUrl = serviceUrl(channel?.main ?? devnet);
     this.devnet = devnet;
-    this.io = io;
+    this.host = host;
     const indexes = Array.from({ length: devnet.validators }, (_, at) => at);
     this.apis = indexes.map(
       (at) =>
@@ -60,7 +60,7 @@ export class NodeProcesses {
     this.running = indexes.map((at) => this.start(at));
   }
 
-  /** Aborted with a CliError if a node exits unexpectedly. */
+  /** Aborted with a DevnetError if a node exits unexpectedly. */
   get failed(): AbortSignal {
     return this.failure.signal;
   }
@@ -68,11 +68,11 @@ export class NodeProcesses {
   private start(at: number): NodeProcess {
     const log = join(this.devnet.directory, "logs", `node-${at}.log`);
     const logFile = openSync(log, "a", 0o600);
-    const args = [this.io.nodeBinary, "start", "--home", nodeHome(this.devnet, at)];
+    const args = [this.host.nodeBinary, "start", "--home", nodeHome(this.devnet, at)];
     args.push("--web-devnet-service", this.serviceUrl);
     const child = spawn(process.execPath, args, {
       stdio: ["ignore", logFile, logFile],
-      env: devnetEnv(this.io, this.devnet.directory),
+      env: devnetEnv(this.host, this.devnet.directory),
     });
     closeSync(logFile);
     const exited = new Promise<number | undefined>((resolve) => {
@@ -85,12 +85,11 @@ export class NodeProcesses {
     return { at, child, log, exited };
   }
 
-  private exitError(at: number, log: string, code: number | undefined): CliError {
+  private exitError(at: number, log: string, code: number | undefined): DevnetError {
     const tail = readFileSync(log, "utf8").split("\n").slice(-LOG_TAIL_LINES);
     const reason = tail.filter((it) => !ROUTINE_LINE.test(it)).join(" ") || "it logged no error";
-    return new CliError(
+    return new DevnetError(
       "NODE_EXITED",
-      EXIT.network,
       `node ${at} exited unexpectedly (${code ?? "killed by a signal"}): ${reason}`,
       `See its log: ${log}`,
     );
@@ -105,7 +104,7 @@ export class NodeProcesses {
       const halted = all.find((it) => it?.halted !== undefined)?.halted;
       if (halted !== undefined) {
         const advice = `Use the same --protocol as at the first start, or delete ${this.devnet.directory}.`;
-        throw new CliError("NODE_HALTED", EXIT.network, `a node has halted: ${halted}`, advice);
+        throw new DevnetError("NODE_HALTED", `a node has halted: ${halted}`, advice);
       }
       const isHealthy = (it: StatusResponse | undefined) =>
         it?.chainId === this.devnet.chainId && it.peers >= this.devnet.validators - 1 && !isStale(it);
@@ -118,7 +117,7 @@ export class NodeProcesses {
     this.failed.throwIfAborted();
     if (!timeout.aborted) return;
     const advice = `See the logs in ${join(this.devnet.directory, "logs")}.`;
-    throw new CliError("DEVNET_SLOW", EXIT.network, "the network did not start within five minutes", advice);
+    throw new DevnetError("DEVNET_SLOW", "the network did not start within five minutes", advice);
   }
 
   /** Each node's status, or undefined if it does not respond. */
@@ -131,7 +130,7 @@ export class NodeProcesses {
     this.stopping = true;
     const codes = await Promise.all(
       this.running.map(async ({ child, exited }) => {
-        child.kill(stopSignal(this.io));
+        child.kill(stopSignal(this.host));
         const timer = setTimeout(() => child.kill("SIGKILL"), STOP_TIMEOUT_MS);
         const code = await exited;
         clearTimeout(timer);
@@ -143,6 +142,6 @@ export class NodeProcesses {
     if (unclean < 0 || this.failed.aborted || !this.hasBeenHealthy) return;
     const log = this.running[unclean]?.log ?? "";
     const message = `node ${unclean} did not stop cleanly (${codes[unclean] ?? "killed by a signal"})`;
-    throw new CliError("NODE_UNCLEAN", EXIT.network, message, `See its log: ${log}`);
+    throw new DevnetError("NODE_UNCLEAN", message, `See its log: ${log}`);
   }
 }

@@ -2,6 +2,7 @@
  * The payments demo. It sends concurrent payments through all nodes, then checks that every node has the
  * same order, state root and balances.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   Amount,
@@ -15,11 +16,10 @@ import {
   toJson,
 } from "@touchmark/client";
 import { transferMoney } from "@touchmark/tasks/payments";
-import { CliError, EXIT } from "../../terminal/errors.ts";
-import type { Row } from "../../terminal/output.ts";
 import { CURRENCY, type Devnet, metricsUrl } from "../devnet-home.ts";
+import { DevnetError } from "../errors.ts";
 import { giveMoney } from "../faucet.ts";
-import { balanceOf, type Demo, formatCents, mismatchError } from "./demo.ts";
+import { balanceOf, type Demo, formatCents, mismatchError, type Row } from "./demo.ts";
 
 const PAYERS = ["alice", "bob", "carol", "dave"];
 const ROUNDS = 3;
@@ -121,7 +121,7 @@ async function waitForExecution(api: Api, txid: Txid, signal: AbortSignal) {
     await sleep(POLL_INTERVAL_MS);
   }
   const message = `${api.url} did not execute transaction ${bytesToHex(txid)} in time`;
-  throw new CliError("DEMO_TIMEOUT", EXIT.network, message, "See that node's log.", cause);
+  throw new DevnetError("DEMO_TIMEOUT", message, "See that node's log.", cause);
 }
 
 async function compareNodes(demo: Demo, height: Height): Promise<void> {

@@ -29,7 +29,6 @@ import {
   submitReading,
 } from "@touchmark/tasks/service";
 import { changeUnit, installUnit } from "@touchmark/tasks/units";
-import { MAINTENANCE_COLUMNS, maintenanceRow } from "../../service/service.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 
@@ -119,7 +118,7 @@ async function showDue({ demo, owner, engines }: Fleet, expected: readonly strin
   const found = await Promise.all(engines.map(({ unit }) => readMaintenance(owner.api, { unit })));
   const items = found.flatMap((it) => it.items);
   demo.out.note("");
-  demo.out.list(MAINTENANCE_COLUMNS, items.map(maintenanceRow), "");
+  demo.out.maintenance(items);
   demo.out.note("");
   const actual = items.map((it) => `${it.limit} ${it.status}`).join(", ");
   if (actual !== expected.join(", "))

@@ -1,9 +1,10 @@
 /** Gives a new devnet's participants their money, machines, material and seals. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount } from "@touchmark/client";
+import { writeDurably } from "@touchmark/client/native";
 import { issueSeals } from "@touchmark/tasks/units";
-import { writeDurably } from "../terminal/files.ts";
 import type { Actors } from "./actors.ts";
 import {
   addGauge,

@@ -2,9 +2,8 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Api } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
-import { CliError, EXIT } from "../terminal/errors.ts";
-import { objectOf } from "../terminal/output.ts";
 import { apiUrl, type Devnet, nodeHome } from "./devnet-home.ts";
+import { DevnetError } from "./errors.ts";
 
 const SOCKET_RETRY_MS = 100;
 const SOCKET_RETRIES_MAX = 100;
@@ -28,11 +27,11 @@ export async function withOperatorApis<T>(
       await sleep(SOCKET_RETRY_MS);
       response = await send(index, "apiKeyIssue");
     }
-    const { apiKey } = objectOf(objectOf(response)["result"]);
+    const apiKey: unknown = Object(response).result?.apiKey;
     if (typeof apiKey === "string") return new Api({ url: apiUrl(devnet, index), credentials: { apiKey } });
     const advice =
       "See the node's log. If its admin socket is unavailable, choose a shorter path with --home.";
-    throw new CliError("DEMO_FAILED", EXIT.network, `node ${index} did not issue an API key`, advice);
+    throw new DevnetError("DEMO_FAILED", `node ${index} did not issue an API key`, advice);
   };
   try {
     return await use(await Promise.all(anonymous.map((_, index) => connect(index))));

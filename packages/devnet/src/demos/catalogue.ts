@@ -1,10 +1,11 @@
 /** Fills a devnet's catalogue with designs and makers' offers, once in its life. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, DAY, Duration, type Id, parseMaterial, parseTolerances } from "@touchmark/client";
+import { writeDurably } from "@touchmark/client/native";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { publishOffer } from "@touchmark/tasks/trade";
-import { writeDurably } from "../../terminal/files.ts";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";

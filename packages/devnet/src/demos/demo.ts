@@ -1,15 +1,33 @@
-import { type Api, formatMoney, TransactionError } from "@touchmark/client";
-import { CliError, EXIT } from "../../terminal/errors.ts";
-import type { Output } from "../../terminal/output.ts";
+import { type Api, formatMoney, type MaintenanceItem, TransactionError } from "@touchmark/client";
+import { type Id } from "@touchmark/core";
+import { type ContractTerms } from "@touchmark/state";
+import { WorkflowClient } from "@touchmark/tasks";
+import { readContractStatements } from "@touchmark/tasks/contracts";
 import type { Actors } from "../actors.ts";
 import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
+import { DevnetError } from "../errors.ts";
+
+export type Row = Readonly<Record<string, unknown>>;
+
+/** Where a demo prints. Records appear as the commands that show them would print them. */
+export interface DemoOutput {
+  note(...lines: readonly string[]): void;
+  record(row: Row): void;
+  list(columns: readonly string[], rows: readonly Row[], emptyMessage: string): void;
+  /** Verifies a unit's digital thread, and prints it. */
+  thread(client: WorkflowClient, unit: Id<"unit">): Promise<void>;
+  maintenance(items: readonly MaintenanceItem[]): void;
+  statements(client: WorkflowClient, terms: ContractTerms, statements: Statements): Promise<void>;
+}
+
+type Statements = Awaited<ReturnType<typeof readContractStatements>>;
 
 export interface Demo {
   readonly actors: Actors;
   /** One for each node. They can read every record, and are used only for the demo's reports. */
   readonly apis: readonly Api[];
-  readonly out: Output;
+  readonly out: DemoOutput;
   readonly channel: DevnetChannel;
 }
 
@@ -19,10 +37,9 @@ export async function balanceOf({ actors, apis: [api] }: Demo, name: string): Pr
   return balances?.items.find((it) => it.currency === CURRENCY)?.balance.free ?? 0;
 }
 
-export function mismatchError(message: string): CliError {
-  return new CliError(
+export function mismatchError(message: string): DevnetError {
+  return new DevnetError(
     "DEMO_MISMATCH",
-    EXIT.network,
     message,
     "This is a bug. Please report it, and keep the devnet's directory.",
   );

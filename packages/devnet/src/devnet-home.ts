@@ -5,6 +5,7 @@ import {
   bytesToHex,
   type GenesisPlan,
   genesisParameter,
+  InputError,
   idToText,
   ledgerSecretToText,
   Nanos,
@@ -19,13 +20,14 @@ import {
 import {
   addEncryptionKey,
   createDirectory,
+  DEVNET_FILE,
   encryptionKeyPathOf,
+  type NodeHost,
+  nodeEnv,
+  runNodeCommand,
   writeKeyFile,
 } from "@touchmark/client/native";
-import { DEVNET_FILE } from "../session/key-store.ts";
-import { runNodeCommand } from "../session/node-command.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { type Io, nodeEnv } from "../terminal/io.ts";
+import { DevnetError } from "./errors.ts";
 import { PARTICIPANTS } from "./participants.ts";
 
 /** The values of a node's `api.access` setting. */
@@ -114,8 +116,8 @@ export function nodeHome({ directory }: Pick<Devnet, "directory">, index: NodeIn
 }
 
 /** Nodes share a compile cache, which halves their startup time. */
-export function devnetEnv(io: Pick<Io, "env">, directory: string): Record<string, string> {
-  return { NODE_COMPILE_CACHE: join(directory, "compiled"), ...nodeEnv(io) };
+export function devnetEnv(host: Pick<NodeHost, "env">, directory: string): Record<string, string> {
+  return { NODE_COMPILE_CACHE: join(directory, "compiled"), ...nodeEnv(host) };
 }
 
 export function apiUrl({ portBase }: Pick<Devnet, "portBase">, index: number): string {
@@ -137,21 +139,21 @@ export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number
 }
 
 /** Opens the devnet in a directory, creating it if necessary. */
-export async function openDevnet(io: Io, plan: DevnetPlan): Promise<Devnet> {
+export async function openDevnet(host: NodeHost, plan: DevnetPlan): Promise<Devnet> {
   if (existsSync(join(plan.directory, DEVNET_FILE))) return loadDevnet(plan);
   if (existsSync(plan.directory) && existsSync(join(plan.directory, "nodes.new"))) {
-    throw usageError(
+    throw new InputError(
       `${plan.directory} contains a partly created devnet`,
       "Delete the directory, or choose another with --home.",
     );
   }
-  return await createDevnet(io, plan);
+  return await createDevnet(host, plan);
 }
 
 function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
   const found: unknown = JSON.parse(readFileSync(join(directory, DEVNET_FILE), "utf8"));
   if (!isDevnet(found))
-    throw usageError(
+    throw new InputError(
       `${join(directory, DEVNET_FILE)} is corrupt`,
       "Delete the directory, or choose another with --home.",
     );
@@ -159,13 +161,13 @@ function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): De
     requested !== undefined && requested !== actual;
   if (conflicts(validators, found.validators) || conflicts(portBase, found.portBase)) {
     const summary = `${found.validators} validators and port base ${found.portBase}`;
-    throw usageError(
+    throw new InputError(
       `the devnet in ${directory} already has ${summary}`,
       "Omit --validators and --port-base, or choose another directory with --home.",
     );
   }
   if (access !== undefined && access !== found.access)
-    throw usageError(
+    throw new InputError(
       `the devnet in ${directory} already has ${found.access} access`,
       "Omit --access, or choose another directory with --home.",
     );
@@ -178,14 +180,14 @@ function isDevnet(value: unknown): value is Devnet {
   return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
 }
 
-async function createDevnet(io: Io, { directory, ...plan }: DevnetPlan) {
+async function createDevnet(host: NodeHost, { directory, ...plan }: DevnetPlan) {
   const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" } = plan;
   const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
   const people = [
     ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() })),
     ...operators.map((name) => ({ name, roles: [], secret: newKey() })),
   ];
-  return await createChain(io, { directory, portBase, access, people, operators }, (signerNamed) => ({
+  return await createChain(host, { directory, portBase, access, people, operators }, (signerNamed) => ({
     name: "devnet",
     currencies: [
       {
@@ -215,7 +217,7 @@ type GenesisTerms = Omit<GenesisPlan, "secret" | "time" | "participants" | "vali
 
 /** Creates the keys, the genesis and the node homes of a devnet or of its channel. */
 export async function createChain(
-  io: Io,
+  host: NodeHost,
   { directory, portBase, access, people, operators }: ChainPlan,
   termsOf: (signerNamed: (name: string) => Signer) => GenesisTerms,
 ): Promise<Devnet> {
@@ -257,7 +259,7 @@ export async function createChain(
   await writePlain(join(directory, "validators", FOLLOWER), follower);
   const followerKey = bytesToHex(signerOf(follower).publicKey);
   const network = { directory, portBase, access, keys, followerKey };
-  for (const index of nodes.keys()) initNode(io, network, index, portBase + PORT_STRIDE * index);
+  for (const index of nodes.keys()) initNode(host, network, index, portBase + PORT_STRIDE * index);
 
   const accounts = Object.fromEntries(
     all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
@@ -281,23 +283,23 @@ function writePlain(path: string, secret: SecretKey): Promise<void> {
 /** The devnet in a directory, which must exist. */
 export function existingDevnet(directory: string): Devnet {
   if (!existsSync(join(directory, DEVNET_FILE)))
-    throw usageError(`there is no devnet in ${directory}`, "Start one with `touchmark devnet`.");
+    throw new InputError(`there is no devnet in ${directory}`, "Start one with `touchmark devnet`.");
   return loadDevnet({ directory, validators: undefined, portBase: undefined, access: undefined });
 }
 
 /** Returns the follower's home, and creates it on first use. By default, its ports follow the validators' ports. */
-export function openFollower(io: Io, devnet: Devnet, portBase: number | undefined): string {
+export function openFollower(host: NodeHost, devnet: Devnet, portBase: number | undefined): string {
   const home = nodeHome(devnet, FOLLOWER);
   if (!existsSync(home))
-    initNode(io, devnet, FOLLOWER, portBase ?? devnet.portBase + PORT_STRIDE * devnet.validators);
+    initNode(host, devnet, FOLLOWER, portBase ?? devnet.portBase + PORT_STRIDE * devnet.validators);
   else if (portBase !== undefined)
-    throw usageError("the follower already has its ports", `Omit --port-base, or delete ${home}.`);
+    throw new InputError("the follower already has its ports", `Omit --port-base, or delete ${home}.`);
   return home;
 }
 
 type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys" | "followerKey">;
 
-function initNode(io: Io, network: NodeNetwork, index: NodeIndex, ownPortBase: number): void {
+function initNode(host: NodeHost, network: NodeNetwork, index: NodeIndex, ownPortBase: number): void {
   const { directory, portBase, access, keys, followerKey } = network;
   const peers = keys.flatMap((key, i) => {
     const port = portBase + PORT_STRIDE * i + 1;
@@ -315,11 +317,10 @@ function initNode(io: Io, network: NodeNetwork, index: NodeIndex, ownPortBase: n
     ...(access === "public" ? ["--p2p-max-followers", `${FOLLOWERS_MAX}`] : []),
     ...peers,
   ];
-  const reason = runNodeCommand(io, args, devnetEnv(io, directory));
+  const reason = runNodeCommand(host, args, devnetEnv(host, directory));
   if (reason === undefined) return;
-  throw new CliError(
+  throw new DevnetError(
     "DEVNET_INIT",
-    EXIT.network,
     `cannot initialise node ${index}: ${reason}`,
     `Delete ${directory} and try again.`,
   );

@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Amount, bytesToHex, idToText } from "@touchmark/client";
-import { CliError, EXIT } from "../terminal/errors.ts";
-import { parseId } from "../terminal/flags.ts";
 import type { Actors } from "./actors.ts";
+import { accountId } from "./actors.ts";
 import type { DevnetChannel } from "./channel.ts";
 import { apiUrl, serviceUrl } from "./devnet-home.ts";
+import { DevnetError } from "./errors.ts";
 import { giveMoney } from "./faucet.ts";
 import { listedParticipants } from "./participants.ts";
 import { EQUIPMENT_ROUTES } from "./service-equipment.ts";
@@ -28,7 +28,7 @@ const ROUTES: Readonly<Record<string, Handler>> = {
       })),
     ),
   "POST /fund": async (actors, query) => {
-    await giveMoney(actors, [parseId("acct", query.get("account") ?? "")], GIFT);
+    await giveMoney(actors, [accountId(query.get("account") ?? "")], GIFT);
     return {};
   },
 };
@@ -55,7 +55,7 @@ export class DevnetService {
     const { hostname, port } = this.url;
     await once(this.server.listen(Number(port), hostname), "listening").catch((error: unknown) => {
       const advice = "Stop the program that uses the port, or create a devnet with another --port-base.";
-      throw new CliError("DEVNET_PORT", EXIT.network, `cannot listen on port ${port}: ${error}`, advice);
+      throw new DevnetError("DEVNET_PORT", `cannot listen on port ${port}: ${error}`, advice);
     });
   }
 

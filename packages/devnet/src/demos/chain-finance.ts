@@ -116,7 +116,12 @@ async function pass(
   actors: Actors,
   from: Person,
   to: Person,
-  offer: { readonly receivable: Id<"rcv">; readonly amount?: Amount; readonly price?: Amount; readonly recourse?: boolean },
+  offer: {
+    readonly receivable: Id<"rcv">;
+    readonly amount?: Amount;
+    readonly price?: Amount;
+    readonly recourse?: boolean;
+  },
 ): Promise<Id<"rcv">> {
   const [seller, { price }, input] = [await actors.as(from), offer, { ...offer, to: actors.account(to) }];
   const offered = await (price === undefined

@@ -11,11 +11,10 @@ import {
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { bytesToHex, hexToBytes, type Json, type Outbox, type OutboxEntry } from "@touchmark/client";
-import { createDirectory } from "@touchmark/client/native";
-import { RUN_REQUEST_KEY, type WorkflowOptions } from "@touchmark/tasks";
-import { hasCode, usageError } from "../terminal/errors.ts";
-import { writeDurably } from "../terminal/files.ts";
-import { objectOf } from "../terminal/output.ts";
+import { InputError, inputErrorFrom } from "../src/errors.ts";
+import { RUN_REQUEST_KEY, type WorkflowStore } from "../src/submission/run-store.ts";
+import { hasCode, writeDurably } from "./durable-files.ts";
+import { createDirectory } from "./files.ts";
 
 const EXTENSION = ".json";
 /** A process holds a lock for one disk write, so a lock that lasts 10 seconds was left by a crash. */
@@ -37,7 +36,7 @@ export class Journal implements Outbox {
   }
 
   /** A store for a process that has no operator. It deletes runs at once, and takes over stale locks. */
-  static unattendedStore(home: string): NonNullable<WorkflowOptions["store"]> {
+  static unattendedStore(home: string): WorkflowStore {
     const open = (name: string) => new Journal(join(home, "workflows", name), true);
     return { open, remove: (name) => Promise.resolve(open(name).remove()) };
   }
@@ -116,12 +115,12 @@ export class Journal implements Outbox {
       json = JSON.parse(readFileSync(path, "utf8"));
     } catch (cause) {
       if (hasCode(cause, "ENOENT")) return undefined;
-      throw usageError(`cannot read ${path}`, advice, cause);
+      throw inputErrorFrom(cause, `cannot read ${path}`, advice);
     }
-    const { fingerprint, transaction } = objectOf(json);
+    const { fingerprint, transaction }: Readonly<Record<string, unknown>> = Object(json);
     const bytes = typeof transaction === "string" ? hexToBytes(transaction) : undefined;
     if (bytes === undefined || typeof fingerprint !== "string")
-      throw usageError(`${path} is corrupt`, advice);
+      throw new InputError(`${path} is corrupt`, advice);
     return { fingerprint, bytes };
   }
 
@@ -135,10 +134,10 @@ export class Journal implements Outbox {
         return lock;
       } catch (cause) {
         if (!hasCode(cause, "EEXIST"))
-          throw usageError(
-            `cannot write to ${this.directory}`,
-            "Check its permissions, or pass another --home.",
+          throw inputErrorFrom(
             cause,
+            `cannot write to ${this.directory}`,
+            "Check its permissions, or choose another directory.",
           );
       }
       const lockedAt = statSync(lock, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
@@ -146,7 +145,10 @@ export class Journal implements Outbox {
         rmSync(lock, { recursive: true, force: true });
       await setTimeout(LOCK_RETRY_MS);
     }
-    throw usageError(`${lock} is locked`, "If no other touchmark command is running, remove that directory.");
+    throw new InputError(
+      `${lock} is locked`,
+      "If no other touchmark command is running, remove that directory.",
+    );
   }
 
   private pathOf(key: string): string {

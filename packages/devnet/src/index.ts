@@ -1,0 +1,24 @@
+/** The local test network and its demos. */
+export { Actors } from "./actors.ts";
+export { CHANNEL_NAME, DevnetChannel } from "./channel.ts";
+export { DEMOS } from "./demos/all.ts";
+export { type Demo, type DemoOutput } from "./demos/demo.ts";
+export { runManufacturingDemo } from "./demos/manufacturing.ts";
+export { equipMaker, makeStock, publishProduct } from "./demos/products.ts";
+export {
+  ACCESS_MODES,
+  type Access,
+  apiUrl,
+  CURRENCY,
+  type Devnet,
+  existingDevnet,
+  nodeHome,
+  openDevnet,
+  openFollower,
+} from "./devnet-home.ts";
+export { giveMoney } from "./faucet.ts";
+export { NodeProcesses } from "./node-processes.ts";
+export { withOperatorApis } from "./operator-apis.ts";
+export { listedParticipants } from "./participants.ts";
+export { DevnetService } from "./service.ts";
+export { setUp } from "./setup.ts";
