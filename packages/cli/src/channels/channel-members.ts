@@ -1,40 +1,20 @@
 /** `channel add` and `channel remove`. */
 
 import { join } from "node:path";
-import {
-  bytesToHex,
-  fromJson,
-  idToText,
-  isRejection,
-  type Json,
-  ledgerSecretFromText,
-} from "@touchmark/client";
+import { addChannelMember, type ChannelRequest, channelPeers, type MembershipChange, removeChannelMember, sealInvitation } from "@touchmark/tasks/channels";
+import { bytesToHex, fromJson, idToText, isRejection, type Json, ledgerSecretFromText } from "@touchmark/client";
 import { participantName } from "@touchmark/tasks";
-import {
-  addChannelMember,
-  type ChannelRequest,
-  channelPeers,
-  type MembershipChange,
-  removeChannelMember,
-  sealInvitation,
-} from "@touchmark/tasks/channels";
-import type { Command } from "commander";
+import { type Command } from "commander";
 import { callAdmin } from "../session/admin-call.ts";
 import { rethrowInChannel } from "../session/channel-hints.ts";
-import { onMainChain } from "../session/find-channel.ts";
-import {
-  defineCommand,
-  type Invocation,
-  onWrite,
-  type SigningFlags,
-  withInvocation,
-} from "../session/invocation.ts";
-import type { Session, SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
-import { group } from "../terminal/groups.ts";
+import { onMainChain } from "../session/find-channel.ts";
+import { type Session, type SessionOf } from "../session/session.ts";
+import { onWrite, defineCommand, type Invocation, type SigningFlags, withInvocation } from "../session/invocation.ts";
+import { shellQuote } from "../session/suggestions.ts";
 import { channelFileName, readChannelRequest, writeJson } from "./channel-setup.ts";
+import { group } from "../terminal/groups.ts";
 
 const NODE_ADVICE = "Check the node's log, and repeat the command.";
 
@@ -73,6 +53,7 @@ async function add(cli: Invocation, request: ChannelRequest, flags: AddFlags): P
   const { client, session } = cli;
   const change = await addChannelMember(client, request);
   if (change.kind === "voting") return await reportVotes(cli, change);
+  client.stopDryRunBefore("write the invitation");
   if (change.kind === "replacement" && request.node !== undefined) {
     const keys = { key: bytesToHex(request.node.key), replaces: bytesToHex(change.replaces) };
     await callAdmin(session, { kind: "allowReplacement", ...keys }, NODE_ADVICE);
