@@ -16,7 +16,14 @@ import {
   SINGLETON_KEY,
   signerOf,
 } from "@touchmark/client";
-import { channelsDirectory, DEVNET_FILE, type NodeHost, readKeyFile } from "@touchmark/client/native";
+import {
+  CHANNEL_FILE,
+  channelsDirectory,
+  DEVNET_FILE,
+  type NodeHost,
+  readKeyFile,
+  saveChannel,
+} from "@touchmark/client/native";
 import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
 import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";

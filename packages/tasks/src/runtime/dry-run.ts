@@ -1,6 +1,8 @@
 /** A dry run stops before its first signature, and changes no stored data. */
+
+import { type WorkflowStore } from "@touchmark/client";
 import type { Op, Preview } from "@touchmark/state";
-import { memoryStore, type WorkflowStore } from "./store.ts";
+import { memoryStore } from "./store.ts";
 
 /** Thrown by a client with the `dryRun` option when it reaches a transaction. */
 export class DryRunStop extends Error {
