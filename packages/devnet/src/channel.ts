@@ -2,41 +2,12 @@
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import {
-  chainSpace,
-  channelJoinDigest,
-  channels,
-  DAY,
-  Duration,
-  genesisParameter,
-  type Id,
-  InputError,
-  newKey,
-  type Role,
-  SINGLETON_KEY,
-  signerOf,
-} from "@touchmark/client";
-import {
-  CHANNEL_FILE,
-  channelsDirectory,
-  DEVNET_FILE,
-  type NodeHost,
-  readKeyFile,
-  saveChannel,
-} from "@touchmark/client/native";
+import { chainSpace, channelJoinDigest, channels, DAY, Duration, genesisParameter, type Id, InputError, newKey, type Role, SINGLETON_KEY, signerOf } from "@touchmark/client";
+import { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, type NodeHost, readKeyFile, saveChannel } from "@touchmark/client/native";
 import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
 import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";
-import {
-  apiUrl,
-  CURRENCY,
-  CURRENCY_DECIMALS,
-  channelPortBase,
-  createChain,
-  type Devnet,
-  devnetParameters,
-  existingDevnet,
-} from "./devnet-home.ts";
+import { apiUrl, CURRENCY, CURRENCY_DECIMALS, channelPortBase, createChain, type Devnet, devnetParameters, existingDevnet, nodeInitialiser } from "./devnet-home.ts";
 import { NodeProcesses } from "./node-processes.ts";
 import { PARTICIPANTS } from "./participants.ts";
 
@@ -158,25 +129,29 @@ export class DevnetChannel {
       operators: members,
     } as const;
     const fund = { name: "fund", roles: [], secret: newKey() };
-    return await createChain(this.host, { ...plan, people: [...people, fund] }, (signerNamed) => ({
-      name: CHANNEL_NAME,
-      currencies: [],
-      arbiters: members.map(signerNamed),
-      parameters: [...devnetParameters(), genesisParameter("fundBps", "0", true)],
-      channel: {
-        main: {
-          name: chain.name,
-          genesis: chain.genesis,
-          epoch: main.trusted.epoch,
-          validators: main.trusted.validators,
+    return await createChain(
+      nodeInitialiser(this.host),
+      { ...plan, people: [...people, fund] },
+      (signerNamed) => ({
+        name: CHANNEL_NAME,
+        currencies: [],
+        arbiters: members.map(signerNamed),
+        parameters: [...devnetParameters(), genesisParameter("fundBps", "0", true)],
+        channel: {
+          main: {
+            name: chain.name,
+            genesis: chain.genesis,
+            epoch: main.trusted.epoch,
+            validators: main.trusted.validators,
+          },
+          arbiter: main.account("arbiter"),
+          anchorTimeout: Duration.of(DAY),
+          currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
+          members: members.map((name) => ({ key: signerNamed(name).publicKey, account: main.account(name) })),
+          modules: [],
         },
-        arbiter: main.account("arbiter"),
-        anchorTimeout: Duration.of(DAY),
-        currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
-        members: members.map((name) => ({ key: signerNamed(name).publicKey, account: main.account(name) })),
-        modules: [],
-      },
-    }));
+      }),
+    );
   }
 
   /** Registers the channel on the main chain, unless every member has joined already. */

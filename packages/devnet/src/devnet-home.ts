@@ -1,34 +1,10 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  buildGenesis,
-  bytesToHex,
-  type GenesisPlan,
-  genesisParameter,
-  InputError,
-  idToText,
-  ledgerSecretToText,
-  Nanos,
-  newEncryptionKeyPair,
-  newKey,
-  newLedgerSecret,
-  type Role,
-  type SecretKey,
-  type Signer,
-  signerOf,
-} from "@touchmark/client";
-import {
-  addEncryptionKey,
-  createDirectory,
-  DEVNET_FILE,
-  encryptionKeyPathOf,
-  type NodeHost,
-  nodeEnv,
-  runNodeCommand,
-  writeKeyFile,
-} from "@touchmark/client/native";
+import { buildGenesis, bytesToHex, type GenesisPlan, genesisParameter, InputError, idToText, ledgerSecretToText, Nanos, newEncryptionKeyPair, newKey, newLedgerSecret, type Role, type SecretKey, type Signer, signerOf } from "@touchmark/client";
+import { addEncryptionKey, createDirectory, DEVNET_FILE, encryptionKeyPathOf, type NodeHost, nodeEnv, runNodeCommand, writeKeyFile } from "@touchmark/client/native";
 import { DevnetError } from "./errors.ts";
 import { PARTICIPANTS } from "./participants.ts";
+import { type NodeHost } from "../terminal/host.ts";
 
 /** The values of a node's `api.access` setting. */
 export const ACCESS_MODES = ["public", "members"] as const;
@@ -147,7 +123,7 @@ export async function openDevnet(host: NodeHost, plan: DevnetPlan): Promise<Devn
       "Delete the directory, or choose another with --home.",
     );
   }
-  return await createDevnet(host, plan);
+  return await createDevnet(plan, nodeInitialiser(host));
 }
 
 function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
@@ -180,14 +156,19 @@ function isDevnet(value: unknown): value is Devnet {
   return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
 }
 
-async function createDevnet(host: NodeHost, { directory, ...plan }: DevnetPlan) {
+/** `parameters` are added to the devnet's own. */
+export async function createDevnet(
+  { directory, ...plan }: DevnetPlan,
+  initialise: NodeInitialiser,
+  parameters: ReturnType<typeof devnetParameters> = [],
+): Promise<Devnet> {
   const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" } = plan;
   const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
   const people = [
     ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() })),
     ...operators.map((name) => ({ name, roles: [], secret: newKey() })),
   ];
-  return await createChain(host, { directory, portBase, access, people, operators }, (signerNamed) => ({
+  return await createChain(initialise, { directory, portBase, access, people, operators }, (signerNamed) => ({
     name: "devnet",
     currencies: [
       {
@@ -198,7 +179,7 @@ async function createDevnet(host: NodeHost, { directory, ...plan }: DevnetPlan) 
       },
     ],
     arbiters: [signerNamed("arbiter"), signerNamed("backup")],
-    parameters: devnetParameters(),
+    parameters: [...devnetParameters(), ...parameters],
   }));
 }
 
@@ -217,7 +198,7 @@ type GenesisTerms = Omit<GenesisPlan, "secret" | "time" | "participants" | "vali
 
 /** Creates the keys, the genesis and the node homes of a devnet or of its channel. */
 export async function createChain(
-  host: NodeHost,
+  initialise: NodeInitialiser,
   { directory, portBase, access, people, operators }: ChainPlan,
   termsOf: (signerNamed: (name: string) => Signer) => GenesisTerms,
 ): Promise<Devnet> {
@@ -259,7 +240,7 @@ export async function createChain(
   await writePlain(join(directory, "validators", FOLLOWER), follower);
   const followerKey = bytesToHex(signerOf(follower).publicKey);
   const network = { directory, portBase, access, keys, followerKey };
-  for (const index of nodes.keys()) initNode(host, network, index, portBase + PORT_STRIDE * index);
+  for (const index of nodes.keys()) initialise(network, index);
 
   const accounts = Object.fromEntries(
     all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
@@ -298,6 +279,13 @@ export function openFollower(host: NodeHost, devnet: Devnet, portBase: number | 
 }
 
 type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys" | "followerKey">;
+
+/** Creates the home directory of the validator at this position. */
+type NodeInitialiser = (network: NodeNetwork, index: number) => void;
+
+export function nodeInitialiser(host: NodeHost): NodeInitialiser {
+  return (network, index) => initNode(host, network, index, network.portBase + PORT_STRIDE * index);
+}
 
 function initNode(host: NodeHost, network: NodeNetwork, index: NodeIndex, ownPortBase: number): void {
   const { directory, portBase, access, keys, followerKey } = network;

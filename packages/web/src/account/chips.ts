@@ -1,24 +1,10 @@
 /** The software chips that the page can use. Two copies of a chip look like a clone, so a chip moves between holders. */
-import {
-  admitChipRecord,
-  bytesToHex,
-  type ChipRecord,
-  DEFAULT_CHIP_TYPE,
-  equalBytes,
-  hexToBytes,
-  InputError,
-  newChipRecord,
-  parseChipRecord,
-  type SealChip,
-  SoftwareChip,
-  seals,
-  sealUids,
-} from "@touchmark/client";
+import { admitChipRecord, bytesToHex, type ChipRecord, DEFAULT_CHIP_TYPE, equalBytes, hexToBytes, InputError, newChipRecord, parseChipRecord, type SealChip, SoftwareChip, seals, sealUids } from "@touchmark/client";
 import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
-import { DURABLE } from "../account/database.ts";
 import { isDevnet } from "../network/devnet.ts";
-import { equipmentStore, type StoredChip } from "../production/equipment-store.ts";
+import { equipmentStore, type StoredChip } from "../account/equipment-store.ts";
 import { download } from "../ui/download.ts";
+import { DURABLE } from "./database.ts";
 import { devnetChipNamed, devnetChips } from "./devnet-chips.ts";
 
 const CHIP_FILE_BYTES_MAX = 4_096;
