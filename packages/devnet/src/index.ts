@@ -10,6 +10,7 @@ export {
   type Access,
   apiUrl,
   CURRENCY,
+  createDevnet,
   type Devnet,
   existingDevnet,
   nodeHome,
