@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildGenesis, bytesToHex, type GenesisPlan, genesisParameter, InputError, idToText, ledgerSecretToText, Nanos, newEncryptionKeyPair, newKey, newLedgerSecret, type Role, type SecretKey, type Signer, signerOf } from "@touchmark/client";
-import { addEncryptionKey, createDirectory, DEVNET_FILE, encryptionKeyPathOf, type NodeHost, type NodeHost, nodeEnv, runNodeCommand, writeKeyFile } from "@touchmark/client/native";
+import { addEncryptionKey, createDirectory, DEVNET_FILE, encryptionKeyPathOf, type NodeHost, nodeEnv, runNodeCommand, writeKeyFile } from "@touchmark/client/native";
 import { DevnetError } from "./errors.ts";
 import { PARTICIPANTS } from "./participants.ts";
 
