@@ -2,48 +2,25 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  Api,
-  type Channel,
-  ClientError,
-  equalBytes,
-  InputError,
-  idToText,
-  type Json,
-} from "@touchmark/client";
-import {
-  type ChannelGenesis,
-  type ChannelInvitation,
-  type ChannelPlan,
-  type ChannelRequest,
-  channelGenesisOf,
-  isRetiredChannelKey,
-  joinChannel,
-  openInvitation,
-  parseInvitation,
-  planChannel,
-  provenPeers,
-  requestChannelMembership,
-  requireChannelName,
-  verifyChannelRequest,
-} from "@touchmark/tasks/channels";
+import { Api, type Channel, ClientError, equalBytes, InputError, idToText, type Json } from "@touchmark/client";
+import { readPublicKey, writeDurably } from "@touchmark/client/native";
 import { participantName, storageName } from "@touchmark/tasks";
-import { readPublicKey } from "@touchmark/client/native";
+import { type ChannelGenesis, type ChannelInvitation, type ChannelPlan, type ChannelRequest, channelGenesisOf, isRetiredChannelKey, joinChannel, openInvitation, parseInvitation, planChannel, provenPeers, requestChannelMembership, requireChannelName, verifyChannelRequest } from "@touchmark/tasks/channels";
 import { type Command } from "commander";
-import { ChannelNode, type ChannelNodeFlags } from "./channel-node.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson, writeDurably } from "../terminal/files.ts";
 import { onMainChain } from "../session/find-channel.ts";
-import { collect, requiredOption } from "../terminal/flags.ts";
+import { defineCommand, type Invocation, onWrite, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
-import { readNewModules } from "../session/new-modules.ts";
-import { objectOf } from "../terminal/output.ts";
-import { type Session, type SessionOf } from "../session/session.ts";
-import { onWrite, parsePeriod, defineCommand, type Invocation } from "../session/invocation.ts";
-import { shellQuote } from "../session/suggestions.ts";
 import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
+import { readNewModules } from "../session/new-modules.ts";
 import { parseRole } from "../session/roles.ts";
+import { type Session, type SessionOf } from "../session/session.ts";
+import { shellQuote } from "../session/suggestions.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { readJson } from "../terminal/files.ts";
+import { collect, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
+import { objectOf } from "../terminal/output.ts";
+import { ChannelNode, type ChannelNodeFlags } from "./channel-node.ts";
 
 interface RequestFlags extends ChannelNodeFlags {
   readonly role?: readonly string[];
