@@ -171,9 +171,9 @@ export const amendProgramme = task({
   fixes,
 });
 
-function sanction(action: "suspend" | "revoke", statuses: Statuses) {
+function sanction(action: "suspend" | "revoke") {
   const input = {
-    programme: programmeField(statuses),
+    programme: programmeField(CERTIFIED),
     reason: field.text("Reason", "The producer and the standards body can read it"),
   };
   return {
@@ -181,7 +181,7 @@ function sanction(action: "suspend" | "revoke", statuses: Statuses) {
     input,
     execute: (client: WorkflowClient, { programme, reason: text }: Values<typeof input>, run: Run) =>
       submitWithDocument(client, run, textDocument(text), async (reason) => {
-        const { producer, certifier, body } = await requireProgramme(client, programme, statuses);
+        const { producer, certifier, body } = await requireProgramme(client, programme, CERTIFIED);
         await requireActingAs(client, [certifier, body], `${action} this programme`);
         return { readers: [producer, certifier, body], ops: op(`programme.${action}`, { programme, reason }) };
       }),
@@ -193,7 +193,7 @@ export const suspendProgramme = task({
   name: "certification.programme.suspend",
   title: "Suspend the programme",
   summary: "Stop new lots under a programme until it is reinstated",
-  ...sanction("suspend", SUSPENDABLE),
+  ...sanction("suspend"),
   report: ({ shown, result }) => ({ message: `Suspended the ${shown.programme} programme.`, fields: fileOutput(result) }),
 });
 
@@ -201,7 +201,7 @@ export const revokeProgramme = task({
   name: "certification.programme.revoke",
   title: "Revoke the programme",
   summary: "Revoke a programme permanently",
-  ...sanction("revoke", CERTIFIED),
+  ...sanction("revoke"),
   report: ({ shown, result }) => ({ message: `Revoked the ${shown.programme} programme.`, fields: fileOutput(result) }),
 });
 

@@ -10,6 +10,7 @@ export function machineField(options: RecordOptions<"mach", Machine> = {}) {
   return field.record(machines, {
     hint: "The machine's serial number or id",
     where: (it, { isMe }) => it.status !== "RETIRED" && (isMe(it.owner) || isMe(it.offer)),
+    display: async (id, { client }) => (await client.require(machines, id)).serial,
     ...options,
   });
 }
@@ -19,6 +20,7 @@ export function standardField(options: RecordOptions<"stnd", Standard> = {}) {
   return field.record(standards, {
     hint: "The standard's code or id",
     find: (text, { client }) => resolveStandard(client, text),
+    display: async (id, { client }) => (await client.require(standards, id)).code,
     ...options,
   });
 }

@@ -33,30 +33,23 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 
-export interface InspectionInput {
-  /** Units of one design version. The same measurements are recorded for each. */
-  readonly units: readonly Id<"unit">[];
-  /** One for each characteristic of the design. */
-  readonly measurements: readonly NamedMeasurement[];
-  /** A public description of a defect, which fails the units whatever the measurements are. */
-  readonly defect?: string | undefined;
-  /** The default is the caller's only calibrated instrument. */
-  readonly instrument?: Id<"mach"> | undefined;
-  /** For a laboratory that the order does not name. The default is the only one that it is accredited for. */
-  readonly standard?: Id<"stnd"> | undefined;
-  /** The inspection report. The maker, the buyer and the arbiters can read it. */
-  readonly document?: FileInput | undefined;
-}
+
+export const INSPECTOR_FIELDS = {
+  instrument: machineField({
+    label: "Instrument",
+    hint: "Leave it out for your only calibrated one",
+    where: (it, { isMe, now }) => isMe(it.owner) && it.kind === "instrument" && isCalibrated(it, now),
+  }).optional().under("Instrument"),
+  standard: accreditedStandardField,
+};
+
+type InspectorOptions = Values<typeof INSPECTOR_FIELDS>;
 
 export interface MeasuredCharacteristic extends Characteristic {
   readonly value: number;
   readonly isWithin: boolean;
 }
 
-export interface InspectionResult extends DocumentResult {
-  readonly verdict: "PASS" | "FAIL";
-  readonly results: readonly MeasuredCharacteristic[];
-}
 
 const FAIL_NOTE = "A failed unit cannot be inspected again until it is reworked.";
 /** Upper bounds on the encoded size of a `job.inspect` without its values, and of one value. */
@@ -73,11 +66,11 @@ export function compareWithTolerances(
   characteristics: readonly Characteristic[],
   measurements: readonly NamedMeasurement[],
 ): readonly MeasuredCharacteristic[] {
-  const flags = characteristics.map((it) => `--measure ${it.code}=${formatMeasurement(it.nominal, it.unit)}`);
+  const examples = characteristics.map((it) => `${it.code}=${formatMeasurement(it.nominal, it.unit)}`);
   const advice =
-    flags.length === 0
-      ? "The design has no tolerances, so leave out --measure. To fail the unit, use --defect."
-      : `Give your measured value for each characteristic, as in ${flags.join(" ")}`;
+    examples.length === 0
+      ? "The design has no tolerances, so give no measurements. To fail the unit, report a defect."
+      : `Give your measured value for each characteristic, as in ${examples.join(" ")}`;
   const mismatch = (message: string) => new InputError(message, advice, "MEASUREMENTS_MISMATCH");
   for (const { name } of measurements)
     if (!characteristics.some((it) => it.code === name))
@@ -107,7 +100,7 @@ export async function chooseInstrument(
   const usable = owned.filter(({ record }) => isCalibrated(record, client.now()));
   const chosen = onlyChoice(
     usable,
-    { plural: "instruments", flag: "--instrument" },
+    { plural: "instruments", flag: "its serial number" },
     (it) => it.record.serial,
   );
   if (chosen !== undefined) return chosen.id;
@@ -116,10 +109,9 @@ export async function chooseInstrument(
     id === undefined
       ? "you have no active, calibrated instrument"
       : "the instrument is not active and calibrated",
-    first === undefined
-      ? "Register one with `touchmark machine register SERIAL --type instrument`, and have an auditor calibrate it."
-      : `An accredited auditor can run \`touchmark machine calibrate ${shortId("mach", first.id)}\`.`,
-    "NOT_CALIBRATED",
+first === undefined ? "Register an instrument, and have an auditor calibrate it." : "Ask an accredited auditor to calibrate it.",
+"NOT_CALIBRATED",
+{ fix: first === undefined ? suggest("production.machine.create", undefined, { type: "instrument" }) : { ...suggest("production.machine.calibrate", idToText("mach", first.id)), by: "an auditor" } },
   );
 }
 
@@ -134,6 +126,11 @@ async function termsOf(client: WorkflowClient, unit: Id<"unit">) {
   }
 }
 
+/** Whether the viewer is the unit's inspector or, if it has none, its maker. A laboratory names the unit itself. */
+async function mayInspect({ quality, maker }: PublicUnit, { client, isMe }: Viewer, id: Id<"unit">): Promise<boolean> {
+  return quality !== "FAIL" && quality !== "CONCESSION" && isMe((await termsOf(client, id))?.inspector ?? maker);
+}
+
 type InspectedUnit = PublicUnit & { readonly id: Id<"unit"> };
 
 async function readUnit(client: WorkflowClient, id: Id<"unit">): Promise<InspectedUnit> {
@@ -145,7 +142,7 @@ async function readUnits(client: WorkflowClient, ids: readonly Id<"unit">[]) {
   for (const id of ids) found.push(await readUnit(client, id));
   const [first] = found;
   if (first === undefined)
-    throw new InputError("there are no units to inspect", "Give a serial number, or --order.");
+    throw new InputError("there are no units to inspect", "Give a serial number, or an order.");
   if (found.some((it) => !equalBytes(it.version, first.version)))
     throw new InputError("the units have different designs", "Inspect the units of each design separately.");
   return { found, version: first.version };
@@ -155,7 +152,7 @@ async function readUnits(client: WorkflowClient, ids: readonly Id<"unit">[]) {
 async function checkInspector(
   client: WorkflowClient,
   found: readonly InspectedUnit[],
-  input: Pick<InspectionInput, "standard">,
+  input: InspectorOptions,
 ) {
   const me = await client.me();
   const readers: (Id<"acct"> | undefined)[] = [];
@@ -164,8 +161,9 @@ async function checkInspector(
     if (quality === "FAIL" || quality === "CONCESSION")
       throw new InputError(
         `${serial} has already failed an inspection`,
-        `Its maker can run \`touchmark unit rework ${shortId("unit", id)}\` first, or scrap it.`,
-        "WRONG_STATUS",
+        "Its maker must rework it first, or scrap it.",
+"WRONG_STATUS",
+{ fix: { ...suggest("unit.rework", idToText("unit", id)), by: "its maker" } },
       );
     const terms = await termsOf(client, id);
     if (terms?.inspector !== undefined) await requireActingAs(client, [terms.inspector], `inspect ${serial}`);
@@ -175,45 +173,6 @@ async function checkInspector(
   return { readers, standard };
 }
 
-/** Asks for confirmation before it records a FAIL, which a typing mistake could cause. */
-export async function inspectUnits(
-  client: WorkflowClient,
-  input: InspectionInput,
-): Promise<InspectionResult> {
-  const { found, version } = await readUnits(client, input.units);
-  const { characteristics } = await client.require(designVersions, version);
-  const results = compareWithTolerances(characteristics, input.measurements);
-  const failed = results.filter((it) => !it.isWithin);
-  const { defect } = input;
-  const verdict = failed.length === 0 && defect === undefined ? "PASS" : "FAIL";
-  const values = results.map(({ code, value }) => ({ code, value }));
-  const digest = await documentDigest(input.document);
-  return await client.run("unit.inspect", { ...input, document: digest }, async (run) => {
-    const prepare = async (remaining: readonly InspectedUnit[]) => {
-      const { readers, standard } = await checkInspector(client, remaining, input);
-      const instrument = await chooseInstrument(client, input.instrument);
-      const lines = failed.map((it) => ({
-        label: `${it.code} (${formatTolerance(it)})`,
-        value: formatMeasurement(it.value, it.unit),
-      }));
-      const title = `Record a FAIL for ${remaining.map((it) => it.serial).join(", ")}`;
-      const notes = [...(defect === undefined ? [] : [`Anyone can read the defect: ${defect}`]), FAIL_NOTE];
-      if (verdict === "FAIL") await client.confirm({ title, lines, notes });
-      await storeDocument(client, run, input.document, readers);
-      return { instrument, values, digest, standard, defect };
-    };
-    const batches = batchesOf(found);
-    let prepared: ReturnType<typeof prepare> | undefined;
-    for (const [at, batch] of batches.entries())
-      await run.submit(`inspect ${at}`, async () => {
-        prepared ??= prepare(batches.slice(at).flat());
-        const fields = await prepared;
-        return batch.map(({ id }) => op("job.inspect", { unit: id, ...fields }));
-      });
-    const file = await storeDocument(client, run, input.document, []);
-    return { verdict, results, file };
-  });
-}
 
 export interface UnitInspection {
   readonly unit: Id<"unit">;
@@ -223,10 +182,6 @@ export interface UnitInspection {
   readonly isDisputed: boolean;
 }
 
-export interface InspectionReportInput extends Pick<InspectionInput, "instrument" | "standard"> {
-  readonly inspections: readonly UnitInspection[];
-  readonly document: FileInput;
-}
 
 export function verdictOf(results: readonly MeasuredCharacteristic[]): "PASS" | "FAIL" {
   return results.every((it) => it.isWithin) ? "PASS" : "FAIL";
@@ -293,31 +248,102 @@ function inspectionBatches(inspections: readonly UnitInspection[]): readonly (re
  */
 export async function recordInspectionReport(
   client: WorkflowClient,
-  input: InspectionReportInput,
+  run: Run,
+  { document, inspections, ...input }: InspectorOptions & { readonly inspections: readonly UnitInspection[]; readonly document: FileInput },
 ): Promise<DocumentResult> {
-  const { document, inspections } = input;
-  const digest = await documentDigest(document);
-  // The units are not part of the request, because a repeated call leaves out those that are already recorded.
-  return await client.run("unit.inspectReport", { digest }, async (run) => {
-    const prepare = async (remaining: readonly UnitInspection[]) => {
-      const found: InspectedUnit[] = [];
-      for (const { unit } of remaining) found.push(await readUnit(client, unit));
-      const { readers, standard } = await checkInspector(client, found, input);
-      const instrument = await chooseInstrument(client, input.instrument);
-      await confirmReport(client, remaining);
-      await storeDocument(client, run, document, readers);
-      return { instrument, digest, standard, defect: undefined };
-    };
-    const batches = inspectionBatches(inspections);
-    let prepared: ReturnType<typeof prepare> | undefined;
-    for (const [at, batch] of batches.entries())
-      await run.submit(`inspect ${storageName(batch.map((it) => it.unit))}`, async () => {
-        prepared ??= prepare(batches.slice(at).flat());
-        const fields = await prepared;
-        return batch.map(({ unit, results }) =>
-          op("job.inspect", { unit, values: results.map(({ code, value }) => ({ code, value })), ...fields }),
-        );
-      });
-    return { file: await storeDocument(client, run, document, []) };
-  });
+  const confirm = (remaining: readonly UnitInspection[]) => confirmReport(client, remaining);
+  return await recordInspections(client, run, { ...input, document, defect: undefined }, inspections, confirm);
 }
+
+/** The checks and the confirmation cover all units that an earlier attempt has not recorded. */
+async function recordInspections(
+  client: WorkflowClient,
+  run: Run,
+  input: InspectorOptions & { readonly document: FileInput | undefined; readonly defect: string | undefined },
+  inspections: readonly UnitInspection[],
+  confirm: (remaining: readonly UnitInspection[], units: readonly InspectedUnit[]) => Promise<void>,
+): Promise<DocumentResult> {
+  const { document, defect } = input;
+  const prepare = async (remaining: readonly UnitInspection[]) => {
+    const found: InspectedUnit[] = [];
+    for (const { unit } of remaining) found.push(await readUnit(client, unit));
+    const { readers, standard } = await checkInspector(client, found, input);
+    const instrument = await chooseInstrument(client, input.instrument);
+    await confirm(remaining, found);
+    await storeDocument(client, run, document, readers);
+    return { instrument, digest: await documentDigest(document), standard, defect };
+  };
+  const batches = inspectionBatches(inspections);
+  let prepared: ReturnType<typeof prepare> | undefined;
+  for (const [at, batch] of batches.entries())
+    await run.submit(`inspect ${storageName(batch.map((it) => it.unit))}`, async () => {
+      prepared ??= prepare(batches.slice(at).flat());
+      const fields = await prepared;
+      return batch.map(({ unit, results }) =>
+        op("job.inspect", { unit, values: results.map(({ code, value }) => ({ code, value })), ...fields }),
+      );
+    });
+  return { file: await storeDocument(client, run, document, []) };
+}
+
+export const inspectUnits = task({
+  name: "unit.inspect",
+  title: "Record an inspection",
+  summary: "Record measurements, and compare them with the design's tolerances",
+  details: "With several units, the same measurements are recorded for each. A FAIL is recorded only after confirmation.",
+  examples: [
+    "WHEEL-HUB-1 --measure width=40.02mm --as ivo",
+    '--order "Wheel hub" --measure width=40.02mm --as ivo',
+    'WHEEL-HUB-1 --measure width=40.02mm --defect "Cracked rim" --as ivo',
+  ],
+  input: {
+    ...unitsFields({ where: mayInspect }),
+    measurements: measurementsField("Measurements", "A measured value for each characteristic, such as width=40.02mm"),
+    defect: field.text("Defect", "A defect that you observed, which fails the unit. Anyone can read it").optional(),
+    report: field.file("Report", "It is stored encrypted, for the maker, buyer and arbiters").optional(),
+    ...INSPECTOR_FIELDS,
+  },
+  inbox: ["order.inspect"],
+  hasTable: true,
+  async execute(client, input, run) {
+    const { defect, report: document } = input;
+    const { found, version } = await readUnits(client, await selectedUnits(client, input, run));
+    const { characteristics } = await client.require(designVersions, version);
+    const results = compareWithTolerances(characteristics, input.measurements ?? []);
+    const verdict = defect === undefined ? verdictOf(results) : "FAIL";
+    // A typing mistake could cause a FAIL.
+    const confirm = async (_: unknown, remaining: readonly InspectedUnit[]) => {
+      if (verdict === "PASS") return;
+      await client.confirm({
+        title: `Record a FAIL for ${remaining.map((it) => it.serial).join(", ")}`,
+        lines: results
+          .filter((it) => !it.isWithin)
+          .map((it) => ({ label: `${it.code} (${formatTolerance(it)})`, value: formatMeasurement(it.value, it.unit) })),
+        notes: [...(defect === undefined ? [] : [`Anyone can read the defect: ${defect}`]), FAIL_NOTE],
+      });
+    };
+    const inspections = found.map(({ id }) => ({ unit: id, results, isDisputed: false }));
+    const { file } = await recordInspections(client, run, { ...input, document }, inspections, confirm);
+    return { verdict, results, file, units: found.map(({ id, serial }) => ({ id, serial })) };
+  },
+  report({ result: { verdict, results, units: inspected, ...stored } }) {
+    const rows = results.map((it) => ({
+      characteristic: it.code,
+      measured: formatMeasurement(it.value, it.unit),
+      tolerance: formatTolerance(it),
+      result: it.isWithin ? "PASS" : "FAIL",
+    }));
+    const ids = inspected.map((it) => idToText("unit", it.id));
+    return {
+      message: `${verdict}: ${inspected.map((it) => it.serial).join(", ")}`,
+      fields: fileOutput(stored),
+      table: {
+        columns: ["characteristic", "measured", "tolerance", "result"],
+        rows,
+        empty: "The design has no tolerances.",
+        json: { verdict, units: ids, results: rows },
+      },
+      next: [verdict === "FAIL" ? { ...suggest("unit.rework", ids[0]), by: "its maker" } : suggest("inbox")],
+    };
+  },
+});

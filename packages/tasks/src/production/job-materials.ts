@@ -47,7 +47,7 @@ export function planReservations(
   if (unlisted !== undefined)
     throw new InputError(
       `the design does not list ${unlisted.class} in ${unlisted.unit} as a material`,
-      `Leave out that --lot. The design lists: ${materials.map((it) => `${it.class} in ${it.unit}`).join(", ")}.`,
+      `Leave out that lot. The design lists: ${materials.map((it) => `${it.class} in ${it.unit}`).join(", ")}.`,
       "MATERIAL_MISMATCH",
     );
   return materials.flatMap((material) => {
@@ -60,7 +60,7 @@ export function planReservations(
     const only =
       given.length > 0
         ? undefined
-        : onlyChoice(fitting, { plural: `lots of ${name}`, flag: "--lot" }, describe);
+        : onlyChoice(fitting, { plural: `lots of ${name}`, flag: "its id" }, describe);
     const stocks = only === undefined ? given : [only];
     if (totalOf(stocks) >= min * pieces) return draw(stocks, max * pieces);
     const needed = `the job needs at least ${formatMeasurement(min * pieces, unit)} of ${name}`;
@@ -132,7 +132,7 @@ function planUnlistedConsumption(
   if (unknown !== undefined)
     throw new InputError(
       `the job has reserved no ${JSON.stringify(unknown.name)}`,
-      "Name each lot with --lot when you start a job.",
+      "Name each lot when you start a job.",
       "MATERIAL_MISMATCH",
     );
   return (pieces === 0 ? [] : materialKindsOf(reserved)).flatMap((material) => {
@@ -141,7 +141,7 @@ function planUnlistedConsumption(
     if (given === undefined)
       throw new InputError(
         `the design does not say how much ${name} a unit needs`,
-        `Give the total for all pieces with --used ${name}=QUANTITY.`,
+        `Give the total for all pieces as ${name}=QUANTITY.`,
       );
     return drawReserved(
       material,

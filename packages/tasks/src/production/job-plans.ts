@@ -29,30 +29,31 @@ import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { planReservations, type Stock } from "./job-materials.ts";
 
-export type JobPurpose =
-  | { readonly kind: "order"; readonly order: Id<"ordr"> }
-  | {
-      readonly kind: "stock" | "test";
-      readonly version: Id<"vers">;
-      /** The default is one of the caller's licences. For stock, one is taken if the design allows it. */
-      readonly licence?: Id<"licn"> | undefined;
-    };
+export const JOB_OPTIONS = {
+  type: field
+    .choice("Type", "Makes a design without an order. Stock costs its royalties, and a test proves machine settings for a kit", ["stock", "test"], { isFlags: true })
+    .optional(),
+  qty: field.integer("Units to make", "Leave it out for what the order still needs, or 1", 1, JOB_UNITS_MAX).optional(),
+  spare: field.integer("Spare pieces", "Also reserve material for this many failed pieces", 0, JOB_UNITS_MAX).optional(),
+  machine: machineField({ hint: "Leave it out for your only machine that fits" }).optional().under("Machine and material"),
+  lots: ownLotField(["OPEN"], {
+    label: "Lots",
+    hint: "A lot to use. Leave it out for your only one that fits each material. If the design lists no materials, all of the lot is reserved",
+  }).list().optional().flag("lot").under("Machine and material"),
+  settings: digestField("Machine settings", "Only the digest is recorded. Leave it out for those of the order's kit").under("Details"),
+  licence: field
+    .record(licences, {
+      hint: "Leave it out for one of yours, or a new one",
+      where: (it, { isMe }) => isMe(it.grantee) && it.status === "ACTIVE",
+    })
+    .optional().under("Details").onlyIf("type", "stock", "test"),
+  due: field.duration("Due", "When an unfinished job ends. Leave it out for when the order fails, or 30d").optional().under("Details"),
+};
 
-export interface OpenJobInput {
-  readonly purpose: JobPurpose;
-  /** The default is what the order still needs, or 1. */
-  readonly qty?: number | undefined;
-  /** How many failed pieces to reserve material for. */
-  readonly spare?: number | undefined;
-  /** The default is the caller's only fabricator that fits. */
-  readonly machine?: Id<"mach"> | undefined;
-  /** The default for each material is the caller's only lot that fits. */
-  readonly lots?: readonly Id<"lot">[] | undefined;
-  /** The digest of the machine settings. An order's kit supplies it by default. */
-  readonly settings?: Digest | undefined;
-  /** The default is until the order fails, or 30 days. */
-  readonly due?: Duration | undefined;
-}
+export type JobOptions = Values<typeof JOB_OPTIONS>;
+
+/** A design also needs the job's type. */
+export type JobTarget = { readonly order: Id<"ordr"> } | { readonly version: Id<"vers"> };
 
 /** The fields of `job.open`. A stock job's licence is undefined if `takesLicence` is set. */
 export type JobPlan = FieldsOf<"job.open"> & { readonly takesLicence: boolean };
@@ -82,15 +83,16 @@ async function chooseMachine(
   );
   const chosen = onlyChoice(
     tagged.length > 0 ? tagged : fitting,
-    { plural: "machines", flag: "--machine" },
+    { plural: "machines", flag: "its serial number" },
     ({ record }) => `${record.serial}  ${record.model}`,
   );
   if (chosen !== undefined) return chosen.id;
   const wanted = `active fabricator${model === undefined ? "" : ` of the kit's model, ${model}`}`;
   throw new InputError(
     id === undefined ? `you have no ${wanted}` : `that machine is not your own ${wanted}`,
-    "Register one with `touchmark machine register SERIAL --model MODEL --process fdm`.",
-    "MACHINE_UNSUITABLE",
+    "Register a machine.",
+"MACHINE_UNSUITABLE",
+{ fix: suggest("production.machine.create") },
   );
 }
 
@@ -110,7 +112,7 @@ export async function usableLots(
 
 async function reserveMaterial(
   client: WorkflowClient,
-  input: OpenJobInput,
+  input: JobOptions,
   { materials }: Version,
   qty: number,
 ) {
@@ -119,7 +121,7 @@ async function reserveMaterial(
   for (const id of input.lots ?? []) {
     const record = await client.require(lots, id);
     await requireActingAs(client, [record.owner], `use lot ${shortId("lot", id)}`);
-    requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another --lot.");
+    requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another lot.");
     chosen.push(stockOf(id, record));
   }
   const usable = materials.length === 0 ? [] : await usableLots(client, materials);
@@ -162,13 +164,15 @@ async function warnOfUncertified(
   }
 }
 
-async function planForOrder(client: WorkflowClient, input: OpenJobInput, id: Id<"ordr">): Promise<JobPlan> {
+async function planForOrder(client: WorkflowClient, input: JobOptions, id: Id<"ordr">): Promise<JobPlan> {
   const order = await client.require(orders, id);
   const { terms, status } = order;
   const name = shortId("ordr", id);
   await requireActingAs(client, [terms.maker], "make this order");
-  const fix = `Run \`touchmark order ${status === "PLACED" ? "accept" : "show"} ${name}\`.`;
-  requireStatus(`order ${name}`, status, ["ACCEPTED", "MAKING"], fix);
+  if (status !== "ACCEPTED" && status !== "MAKING")
+    throw new InputError(`order ${name} is ${status}, not ACCEPTED or MAKING`, "", "WRONG_STATUS", {
+      fix: suggest(status === "PLACED" ? "order.accept" : "order.show", idToText("ordr", id)),
+    });
   const missing = await unplannedUnits(client, order);
   const qty = input.qty ?? missing;
   if (qty === 0 || qty > missing)
@@ -176,8 +180,9 @@ async function planForOrder(client: WorkflowClient, input: OpenJobInput, id: Id<
       missing === 0
         ? "a job is already making the order's units"
         : `the order needs ${missing} more, not ${qty}`,
-      missing === 0 ? `Run \`touchmark job finish ${name}\`.` : "Leave out --qty.",
+      missing === 0 ? "" : "Leave out the number of units.",
       "QUANTITY_EXCEEDED",
+      { fix: missing === 0 ? suggest("production.job.finish", idToText("ordr", id)) : undefined },
     );
   const version = await client.require(designVersions, terms.version);
   const kit = terms.kit && (await client.require(kits, terms.kit));
@@ -219,8 +224,9 @@ async function findLicence(
 
 async function planWithoutOrder(
   client: WorkflowClient,
-  input: OpenJobInput,
-  { kind, version: id, licence: givenLicence }: Exclude<JobPurpose, { kind: "order" }>,
+  input: JobOptions,
+  kind: "stock" | "test",
+  id: Id<"vers">,
 ): Promise<JobPlan> {
   await requireOwnRole(client, "maker");
   const { qty = 1, settings: settingsDigest = unpublishedSettings(), due = DEFAULT_DUE } = input;
@@ -234,12 +240,12 @@ async function planWithoutOrder(
     equalBytes(it.machine ?? machine, machine) &&
     (kind === "test" ? it.testLeft : it.quota - it.used - it.reserved) >= qty;
   const needsLicence = version.policy !== "open";
-  const licence = needsLicence ? (givenLicence ?? (await findLicence(client, id, covers))) : undefined;
+  const licence = needsLicence ? (input.licence ?? (await findLicence(client, id, covers))) : undefined;
   const takesLicence = needsLicence && licence === undefined;
   if (takesLicence && (kind === "test" || version.policy !== "licensed"))
     throw new InputError(
       `you have no licence for ${qty} ${kind === "test" ? "test units" : "units"} of this design`,
-      `Its owner can grant one with \`touchmark licence grant ${shortId("vers", id)}\`.`,
+      "Ask its owner to grant you one.",
       "LICENCE_GRANT_REQUIRED",
     );
   const reserved = await reserveMaterial(client, input, version, qty);
@@ -257,9 +263,12 @@ async function planWithoutOrder(
 }
 
 /** Checks the request, and asks for confirmation if the job holds money. */
-export function planJob(client: WorkflowClient, input: OpenJobInput): Promise<JobPlan> {
-  const { purpose } = input;
-  return purpose.kind === "order"
-    ? planForOrder(client, input, purpose.order)
-    : planWithoutOrder(client, input, purpose);
+export function planJob(client: WorkflowClient, target: JobTarget, input: JobOptions): Promise<JobPlan> {
+  const { type, licence } = input;
+  if ("version" in target && type !== undefined) return planWithoutOrder(client, input, type, target.version);
+  if ("order" in target && type === undefined && licence === undefined) return planForOrder(client, input, target.order);
+  throw new InputError(
+    "the job's type does not fit its order or design",
+    "A job without an order needs a type. An order's job takes no type and no licence.",
+  );
 }

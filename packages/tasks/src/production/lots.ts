@@ -281,12 +281,16 @@ export const cancelLotTransfer = task({
   report: "Cancelled the offer.",
 });
 
+function isUnused({ status, parents, transferred, left, registered, reserved }: Lot): boolean {
+  return status === "OPEN" && parents.length === 0 && !transferred && left - reserved === registered;
+}
+
 export const cancelLot = task({
   name: "production.lot.cancel",
   title: "Cancel the registration",
   summary: "Cancel an unused lot that you registered by mistake",
   examples: ["ABS --as sue"],
-  input: { lot: field.record(lots, { hint, where: (it, { isMe }) => isMe(it.owner) && LOT_CANCELLABLE }).positional() },
+  input: { lot: field.record(lots, { hint, where: (it, { isMe }) => isMe(it.owner) && isUnused(it) }).positional() },
   execute: (_, input, run) => run.submitOnly(() => op("lot.withdraw", input)),
   report: "Cancelled the lot.",
 });

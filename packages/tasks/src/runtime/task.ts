@@ -83,8 +83,10 @@ export function recordFieldOf(
   { input }: AnyTask,
   id?: string,
 ): { readonly name: string; readonly control: RecordControl } | undefined {
-  for (const [name, { kind }] of Object.entries(input)) {
+  for (const [name, { kind, options }] of Object.entries(input)) {
     const { control } = kind;
+    // A field in a section is a detail, such as the machine of a job.
+    if (id === undefined && options.section !== undefined) continue;
     if (control.kind === "record" && (id?.startsWith(`${control.entity.idKind}1`) ?? true)) return { name, control };
   }
   return undefined;

@@ -1,0 +1,111 @@
+/** Finds the job, order or design that a user names. */
+
+import {
+  type FieldsOf,
+  formatMeasurement,
+  InputError,
+  type NamedMeasurement,
+  op,
+  shortId,
+} from "@touchmark/client";
+import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
+import { documentDigest } from "../files/documents.ts";
+import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+import { licenseOrder } from "../trade/orders.ts";
+import { planConsumption, type Stock } from "./job-materials.ts";
+import { type OpenJobInput, planJob } from "./job-plans.ts";
+import { actingMachine, type MachineKeys, machineSigner } from "./machines.ts";
+
+
+type Statuses = readonly Job["status"][];
+
+export const UNFINISHED: Statuses = ["OPEN", "RUNNING"];
+
+export async function requireJob(client: WorkflowClient, id: Id<"job">, statuses: Statuses) {
+  const [job, name] = [await client.require(jobs, id), `job ${shortId("job", id)}`];
+  await requireActingAs(client, [job.maker], `run ${name}`);
+  if (statuses.includes(job.status)) return job;
+  const verb = job.status === "OPEN" ? "start" : job.status === "RUNNING" ? "finish" : "show";
+  throw new InputError(`${name} is ${job.status}, not ${statuses.join(" or ")}`, "", "WRONG_STATUS", {
+    fix: suggest(`production.job.${verb}`, idToText("job", id)),
+  });
+}
+
+async function jobOfOrder(client: WorkflowClient, order: Order, fits: (job: Job, id: Id<"job">) => boolean | Promise<boolean>) {
+  const fitting: Id<"job">[] = [];
+  for (const id of order.jobs) if (await fits(await client.require(jobs, id), id)) fitting.push(id);
+  return onlyChoice(fitting, { plural: "jobs", flag: "its id" }, (id) => shortId("job", id));
+}
+
+/** A machine finds only its own jobs by title. */
+export function jobField(statuses: Statuses, fits: (job: Job) => boolean = () => true) {
+  const that = `of yours that is ${statuses.join(" or ")}`;
+  return field
+    .record(jobs, {
+      hint: "The title of the job's design, the job's id, or its order's id",
+      where: (it, { isMe }) => isMe(it.maker) && statuses.includes(it.status) && fits(it),
+      async find(text, { client }, isPreferred) {
+        if (text.startsWith("ordr1")) {
+          const id = await jobOfOrder(client, (await resolve(client, orders, text)).record, isPreferred);
+          if (id !== undefined) return { id };
+          throw new InputError(`the order has no job ${that}`, "", "NOT_FOUND", { fix: suggest("production.job.start", text) });
+        }
+        const [me, machine] = [await client.me(), await actingMachine(client)];
+        const where = (it: Job, id: Id<"job">) =>
+          equalBytes(it.maker, me) && equalBytes(it.machine, machine ?? it.machine) && UNFINISHED.includes(it.status) && isPreferred(it, id);
+        return await resolve(client, jobs, text, { where, that });
+      },
+    })
+    .positional();
+}
+
+const isOpen = (job: Job) => job.status === "OPEN";
+
+async function findOrder(client: WorkflowClient, text: string): Promise<Id<"ordr">> {
+  const me = await client.me();
+  const isUnfinished = (it: Order) => equalBytes(it.terms.maker, me) && ["PLACED", "ACCEPTED", "MAKING"].includes(it.status);
+  const needsJob = async (it: Order) =>
+    isUnfinished(it) &&
+    it.status !== "PLACED" &&
+    ((await unplannedUnits(client, it)) > 0 || (await jobOfOrder(client, it, isOpen)) !== undefined);
+  const find = (where: (order: Order) => boolean | Promise<boolean>) => resolve(client, orders, text, { where, that: "for you to make" });
+  try {
+    return (await preferring(find(needsJob), () => find(isUnfinished))).id;
+  } catch (error) {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    const advice = `${error.advice}\nA design without an order needs the type stock or test.`;
+    throw new InputError(error.message, advice, error.code, { fix: error.fix });
+  }
+}
+
+async function parseTarget(text: string, context: FieldContext): Promise<JobTarget> {
+  if ((await context.valueOf(JOB_OPTIONS.type)) !== undefined) return { version: await versionField().kind.parse([text], context) };
+  return { order: await lookUpId(context, "ordr", text, () => findOrder(context.client, text)) };
+}
+
+/** An order whose units are all planned means its job that is open already. */
+async function parseStartTarget(text: string, context: FieldContext): Promise<StartTarget> {
+  const { client } = context;
+  const openJob = async (name: string) => ({ job: await jobField(["OPEN"]).kind.parse([name], context) });
+  if (text.startsWith("job1") || (await actingMachine(client)) !== undefined) return await openJob(text);
+  const target = await parseTarget(text, context);
+  if (!("order" in target)) return target;
+  const job = await context.lookUp("open job", async () => {
+    const order = await client.require(orders, target.order);
+    const id = (await unplannedUnits(client, order)) === 0 ? await jobOfOrder(client, order, isOpen) : undefined;
+    return id === undefined ? "" : idToText("job", id);
+  });
+  return job === "" ? target : await openJob(job);
+}
+
+type StartTarget = JobTarget | { readonly job: Id<"job"> };
+
+const LABEL = "Order or design";
+const HINT = "The design's title, or the order's id. For stock or a test, the design's title or id";
+
+export const targetField = field.parsed<JobTarget>(LABEL, HINT, { parse: parseTarget }).positional().flag("order");
+export const startTargetField = field.parsed<StartTarget>(LABEL, HINT, { parse: parseStartTarget }).positional().flag("order");

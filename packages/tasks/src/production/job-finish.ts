@@ -1,0 +1,189 @@
+/** Records the steps and the units of a running job. */
+
+import {
+  type FieldsOf,
+  formatMeasurement,
+  InputError,
+  type NamedMeasurement,
+  op,
+  shortId,
+} from "@touchmark/client";
+import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
+import { documentDigest } from "../files/documents.ts";
+import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+import { licenseOrder } from "../trade/orders.ts";
+import { planConsumption, type Stock } from "./job-materials.ts";
+import { type OpenJobInput, planJob } from "./job-plans.ts";
+import { actingMachine, type MachineKeys, machineSigner } from "./machines.ts";
+
+
+const STEP_FIELDS = {
+  job: jobField(["RUNNING"]),
+  step: field.text("Step", "The step's name, such as print").positional(),
+  took: field.duration("Duration", "How long the step took, until now").optional(),
+  params: digestField("Process parameters", "The process parameters. Only the digest is recorded"),
+  telemetry: digestField("Sensor log", "The sensor log. Only the digest is recorded"),
+};
+
+async function stepOp(
+  client: WorkflowClient,
+  { job, step, took, params, telemetry }: Input<typeof STEP_FIELDS>,
+): Promise<Op> {
+  const [none, to] = [await documentDigest(undefined), client.now()];
+  const digests = { paramsDigest: params ?? none, telemetryRoot: telemetry ?? none };
+  return op("job.step", { job, step, ...digests, from: Nanos.of(to - (took ?? 0n)), to });
+}
+
+
+export const recordStep = task({
+  name: "production.job.step",
+  title: "Record a step",
+  summary: "Record a process step of a running job, with the machine's key",
+  examples: ['"Wheel hub" print --took 2h --as mia'],
+  input: STEP_FIELDS,
+  async execute(client, input, run) {
+    const signer = await machineSigner(client, (await client.require(jobs, input.job)).machine);
+    const build = async () => {
+      await requireJob(client, input.job, ["RUNNING"]);
+      return await stepOp(client, input);
+    };
+    await run.submitOnly(build, { signer });
+  },
+  report: ({ input }) => ({
+    message: `Recorded the step ${input.step}.`,
+    next: [suggest("production.job.finish", idToText("job", input.job))],
+  }),
+});
+
+const FINISH_FIELDS = {
+  job: jobField(["RUNNING"]),
+  qty: field.integer("Good units", "How many good units were made. Leave it out for all that are left", 0, JOB_UNITS_MAX).optional(),
+  scrap: field.integer("Failed pieces", "How many pieces failed", 0, JOB_UNITS_MAX).optional(),
+  serials: field.text("Serial numbers", "A unit's serial number. Leave it out for the next free numbers").list().optional().flag("serial"),
+  used: measurementsField("Material used", "The total of a material, such as PLA=150g. Leave it out for the middle of the design's range").flag("used"),
+  prefix: field.text("Prefix", "Numbers the units PREFIX-1, PREFIX-2 and so on. Leave it out for the design's title in capitals").optional().under("Details"),
+  shelfLife: field.duration("Shelf life", "How long the units may be used").optional().under("Details"),
+};
+
+type Output = Values<typeof FINISH_FIELDS>;
+
+async function serialsFor(client: WorkflowClient, input: Output, { maker, version, qty, made }: Job) {
+  const count = input.qty ?? input.serials?.length ?? qty - made;
+  if (count > qty - made)
+    throw new InputError(
+      `the job has ${qty - made} left to make, not ${count}`,
+      "Record fewer units.",
+      "QUANTITY_EXCEEDED",
+    );
+  const isUsed = async (serial: string) => (await client.get(unitSerials, { maker, serial })) !== undefined;
+  if (input.serials === undefined)
+    return await nextSerials(
+      input.prefix ?? serialPrefixOf(await versionTitle(client, version)),
+      count,
+      isUsed,
+    );
+  if (input.prefix !== undefined) throw new InputError("a prefix cannot be used with serial numbers", "Give only one of them.");
+  if (new Set(input.serials).size !== count)
+    throw new InputError(`expected ${count} different serial numbers`, "Give one for each unit.");
+  for (const serial of input.serials)
+    if (await isUsed(serial))
+      throw new InputError(
+        `you have already used the serial number ${serial}`,
+        "Choose another.",
+        "DUPLICATE",
+      );
+  return input.serials;
+}
+
+async function planProduction(client: WorkflowClient, input: Output): Promise<readonly Op[]> {
+  const { job: id, scrap = 0, used = [], shelfLife } = input;
+  const job = await requireJob(client, id, ["RUNNING"]);
+  const serials = await serialsFor(client, input, job);
+  const { materials } = await client.require(designVersions, job.version);
+  const reserved: Stock[] = [];
+  for (const { lot, reserved: available } of job.lots)
+    if (available > 0) reserved.push({ ...(await client.require(lots, lot)), lot, available });
+  const pieces = serials.length + scrap;
+  const consumed = planConsumption(materials, pieces, { reserved, used });
+  const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
+  const units = serials.map((serial) => ({ serial, fingerprints: [], bestBefore }));
+  // Closing a test job scraps its units, which must be inspected first.
+  const closes = job.made + units.length === job.qty && job.type !== "test" && !(await actingMachine(client));
+  if (pieces === 0 && !closes)
+    throw new InputError("there is nothing to record", "The maker can close the job.", "USAGE", { fix: suggest("production.job.close", idToText("job", id)) });
+  return [
+    ...(pieces === 0 ? [] : [op("job.produce", { job: id, units, scrap, consumed })]),
+    ...(closes ? [op("job.close", { job: id })] : []),
+  ];
+}
+
+
+/** For example "150g of PLA", for each lot. */
+async function describeConsumption(client: WorkflowClient, receipt: StepReceipt): Promise<readonly string[]> {
+  const events = receipt.events.filter((it) => it.kind === "lot.consumed");
+  const consumed: string[] = [];
+  for (const [at, lot] of receipt.ids("lot", "lot.consumed", "lot").entries()) {
+    const { class: material, unit } = await client.require(lots, lot);
+    consumed.push(`${formatMeasurement(Number(events[at]?.["quantity"] ?? 0), unit)} of ${material}`);
+  }
+  return consumed;
+}
+
+async function stepsAfter(client: WorkflowClient, id: Id<"job">, serial: string | undefined): Promise<readonly Suggestion[]> {
+  const { order, made, qty, type, status } = await client.require(jobs, id);
+  const [job, units] = [idToText("job", id), { units: serial ?? "SERIAL" }];
+  if (made < qty) return [suggest("production.job.finish", job)];
+  if (type === "test") return [suggest("unit.inspect", undefined, units), suggest("production.job.close", job)];
+  if (status === "RUNNING") return [{ ...suggest("production.job.close", job), by: "its maker" }];
+  if (order === undefined) return [suggest("unit.seal.attach", undefined, units)];
+  const [{ terms }, name] = [await client.require(orders, order), idToText("ordr", order)];
+  const by = terms.inspector && (await participantName(client, terms.inspector));
+  return [
+    ...(terms.releaseInspection ? [{ ...suggest("unit.inspect", name), by }] : []),
+    ...(terms.releaseSeal ? [suggest("unit.seal.attach", name)] : []),
+    suggest("order.ship", name),
+  ];
+}
+
+export const finishJob = task({
+  name: "production.job.finish",
+  title: "Finish the job",
+  summary: "Record the units that a job made, and close it",
+  details: "Required steps that are missing are recorded with the machine's key. A test job stays open until you close it.",
+  examples: ['"Wheel hub" --qty 1 --as mia', '"Wheel hub" --serial HUB-0042 --as mia'],
+  input: FINISH_FIELDS,
+  inbox: ["job.finish"],
+  hasTable: true,
+  async execute(client, input, run) {
+    const { job } = input;
+    const receipt = await run.submit("produce", async () => {
+      const ops = await planProduction(client, input);
+      const { version, stepsDone, machine } = await client.require(jobs, job);
+      const missing = (await client.require(designVersions, version)).requiredSteps.filter((it) => !stepsDone.includes(it));
+      if (missing.length === 0) return ops;
+      const signer = await machineSigner(client, machine);
+      await run.submit("steps", () => Promise.all(missing.map((step) => stepOp(client, { job, step }))), { signer });
+      return ops;
+    });
+    const made = receipt.events.filter((it) => it.kind === "unit.made");
+    return {
+      units: receipt.ids("unit", "unit.made", "unit").map((unit, at) => ({ unit, serial: `${made[at]?.["serial"]}` })),
+      consumed: await describeConsumption(client, receipt),
+      /** A job stays open if units are missing, if it is a test, or if its machine finished it. */
+      isClosed: (await client.require(jobs, job)).status !== "RUNNING",
+    };
+  },
+  async report({ client, input, result: { units, consumed, isClosed } }) {
+    const rows = units.map(({ unit, serial }) => ({ serial, unit: idToText("unit", unit) }));
+    const material = consumed.length === 0 ? "" : ` from ${consumed.join(" and ")}`;
+    return {
+      message: `Made ${rows.length} ${rows.length === 1 ? "unit" : "units"}${material}. The job is ${isClosed ? "closed" : "still open"}.`,
+      table: { columns: ["serial", "unit"], rows, json: { units: rows, isClosed } },
+      next: await stepsAfter(client, input.job, rows.length === 1 ? rows[0]?.serial : undefined),
+    };
+  },
+});
