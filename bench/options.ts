@@ -16,6 +16,7 @@ Suites:
   fairness        how often transactions are reordered, also with a Byzantine leader
   soak            memory, handles and disk under steady load
   search          latency of design search over 100,000 designs
+  cli             start-up time of the installed touchmark command
 
 Each figure is printed with a baseline from the same run and the ratio value / baseline. Lower is better
 for times, and higher is better for rates.

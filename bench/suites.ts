@@ -1,5 +1,6 @@
 import { blockBenches } from "./block/block.ts";
 import { scaleBenches } from "./block/scale.ts";
+import { cliStartBench } from "./cli-start.ts";
 import type { Bench } from "./figure.ts";
 import { clockBenches } from "./micro/clock.ts";
 import { codecBenches } from "./micro/codec.ts";
@@ -50,5 +51,6 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
   ["net", netBenches],
   ["fairness", fairnessBenches],
   ["soak", soakBenches],
+  ["cli", [cliStartBench]],
   ["search", [searchBench]],
 ]);

@@ -112,20 +112,20 @@ function manifestOf(name: Package): Manifest {
   return JSON.parse(readFileSync(join(ROOT, "packages", name, "package.json"), "utf8"));
 }
 
-/** `touchmark-node` runs from bundles. Returns the manifest with the native packages that they import. */
-async function bundleNode(manifest: Manifest): Promise<Manifest> {
+/** Both binaries run from bundles. Returns the manifest with the native packages that the bundles import. */
+async function bundleBinary(name: "cli" | "node", manifest: Manifest): Promise<Manifest> {
+  const binary = name === "cli" ? "touchmark" : "touchmark-node";
   await bundle({
-    programs: { "touchmark-node": "packages/node/src/main.ts" },
-    directory: join(OUT, "node/bundles"),
-    publishedAs: join(ROOT, "packages/node/bundles"),
+    programs: { [binary]: `packages/${name}/src/main.ts` },
+    directory: join(OUT, name, "bundles"),
+    publishedAs: join(ROOT, "packages", name, "bundles"),
   });
-  writeFileSync(
-    join(OUT, "node/src/main.js"),
-    '#!/usr/bin/env node\nimport "../bundles/touchmark-node.mjs";\n',
-  );
-  const ofCore = Object.entries(manifestOf("core").dependencies ?? {});
-  const native = Object.fromEntries(ofCore.filter(([name]) => NATIVE_PACKAGES.includes(name)));
-  return { ...manifest, dependencies: { ...manifest.dependencies, ...native } };
+  writeFileSync(join(OUT, name, "src/main.js"), `#!/usr/bin/env node\nimport "../bundles/${binary}.mjs";\n`);
+  const bundled = name === "cli" ? (["core", "gateway", "integrations"] as const) : (["core"] as const);
+  const native = bundled
+    .flatMap((it) => Object.entries(manifestOf(it).dependencies ?? {}))
+    .filter(([it]) => NATIVE_PACKAGES.includes(it));
+  return { ...manifest, dependencies: { ...manifest.dependencies, ...Object.fromEntries(native) } };
 }
 
 async function buildPackage(name: Package): Promise<void> {
@@ -135,7 +135,7 @@ async function buildPackage(name: Package): Promise<void> {
   const parts = new Set(Object.values(manifest.exports).map((file) => file.split("/")[1] ?? "src"));
   for (const part of parts) emit(name, part);
   if (name === "cli") writeReference(to);
-  pack(to, publishedManifest(name, name === "node" ? await bundleNode(manifest) : manifest));
+  pack(to, publishedManifest(name, name === "cli" || name === "node" ? await bundleBinary(name, manifest) : manifest));
 }
 
 /** The web package is published as built files, so it needs no dependencies. */

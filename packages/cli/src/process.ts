@@ -1,5 +1,5 @@
 import { homedir } from "node:os";
-import { run } from "./program.ts";
+import { run } from "./run.ts";
 import { confirm, promptHidden, watchOutput } from "./terminal/io.ts";
 
 async function readInput(): Promise<Uint8Array> {

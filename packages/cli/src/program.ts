@@ -1,43 +1,23 @@
 import { Command, CommanderError } from "commander";
-import manifest from "../package.json" with { type: "json" };
+import { addTopLevelCommands } from "./commands.ts";
+import { rootCommand, withGlobalFlags, withOverview } from "./root-command.ts";
 import { runsInChannel, withChannelAdvice } from "./session/channel-hints.ts";
 import { loadSessionModules } from "./session/modules.ts";
 import { type GlobalOptions, Session, type SessionOf } from "./session/session.ts";
 import { withFix } from "./session/suggestions.ts";
 import { checkCsvFlag } from "./terminal/csv.ts";
 import { CliError, EXIT, toCliError, usageError } from "./terminal/errors.ts";
-import { checkRequiredOptions, collect, commandPath } from "./terminal/flags.ts";
+import { checkRequiredOptions, commandPath } from "./terminal/flags.ts";
 import type { Io } from "./terminal/io.ts";
 import { printable } from "./terminal/output.ts";
 import { paint } from "./terminal/terminal.ts";
-import { TOP_LEVEL, TOP_LEVEL_SUMMARIES } from "./terminal/top-level.ts";
-
-const VERSION = manifest.version;
+import { TOP_LEVEL_SUMMARIES } from "./terminal/top-level.ts";
 
 interface ProgramHooks {
   /** Receives commander's error output. */
   readonly err: (text: string) => void;
   readonly setExit: (code: number) => void;
   readonly onSession?: (session: Session) => void;
-}
-
-function withGlobalFlags(program: Command): Command {
-  return program
-    .option("--home <directory>", "Data directory (env: TOUCHMARK_HOME, default: ~/.touchmark)")
-    .option(
-      "--node <url>",
-      "Node URL, repeatable (env: TOUCHMARK_NODE, default: http://127.0.0.1:7702)",
-      collect,
-    )
-    .option("--network <name>", "Saved network to use (env: TOUCHMARK_NETWORK)")
-    .option("--channel <name>", "Run the command in a private channel (env: TOUCHMARK_CHANNEL)")
-    .option("--trust <genesis>", "Genesis file to verify responses against")
-    .option("--json", "Print one JSON object per line")
-    .option("--csv", "Print a list as CSV, with all of its pages")
-    .option("--passphrase-file <file>", "Read the key passphrase from a file (or set TOUCHMARK_PASSPHRASE)")
-    .option("--read-as <key>", "Key to sign in with, if it differs from --as")
-    .option("--api-key-file <file>", "Read as the operator of the first node (or set TOUCHMARK_API_KEY)")
-    .option("--timeout <duration>", "How long to wait for a response", "30s");
 }
 
 function channelOf(command: string, options: GlobalOptions, { env }: Io): string | undefined {
@@ -61,13 +41,7 @@ function parseGlobalFlags(argv: readonly string[]) {
 /** Builds the part of the command tree that `argv` needs. Only `completion` needs all of it. */
 export async function createProgram(argv: readonly string[], io: Io, hooks: ProgramHooks): Promise<Command> {
   const { err, setExit } = hooks;
-  const program = withGlobalFlags(new Command("touchmark"))
-    .description(
-      "Run and use Touchmark, a permissioned blockchain for manufacturing.\n\nTo try it, run `touchmark devnet` and follow docs/guide/tutorial.md.",
-    )
-    .helpOption("-h, --help", "Show help")
-    .exitOverride()
-    .configureOutput({ writeOut: io.out, writeErr: err });
+  const program = rootCommand(io.out, err);
   const sessionOf: SessionOf = (command) => {
     const options = command.optsWithGlobals<GlobalOptions>();
     const channel = channelOf(commandPath(command).slice("touchmark ".length), options, io);
@@ -79,17 +53,9 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
   if (TOP_LEVEL_SUMMARIES.has(name)) {
     const isComplete = name === "completion";
     const needsVerbs = (noun: string) => isComplete || (argv.includes("op") && argv.includes(noun));
-    const { addTopLevelCommands } = await import("./commands.ts");
     const names = isComplete ? [...TOP_LEVEL_SUMMARIES.keys()] : [name];
     await addTopLevelCommands(program, names, { sessionOf, setExit, needsVerbs });
-  } else {
-    // Some operations have their own --version flag, so the global one exists only without a subcommand.
-    program.version(VERSION, "-V, --version", "Show the version");
-    for (const [heading, commands] of Object.entries(TOP_LEVEL))
-      for (const [it, summary] of Object.entries(commands))
-        program.command(it).description(summary).helpGroup(`${heading}:`);
-    program.command("help", { hidden: true }).action(() => program.outputHelp());
-  }
+  } else withOverview(program);
   checkCsvFlag(program);
   checkRequiredOptions(program);
   addUsageHints(program);
@@ -112,8 +78,8 @@ function channelSessionOf(argv: readonly string[], io: Io): Session | undefined 
     : new Session(io, { ...options, channel });
 }
 
-/** Runs one command and returns its exit code. `argv` excludes the binary's name. */
-export async function run(argv: readonly string[], io: Io): Promise<number> {
+/** Returns the exit code. */
+export async function runCommand(argv: readonly string[], io: Io): Promise<number> {
   let exit: number = EXIT.ok;
   // Capture commander's errors, to print them in the same format as all others.
   let commanderOutput = "";
@@ -130,10 +96,6 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   try {
     await loadSessionModules(channelSessionOf(argv, io));
     const program = await createProgram(argv, io, { err, setExit, onSession });
-    if (argv.length === 0) {
-      io.out(`touchmark ${VERSION}\n\n${program.helpInformation()}`);
-      return EXIT.ok;
-    }
     await program.parseAsync(argv, { from: "user" });
     const lost = await io.flush();
     if (lost === undefined) return exit;

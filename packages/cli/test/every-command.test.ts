@@ -25,17 +25,17 @@ const program = await parser();
 const ALL_COMMANDS = terminalCommands(program).filter((it) => it.name() !== "help");
 /** These commands get their help from the node binary. */
 const FORWARDED = [
-  "init",
-  "start",
-  "signer",
-  "recover",
-  "verify",
-  "repair",
-  "rollback",
-  "backup",
-  "restore",
-  "snapshot",
-  "debug",
+  "node init",
+  "node start",
+  "node signer",
+  "node recover",
+  "node verify",
+  "node repair",
+  "node rollback",
+  "node backup",
+  "node restore",
+  "node snapshot",
+  "node debug",
   "node audit order",
 ].map((it) => `touchmark ${it}`);
 const LOCAL_COMMANDS = ALL_COMMANDS.filter((it) => !FORWARDED.includes(commandPath(it)));
@@ -110,7 +110,7 @@ function expandSample(sample: string): string {
 
 /** The read-only commands that contact a node. */
 const QUERIES = [
-  ...["status", "block", "block 1", "validators", "peers", "clocks", "events", "chain proof get EUR"],
+  ...["chain status", "chain block", "chain block 1", "chain validators", "chain peers", "chain clocks", "chain events", "chain proof get EUR"],
   ...[
     "pay balance mine",
     "participant show mine",

@@ -1,5 +1,5 @@
 const INSTALL =
-  "Get the package from another member, and run `touchmark module install PACKAGE` with the same --channel or --home.";
+  "Get the package from another member, and run `touchmark channel module install PACKAGE` with the same --channel or --home.";
 
 /** The advice for each problem with a custom module. */
 const ADVICE = {

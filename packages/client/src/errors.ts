@@ -35,11 +35,11 @@ const MESSAGES = {
   STALE: ["the node's state is out of date", "Use another node, and check this computer's clock."],
   TRUST_EXPIRED: [
     "the trust in the validators has expired",
-    "Get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`. To renew the trust automatically, save the network with --witness.",
+    "Get the current fingerprint from a validator's operator, and trust it. Witnesses can renew the trust automatically.",
   ],
   WITNESSES_DISAGREE: [
     "too few witnesses confirm the validators",
-    "Try again later. Otherwise get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`.",
+    "Try again later. Otherwise get the current fingerprint from a validator's operator, and trust it.",
   ],
   SIGNERS_RETIRED: [
     "not verified, because its signers are no longer validators and their keys may have leaked",
@@ -47,11 +47,11 @@ const MESSAGES = {
   ],
   TRUST_CONFLICT: [
     "the chain contradicts what this client has verified",
-    "Rely on nothing from this chain. Send the output of `touchmark network trust --json` to the validators' operators. Once they have explained it, continue with `touchmark network trust FINGERPRINT`.",
+    "Rely on nothing from this chain. Send the conflicting certificates to the validators' operators. Once they have explained it, trust the fingerprint that they give you.",
   ],
   TRUST_STORE_DAMAGED: [
     "the saved validator set is damaged",
-    "Delete it, and run `touchmark network trust FINGERPRINT`.",
+    "Delete it, and trust the current fingerprint from a validator's operator.",
   ],
   GENESIS_INVALID: ["invalid genesis", "Correct the input, or get the genesis file from a validator."],
   FILE_NOT_REGULAR: ["not a regular file", "Pass the path of a file, not of a directory, pipe or device."],

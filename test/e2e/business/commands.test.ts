@@ -25,7 +25,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["block", "stateRoot"],
   ["validators", "ACTIVE"],
   ["peers", "No peers connected"],
-  ["events --from 0.0 --limit 60", "currency.minted"],
+  ["chain events --from 0.0 --limit 60", "currency.minted"],
   ["key list", "alice"],
   ["chain tx sign - --as alice", "not valid JSON"],
   ["network list", "devnet-"],

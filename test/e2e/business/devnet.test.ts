@@ -47,7 +47,7 @@ describe("a new devnet", () => {
   }
 
   async function statusOf(flags = "") {
-    const { code, out } = await inNewTerminal(`status --json${flags}`);
+    const { code, out } = await inNewTerminal(`chain status --json${flags}`);
     return code === EXIT.ok ? JSON.parse(out) : undefined;
   }
 

@@ -156,7 +156,7 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   };
   const [oldKey] = main.devnet.keys;
   await expect.poll(endorsers, POLL).toEqual([oldKey]);
-  expect(await output("validators --json")).toContain('"hasRecoveryKey":true');
+  expect(await output("chain validators --json")).toContain('"hasRecoveryKey":true');
   expect(await network.touchmark("pay transfer max 1 EUR --as mia --yes")).toMatchObject({ code: 0 });
   const before = await balanceOf(channel, "max");
   await depositToChannel(await clientsOf("max"), { ...euros(50), mode: "send" });

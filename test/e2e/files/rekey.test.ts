@@ -98,7 +98,7 @@ lead-time: 1h
 pricing: { per-unit: 1.00, margin: 20%, materials: { PLA: 25.00/kg } }
 limits: { per-order: 5.00, per-day: 10.00, open-orders: 1 }`,
   );
-  expect(await devnet.run(`agent ${policy} --until-idle --as mia`, successor)).toContain(
+  expect(await devnet.run(`production agent ${policy} --until-idle --as mia`, successor)).toContain(
     "Shared the key again",
   );
   expect(await devnet.run("inbox --as mia", successor)).not.toContain("file rekey");

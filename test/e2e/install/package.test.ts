@@ -34,12 +34,12 @@ test("the installed CLI loads the gateway, its inputs and the integration server
     "design create housing.stl --title Housing --price 0 --currency EUR --policy open --yes --as ben",
   );
   await touchmark("production job create Housing --stock --yes --as mia");
-  expect(await touchmark("gateway --config gateway.yaml --as mia-printer --until-done")).toContain(
+  expect(await touchmark("production gateway --config gateway.yaml --as mia-printer --until-done")).toContain(
     "completed step",
   );
   for (const input of ["mqtt", "opc-ua"]) {
     writeFileSync(join(cwd, "incomplete.yaml"), `inputs: [{ type: ${input} }]`);
-    await expect(touchmark("gateway --config incomplete.yaml --as mia-printer --check")).rejects.toThrow(
+    await expect(touchmark("production gateway --config incomplete.yaml --as mia-printer --check")).rejects.toThrow(
       /inputs\[0\]/,
     );
   }
@@ -101,7 +101,7 @@ class Member {
 
   /** Returns a function that stops the node. */
   start(): () => Promise<unknown> {
-    const args = [TOUCHMARK, "start", "--channel", "tools"];
+    const args = [TOUCHMARK, "node", "start", "--channel", "tools"];
     const child = spawn(process.execPath, args, { env: this.env, stdio: ["ignore", "ignore", "inherit"] });
     const ended = once(child, "close");
     const stop = () => (child.kill("SIGINT") ? ended : Promise.resolve());
@@ -155,16 +155,16 @@ runStoryFile(process.argv[2], lending);`;
         .toBe(200);
     await max.run("channel deposit tools 100 EUR --yes");
 
-    const offer = "op loan offer --borrower max --tool Mould --currency EUR --deposit 3000 --due +7d --json";
+    const offer = "chain op loan offer --borrower max --tool Mould --currency EUR --deposit 3000 --due +7d --json";
     const mould = /loan1[0-9a-z]{38}/.exec(await mia.inChannel(offer))?.[0] ?? "";
-    await max.inChannel(`op loan accept --loan ${mould}`);
-    await expect(max.inChannel(`op loan accept --loan ${mould}`)).rejects.toThrow(
+    await max.inChannel(`chain op loan accept --loan ${mould}`);
+    await expect(max.inChannel(`chain op loan accept --loan ${mould}`)).rejects.toThrow(
       /LOAN_NOT_OFFERED.*no longer on offer/,
     );
-    expect(await mia.inChannel("loan list --of max --status ACTIVE")).toMatch(/Mould.*30\.00 EUR/);
-    await mia.inChannel(`op loan confirm --loan ${mould.slice(0, 12)}`);
-    expect(await max.inChannel(`loan show ${mould}`)).toMatch(/RETURNED.*Record verified/s);
-    await expect(mia.run("loan list")).rejects.toThrow("unknown command");
+    expect(await mia.inChannel("chain loan list --of max --status ACTIVE")).toMatch(/Mould.*30\.00 EUR/);
+    await mia.inChannel(`chain op loan confirm --loan ${mould.slice(0, 12)}`);
+    expect(await max.inChannel(`chain loan show ${mould}`)).toMatch(/RETURNED.*Record verified/s);
+    await expect(mia.run("chain loan list")).rejects.toThrow("unknown command");
 
     await max.inChannel("pay transfer mia 1 EUR --yes");
     // This process lacks the module. It still reads the events up to that payment.
@@ -182,15 +182,15 @@ runStoryFile(process.argv[2], lending);`;
       if (event.kind === "pay.transferred") break;
 
     await Promise.all(stops.map((stop) => stop()));
-    await max.inChannel("backup --to backup");
-    await max.run("restore --backup backup --home restored --insecure-plain-keys");
-    await max.run("verify --home restored");
+    await max.inChannel("node backup --to backup");
+    await max.run("node restore --backup backup --home restored --insecure-plain-keys");
+    await max.run("node verify --home restored");
 
     const modules = join(max.nodeHome, "config/modules");
     for (const it of readdirSync(modules)) cpSync(join(source, "dist/index.js"), join(modules, it));
     const refusal = { code: 3, stdout: "", stderr: expect.stringMatching(/^MODULE_MISMATCH/) };
-    await expect(max.inChannel("start")).rejects.toMatchObject(refusal);
+    await expect(max.inChannel("node start")).rejects.toMatchObject(refusal);
     await max.inChannel(`channel module install ${TARBALL}`);
-    await max.inChannel("verify");
+    await max.inChannel("node verify");
   });
 });

@@ -100,7 +100,7 @@ if (hasData)
       file: machineData(`mtconnect-nist/Cover-Hurco04-${it}of20.txt`),
       steps: { name: "milling" },
     }));
-    const replay = `gateway ${writeConfig("covers", logs)} --until-done`;
+    const replay = `production gateway ${writeConfig("covers", logs)} --until-done`;
     const inspect = `production job inspect ${job} --qif "${COVER_RESULTS}" --as ivo`;
     const output = await touchmark(
       replay,
@@ -188,7 +188,7 @@ test("a data item feeds a meter, and a malformed line is kept without losing the
   const flags = writeConfig("hours", [
     { file: "hours.txt", meters: [{ unit, key: "spindle-meter", values }] },
   ]);
-  await touchmark(`gateway ${flags} --until-done`);
+  await touchmark(`production gateway ${flags} --until-done`);
   expect(await touchmark("service meter show SPINDLE-1")).toMatch(/hours.*\b7\b/);
   expect(await touchmark("production gateway status --config hours.yaml")).toMatch(
     /hours.txt:1: expected a timestamp.*\n +yesterday\|Spindle_Time\|1/,

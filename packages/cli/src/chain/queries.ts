@@ -133,7 +133,7 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
         await listLaterTransactions(session, response.height, response.next);
       out.unproven();
     });
-  withExample(command, "block", "block 12");
+  withExample(command, "chain block", "chain block 12");
 }
 
 function versionFields({ active, scheduled, supported, validators }: LedgerVersions): Row {
@@ -162,7 +162,7 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
       const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
       out.record({ ...objectOf(toJson(statusResponse, nodeStatus)), ...details });
     });
-  withExample(status, "status --node http://127.0.0.1:7702");
+  withExample(status, "chain status --node http://127.0.0.1:7702");
   addBlockCommand(program, sessionOf);
 
   const validators = withCsv(group(program, "chain").command("validators"))
@@ -376,5 +376,5 @@ export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
         }
       }
     });
-  withExample(events, "events --from 0.0 --limit 20");
+  withExample(events, "chain events --from 0.0 --limit 20");
 }

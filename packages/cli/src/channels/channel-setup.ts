@@ -217,7 +217,7 @@ async function acceptInvitation(
   cli.done({
     message: `Joined ${name}.`,
     fields: { ...(await statusFields(cli, genesis, record)), nodeHome: node.home },
-    next: [`start --channel ${name}`, ...(isReplacement ? [`node validator replace --channel ${name}`] : [])],
+    next: [`node start --channel ${name}`, ...(isReplacement ? [`node validator replace --channel ${name}`] : [])],
   });
 }
 
@@ -273,7 +273,7 @@ async function create(cli: Invocation, name: string, flags: CreateFlags, program
   cli.done({
     message: `Created ${name}. Send the invitation to the others, who run: touchmark channel join ${name} --invitation ${shellQuote(file)}${" --module PACKAGE".repeat(modules.length)}`,
     fields: { ...(await statusFields(cli, invitation.genesis, record)), invitation: file, nodeHome },
-    next: [`start --channel ${name}`, `channel relay ${name}`],
+    next: [`node start --channel ${name}`, `channel relay ${name}`],
   });
 }
 

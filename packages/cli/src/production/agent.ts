@@ -75,7 +75,7 @@ export function addAgentCommands(program: Command, sessionOf: SessionOf): void {
   const command = defineCommand(group(program, "production"), "agent", {
     summary: "Run a maker unattended, within the prices and limits of a policy file",
     details: DETAILS,
-    examples: ["agent policy.yaml --check --as mia", "agent policy.yaml --as mia"],
+    examples: ["production agent policy.yaml --check --as mia", "production agent policy.yaml --as mia"],
   })
     .argument("<policy>", "The policy file")
     .option("--check", "Check the policy and exit")
@@ -88,7 +88,7 @@ export function addAgentCommands(program: Command, sessionOf: SessionOf): void {
     const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
     const policy = await readPolicy(client, path, await readText(session.io, path));
     const machineKeys = await unlockMachines(cli, policy);
-    if (flags.check) return cli.done({ message: "The policy is valid.", next: [`agent ${path}`] });
+    if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
     const agent = await Agent.open(
       { ...client.options, key: await client.signer(), preview: false },
       {

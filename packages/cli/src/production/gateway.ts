@@ -188,7 +188,7 @@ export function addGatewayCommands(program: Command, sessionOf: SessionOf): void
     summary: "Record a machine's activity from MTConnect, OPC UA, MQTT or OctoPrint",
     details:
       "The gateway runs with the machine's key. It buffers on disk while the network is unreachable, and never records an event twice. See docs/guide/integrations/gateway.md.",
-    examples: ["gateway --config gateway.yaml --as mia-printer", "gateway --check --as mia-printer"],
+    examples: ["production gateway --config gateway.yaml --as mia-printer", "production gateway --check --as mia-printer"],
   })
     .option("--config <file>", "The configuration file", "gateway.yaml")
     .option("--as <key>", "The machine's key, if you have several (env: TOUCHMARK_AS)")

@@ -89,6 +89,13 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
     "It may still execute, so do not pay in another way. Repeat this exact command, which resends the same transaction, or run `touchmark tx resolve`.",
   FILE_UNDER_REPLICATED:
     "Repeat this exact command. It waits for the copies, runs any remaining steps, and signs nothing twice. If the node is a follower with no connection to a validator, choose another with --node URL.",
+  TRUST_EXPIRED:
+    "Get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`. To renew the trust automatically, save the network with --witness.",
+  WITNESSES_DISAGREE:
+    "Try again later. Otherwise get the current fingerprint from a validator's operator, and run `touchmark network trust FINGERPRINT`.",
+  TRUST_CONFLICT:
+    "Rely on nothing from this chain. Send the output of `touchmark network trust --json` to the validators' operators. Once they have explained it, continue with `touchmark network trust FINGERPRINT`.",
+  TRUST_STORE_DAMAGED: "Delete it, and run `touchmark network trust FINGERPRINT`.",
   IDEMPOTENCY_KEY_REUSED: "Use a new --once value for a new request.",
   EVENTS_WITHHELD: "Sign in as a reader who may see them, use another node, or leave out --complete.",
 };

@@ -19,14 +19,12 @@ export const TOP_LEVEL = {
     service: "Maintenance, meters, warranties and recalls",
     integrations: "EPCIS, Digital Link, passports and webhooks",
   },
-  Membership: {
+  "Members and networks": {
     participant: "Participants, roles, sessions and delegations",
     governance: "Proposals, parameters and arbiters",
     channel: "Private channels",
     key: "Your signing keys",
     network: "Your saved networks",
-  },
-  Operations: {
     devnet: "Run a local test network",
     node: "Set up, run, back up and recover a node",
     chain: "Status, blocks, events, proofs and raw transactions",

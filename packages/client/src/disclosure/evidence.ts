@@ -147,7 +147,7 @@ async function anchoredChannel(main: ExcerptNode, channel: ExcerptNode): Promise
   if (!equalBytes(concatBytes(...anchor.validators), concatBytes(...channel.light.trusted.validators)))
     throw new InputError(
       "the main chain does not have the channel's current validators",
-      `Run \`touchmark channel relay ${record.name}\`, then repeat the command.`,
+      "Run the channel's relayer, then try again.",
     );
   return link.id;
 }

@@ -74,7 +74,7 @@ export class Factory {
     for (const file of keys.map((it) => `keys/${it}.json`))
       if (!existsSync(join(home, file))) copyFileSync(join(this.home, file), join(home, file));
     const node = `--node ${this.network.url} --trust ${join(this.home, "genesis.json")}`;
-    const line = `gateway --config ${config} --as ${keys[0]} --home ${home} ${node}`;
+    const line = `production gateway --config ${config} --as ${keys[0]} --home ${home} ${node}`;
     const gateway = new RunningCommand(this.devnet, line, ending);
     this.gateways.push(gateway);
     return gateway;

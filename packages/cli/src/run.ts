@@ -1,0 +1,11 @@
+import { rootCommand, VERSION, withOverview } from "./root-command.ts";
+import type { Io } from "./terminal/io.ts";
+
+/** Runs one command and returns its exit code. `argv` excludes the binary's name. */
+export async function run(argv: readonly string[], io: Io): Promise<number> {
+  const line = argv.join(" ");
+  if (line === "--version" || line === "-V") io.out(`${VERSION}\n`);
+  else if (["", "help", "--help", "-h"].includes(line)) withOverview(rootCommand(io.out, io.err)).outputHelp();
+  else return await (await import("./program.ts")).runCommand(argv, io);
+  return (await io.flush()) === undefined ? 0 : 1;
+}
