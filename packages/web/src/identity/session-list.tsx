@@ -2,9 +2,9 @@ import { equalBytes, idToText, shortId } from "@touchmark/client";
 import { activeSessions, operationName, revokeSession, type SessionState } from "@touchmark/tasks/identity";
 import { MonitorSmartphone } from "lucide-preact";
 import { useClient } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { Money } from "../records/money.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Details } from "../ui/details.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
@@ -48,15 +48,14 @@ function SessionItem({
     <li class="stack-tight">
       <div class="row-between">
         <h3>{name}</h3>
-        <ActionButton
+        <TaskButton
           small
           label={`Revoke the session of ${name.toLowerCase()} (${shortId("sess", id)})`}
-          title="Revoke a session"
-          success="You revoked the session."
-          run={(client) => revokeSession(client, { session: id })}
+          task={revokeSession}
+          fixed={{ session: idToText("sess", id) }}
         >
           Revoke
-        </ActionButton>
+        </TaskButton>
       </div>
       <Details
         items={[
