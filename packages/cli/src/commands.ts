@@ -24,7 +24,6 @@ const DOMAIN_COMMANDS: Readonly<Partial<Record<DomainName, () => Promise<DomainC
   payments: () => import("./payments/index.ts"),
   files: () => import("./files/index.ts"),
   governance: () => import("./governance/index.ts"),
-  certification: () => import("./certification/index.ts"),
   designs: () => import("./designs/index.ts"),
   trade: () => import("./trade/index.ts"),
   production: () => import("./production/index.ts"),

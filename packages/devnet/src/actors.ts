@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import {
   Api,
   bytesSource,
@@ -67,6 +67,13 @@ export class Actors {
     return new WorkflowClient({ ...(await this.as(name)).options, store, idempotencyKey: step });
   }
 
+  /** The key of a printer, whose name ends with "printer". */
+  private async printerKey(publicKey: Uint8Array): Promise<Signer | undefined> {
+    const files = readdirSync(join(this.devnet.directory, "keys")).filter((it) => it.endsWith("printer.json"));
+    const signers = await Promise.all(files.map((it) => this.signer(basename(it, ".json"))));
+    return signers.find((it) => equalBytes(it.publicKey, publicKey));
+  }
+
   private async connect(name: string, node: number): Promise<WorkflowClient> {
     const { devnet, trusted, signal, store } = this;
     const key = await this.signer(name);
@@ -75,7 +82,8 @@ export class Actors {
       { length: devnet.validators },
       (_, offset) => new Api({ url: apiUrl(devnet, (node + offset) % devnet.validators), credentials }),
     );
-    return new WorkflowClient({ apis, trusted, key, signal, store, crypto: NATIVE_CRYPTO });
+    const localKey = (publicKey: Uint8Array) => this.printerKey(publicKey);
+    return new WorkflowClient({ apis, trusted, key, localKey, signal, store, crypto: NATIVE_CRYPTO });
   }
 }
 

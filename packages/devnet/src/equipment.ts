@@ -11,18 +11,18 @@ import {
 } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
 import {
-  applyForProgramme,
+  createProgramme,
   certifyProgramme,
-  grantAccreditation,
-  publishStandard,
-  recordAudit,
+  createAccreditation,
+  createStandard,
+  createAudit,
 } from "@touchmark/tasks/certification";
 import {
   acceptLot,
   calibrateMachine,
-  offerLot,
-  registerLot,
-  registerMachine,
+  transferLot,
+  createLot,
+  createMachine,
 } from "@touchmark/tasks/production";
 import type { Actors } from "./actors.ts";
 
@@ -32,13 +32,13 @@ const OFFICES = { certifier: "certifier", auditor: "auditor", ivo: "lab" } as co
 
 /** Publishes DEV-1, and accredits the certifier, the auditor and Ivo under it. */
 export async function setUpStandard(actors: Actors): Promise<Id<"stnd">> {
-  const { standard } = await publishStandard(await actors.once("bureau", "standard"), {
+  const { standard } = await createStandard(await actors.once("bureau", "standard"), {
     code: "DEV-1",
     auditMaxAge: YEAR,
   });
   await Promise.all(
     Object.entries(OFFICES).map(async ([name, office]) =>
-      grantAccreditation(await actors.once("bureau", name), {
+      createAccreditation(await actors.once("bureau", name), {
         standard,
         holder: actors.account(name),
         office,
@@ -52,7 +52,7 @@ export async function setUpStandard(actors: Actors): Promise<Id<"stnd">> {
 /** The printer's serial number and the name of its key are `OWNER-printer`. */
 export async function addPrinter(actors: Actors, owner: string, region: string): Promise<Id<"mach">> {
   const serial = `${owner}-printer`;
-  const { machine } = await registerMachine(await actors.once(owner, serial), {
+  const { machine } = await createMachine(await actors.once(owner, serial), {
     ...{ type: "fabricator", model: "MK4", serial, region, processes: ["fdm"], materials: [MATERIAL] },
     newKey: () => actors.signer(serial),
   });
@@ -62,7 +62,7 @@ export async function addPrinter(actors: Actors, owner: string, region: string):
 export async function addGauge(actors: Actors, owner: string, standard: Id<"stnd">): Promise<Id<"mach">> {
   const serial = `${owner}-gauge`;
   const gauge = { type: "instrument", model: "CMM 7", serial, newKey: () => actors.signer(serial) } as const;
-  const { machine } = await registerMachine(await actors.once(owner, serial), gauge);
+  const { machine } = await createMachine(await actors.once(owner, serial), gauge);
   await calibrateMachine(await actors.once("auditor", serial), { machine, standard, validFor: YEAR });
   return machine;
 }
@@ -70,10 +70,10 @@ export async function addGauge(actors: Actors, owner: string, standard: Id<"stnd
 /** Certifies Sue as a producer of the material. */
 export async function setUpProgramme(actors: Actors, standard: Id<"stnd">): Promise<Id<"prog">> {
   const application = { standard, material: MATERIAL, capacity: parseMeasurement("10000kg"), validFor: YEAR };
-  const { programme } = await applyForProgramme(await actors.once("sue", "programme"), application);
-  const { audit } = await recordAudit(await actors.once("auditor", "programme"), {
+  const { programme } = await createProgramme(await actors.once("sue", "programme"), application);
+  const { audit } = await createAudit(await actors.once("auditor", "programme"), {
     programme,
-    verdict: "PASS",
+    verdict: "pass",
   });
   await certifyProgramme(await actors.once("certifier", "programme"), { programme, audit });
   return programme;
@@ -85,12 +85,12 @@ export async function supplyMaterial(
   programme: Id<"prog">,
 ): Promise<Id<"lot">> {
   const sue = await actors.once("sue", maker);
-  const { lot } = await registerLot(sue, {
+  const { lot } = await createLot(sue, {
     material: MATERIAL,
     quantity: parseMeasurement("100kg"),
     programme,
   });
-  await offerLot(sue, { lot, to: actors.account(maker), expiresIn: YEAR });
+  await transferLot(sue, { lot, to: actors.account(maker), expires: YEAR });
   await acceptLot(await actors.once(maker, maker), { lot });
   return lot;
 }

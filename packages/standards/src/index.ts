@@ -45,7 +45,6 @@ export { CREDENTIAL_BYTES_MAX, verifyCredential } from "./passport/verify-creden
 export { warningCodes, warningText } from "./passport/warnings.ts";
 export { qifTolerances } from "./qif/qif-characteristics.ts";
 export { readQif } from "./qif/qif-document.ts";
-export { importQif, type QifImport } from "./qif/qif-import.ts";
 export { recordUri } from "./record-uri.ts";
 export { type Charge, readInvoiceCharge, readOrderCharge } from "./ubl/charge.ts";
 export { ublInvoice } from "./ubl/invoice.ts";

@@ -32,3 +32,5 @@ export {
   task,
   tasksIn,
 } from "./runtime/task.ts";
+export type { FieldContext } from "./runtime/field.ts";
+export type { Values } from "./runtime/field.ts";

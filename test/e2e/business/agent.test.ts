@@ -137,8 +137,8 @@ test("an agent reveals its sealed bid, waits for its machine's reports, and sees
     status: "MAKING",
   });
   const { id, record } = must(items[0], "the order");
-  const job = { job: must(record.jobs[0], "a job"), machineKeys: () => actors.signer("mia-printer") };
-  await startJob(mia, job);
+  const job = { job: must(record.jobs[0], "a job") };
+  await startJob(mia, { target: job });
   await finishJob(mia, job);
   await agent.run();
   await receiveOrder(cy, { order: id, chips: [] });

@@ -24,7 +24,7 @@ import { must } from "@touchmark/core";
 import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import { publishDesign } from "@touchmark/tasks/designs";
-import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
+import { acceptLot, transferLot, createLot } from "@touchmark/tasks/production";
 import { awardedOrder, publishRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
@@ -85,8 +85,8 @@ async function publishDrive(ada: WorkflowClient) {
 
 async function equip(actors: Actors, maker: Maker) {
   const sue = await actors.once("sue", `servos for ${maker}`);
-  const { lot } = await registerLot(sue, { material: "LX-16A", quantity: parseMeasurement("10pcs") });
-  await offerLot(sue, { lot, to: actors.account(maker), expiresIn: DAY });
+  const { lot } = await createLot(sue, { material: "LX-16A", quantity: parseMeasurement("10pcs") });
+  await transferLot(sue, { lot, to: actors.account(maker), expires: DAY });
   await Promise.all([acceptLot(await actors.as(maker), { lot }), equipMaker(actors, maker)]);
   return lot;
 }

@@ -4,7 +4,7 @@ import { Amount, bytesSource, bytesToHex, idToText, toId } from "@touchmark/clie
 import { must } from "@touchmark/core";
 import { DevnetChannel } from "@touchmark/devnet";
 import { publishDesign } from "@touchmark/tasks/designs";
-import { finishJob, openAndStartJob, registerMachine } from "@touchmark/tasks/production";
+import { finishJob, startJob, createMachine } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
@@ -39,19 +39,18 @@ async function makeUnit() {
     price: Amount.of(0),
   });
   const machineKeys = () => actors.signer("printer");
-  const { machine } = await registerMachine(mia, {
+  const { machine } = await createMachine(mia, {
     type: "fabricator",
     model: "MK4",
     serial: "printer",
     newKey: machineKeys,
   });
-  const { job } = await openAndStartJob(mia, {
-    purpose: { kind: "stock", version },
+  const { job } = await startJob(mia, {
+    target: { version }, type: "stock",
     qty: 1,
     machine,
-    machineKeys,
   });
-  const { unit } = must((await finishJob(mia, { job, machineKeys, serials: [SERIAL] })).units[0], "a unit");
+  const { unit } = must((await finishJob(mia, { job, serials: [SERIAL] })).units[0], "a unit");
   const sealed = { units: [unit], chips: [memoryChip().chip] };
   await issueSeals(await actors.as("sealer"), { chips: sealed.chips });
   await attachSeals(mia, { ...sealed, slot: "body" });

@@ -12,7 +12,7 @@ import {
 import { openChips } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
 import { checkSeal, chipOf } from "@touchmark/tasks";
-import { changeMachine, readOrderProduction, registerMachine } from "@touchmark/tasks/production";
+import { retireMachine, readOrderProduction, createMachine } from "@touchmark/tasks/production";
 import { shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
@@ -95,9 +95,9 @@ test("the browser accepts only a machine's own key file and a chip's current fil
   const [max, cy, design] = await Promise.all([clientOf("max"), clientOf("cy"), newDesign()]);
   const [secret, { chip, record }] = [newKey(), memoryChip()];
   const fields = { type: "fabricator", model: "MK4", serial: uniqueName("printer") } as const;
-  const { machine } = await registerMachine(max, { ...fields, newKey: async () => signerOf(secret) });
+  const { machine } = await createMachine(max, { ...fields, newKey: async () => signerOf(secret) });
   // Other tests rely on max having one printer.
-  onTestFinished(() => changeMachine(max, { machine, action: "retire" }));
+  onTestFinished(() => retireMachine(max, { machine }));
   const page = await openBrowser(url, (await acceptedOrder(design)).path, "max");
   await button(page, "Start a job").click();
   await page.getByRole("dialog").getByLabel("Machine").selectOption(idToText("mach", machine));
@@ -129,8 +129,8 @@ test("a supplier registers a lot and offers a part of it, which the maker accept
   const page = await visit("/workshop/materials", "sue");
   const row = page.locator("tr", { hasText: material });
   await submitForm(page, "Register a lot", { Material: material, Quantity: "25 kg" });
-  await submitForm(row, "Transfer", { Recipient: "max", Quantity: "1.5" });
+  await submitForm(row, "Transfer", { Recipient: "max", Quantity: "1.5kg" });
   await actAs(page, "max");
-  await press(row, "Accept");
+  await press(row, "Accept the lot");
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
 });

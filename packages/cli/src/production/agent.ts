@@ -47,7 +47,7 @@ interface AgentFlags {
 }
 
 /** Unlocks the keys at the start, because nobody is there to type a passphrase later. */
-async function unlockMachines(cli: Invocation, policy: AgentPolicy): Promise<MachineKeys> {
+async function unlockMachines(cli: Invocation, policy: AgentPolicy): Promise<WorkflowOptions["localKey"]> {
   const signers: Signer[] = [];
   for (const id of policy.simulate ? policy.machines : []) {
     const { key, serial } = await cli.client.require(machines, id);

@@ -101,14 +101,14 @@ function reportDone(
   if (unusable.length > 0)
     throw usageError(
       unusable.join("; "),
-      "Check the file and the observation names in the configuration, and repeat the command. `touchmark gateway status` shows malformed input.",
+      "Check the file and the observation names in the configuration, and repeat the command. `touchmark production gateway status` shows malformed input.",
     );
   if (refused.length > 0)
     throw new CliError(
       "EVENTS_REFUSED",
       EXIT.refused,
       `${refused.length === 1 ? "1 event was" : `${refused.length} events were`} refused`,
-      "`touchmark gateway status` shows why. Then run `touchmark gateway retry` or `touchmark gateway discard`.",
+      "`touchmark production gateway status` shows why. Then run `touchmark production gateway retry` or `touchmark production gateway discard`.",
     );
   const message = recorded > 0 ? "All events are on the ledger." : "There were no new events to record.";
   cli.done({ message, fields: { recorded, malformed } });
@@ -156,7 +156,7 @@ function parseEvents(texts: readonly string[]): readonly number[] {
   if (invalid === undefined) return texts.map(Number);
   throw usageError(
     `invalid event ${JSON.stringify(invalid)}`,
-    "Use a number from `touchmark gateway status`.",
+    "Use a number from `touchmark production gateway status`.",
   );
 }
 
@@ -174,7 +174,7 @@ async function retry(session: Session, flags: GatewayFlags, events: readonly str
 
 async function discard(session: Session, flags: GatewayFlags, events: readonly string[]): Promise<void> {
   if ((events.length === 0) !== (flags.refused === true))
-    throw usageError("expected either event numbers or --refused", "See `touchmark gateway status`.");
+    throw usageError("expected either event numbers or --refused", "See `touchmark production gateway status`.");
   const buffer = await bufferOf(session, flags);
   const discarded = (await loadPackage()).discardEvents(
     buffer,

@@ -161,11 +161,15 @@ export class Invocation {
   }
 
   /** Prints the report of a task. */
-  async report({ next = [], ...report }: TaskReport): Promise<void> {
+  async report({ next = [], table, ...report }: TaskReport): Promise<void> {
     const commands = (this.session.io.isTerminal ? next : []).map(
       async (it) => `${await suggestedCommand(it)}${it.by === undefined ? "" : `  # by ${it.by}`}`,
     );
-    this.done({ ...report, next: await Promise.all(commands) });
+    const { isJson, isCsv } = this.session;
+    this.done({ ...report, fields: { ...report.fields, ...(isJson && table?.json) } });
+    if (table !== undefined && !isJson && (isCsv || table.rows.length > 0 || table.empty !== undefined))
+      this.out.list(table.columns, table.rows, table.empty ?? "", { csvColumns: table.csvColumns ?? [] });
+    this.hint(...(await Promise.all(commands)));
   }
 
   /** Prints a summary as part of a command's text output. */

@@ -92,6 +92,7 @@ export function addTaskCommand(
   const fields = Object.entries(task.input)
     .filter(([name, { kind }]) => kind.control.kind !== "provided" && !local?.omit?.includes(name))
     .map(([name, field]) => ({ name, field, read: addField(command, name, field) }));
+  if (task.hasTable) withCsv(command);
   if (task.usesChips) command.addOption(chipOption());
   return onWrite(command, sessionOf, async (cli) => {
     const entries: Record<string, Entry[]> = {};

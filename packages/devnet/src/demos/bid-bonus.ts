@@ -1,7 +1,7 @@
 /** The second part of the rewards demo: an RFQ with a bonus for early bids. */
 import { Amount, bids, DAY, Duration, type Id, MILLISECOND, rfqs } from "@touchmark/client";
 import { type PublishedDesign } from "@touchmark/tasks/designs";
-import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
+import { finishJob, startJob } from "@touchmark/tasks/production";
 import { awardedOrder, placeBid, publishRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { COMMUNITY_CURRENCY, communityBalance, formatCommunityMoney as money } from "./community-currency.ts";
@@ -67,14 +67,12 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
 
 async function deliver(actors: Actors, order: Id<"ordr">): Promise<void> {
   const [mia, { machine, lot }] = await Promise.all([actors.as("mia"), equipMaker(actors, "mia")]);
-  const machineKeys = () => actors.signer("mia-printer");
-  const { job } = await openAndStartJob(mia, {
-    purpose: { kind: "order", order },
+  const { job } = await startJob(mia, {
+    target: { order },
     machine,
     lots: [lot],
-    machineKeys,
   });
-  await finishJob(mia, { job, machineKeys });
+  await finishJob(mia, { job, });
   await shipOrder(mia, { order });
   await receiveOrder(await actors.as("carol"), { order, chips: [] });
 }

@@ -22,7 +22,7 @@ import {
   sellReceivable,
   transferReceivable,
 } from "@touchmark/tasks/finance";
-import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
+import { finishJob, startJob } from "@touchmark/tasks/production";
 import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -97,14 +97,12 @@ async function fulfil(actors: Actors, id: Id<"ordr">): Promise<Id<"inv"> | undef
     actors.as("alice"),
     equipMaker(actors, "otto"),
   ]);
-  const machineKeys = () => actors.signer("otto-printer");
-  const { job } = await openAndStartJob(otto, {
-    purpose: { kind: "order", order: id },
+  const { job } = await startJob(otto, {
+    target: { order: id },
     machine,
     lots: [lot],
-    machineKeys,
   });
-  await finishJob(otto, { job, machineKeys });
+  await finishJob(otto, { job, });
   await shipOrder(otto, { order: id });
   await receiveOrder(alice, { order: id, chips: [] });
   const outcome = await alice.get(orderOutcomes, id);

@@ -12,7 +12,7 @@ import {
   readDisclosure,
   reportOf,
 } from "@touchmark/client";
-import { issueCertificate } from "@touchmark/tasks/certification";
+import { createCertificate } from "@touchmark/tasks/certification";
 import {
   type ChannelClients,
   depositToChannel,
@@ -24,9 +24,9 @@ import {
   acceptLot,
   finishJob,
   inspectUnits,
-  offerLot,
-  openAndStartJob,
-  registerLot,
+  transferLot,
+  startJob,
+  createLot,
 } from "@touchmark/tasks/production";
 import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, installUnit, issueSeals } from "@touchmark/tasks/units";
@@ -135,14 +135,12 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
     contract: await hashFile(sampleFile("agreement.txt", text)),
   });
   await acceptOrder(max, { order });
-  const machineKeys = () => actors.signer("max-printer");
-  const { job } = await openAndStartJob(max, {
-    purpose: { kind: "order", order },
+  const { job } = await startJob(max, {
+    target: { order },
     machine,
     lots: [lot],
-    machineKeys,
   });
-  const [first] = (await finishJob(max, { job, machineKeys })).units;
+  const [first] = (await finishJob(max, { job, })).units;
   await shipOrder(max, { order });
   await receiveOrder(mia, { order, chips: [] });
   if (first === undefined) throw mismatchError("no gearbox was produced");
@@ -152,13 +150,13 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
 async function buyMaterial(actors: Actors): Promise<Id<"lot">> {
   const [sue, { standard }] = await Promise.all([actors.as("sue"), equipMaker(actors, "max")]);
   const programme = await setUpProgramme(actors, standard);
-  const { lot } = await registerLot(sue, {
+  const { lot } = await createLot(sue, {
     material: MATERIAL,
     quantity: parseMeasurement("40kg"),
     programme,
   });
   const price = { amount: MATERIAL_PRICE, currency: CURRENCY };
-  await offerLot(sue, { lot, to: actors.account("mia"), price, expiresIn: Duration.of(DAY) });
+  await transferLot(sue, { lot, to: actors.account("mia"), price, expires: Duration.of(DAY) });
   await acceptLot(await actors.as("mia"), { lot });
   return lot;
 }
@@ -175,10 +173,10 @@ async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): 
   await installUnit(mia, { unit: gearbox, into: unit, slot: "gearbox" });
   // A new part voids the earlier inspection.
   await inspectUnits(mia, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
-  await issueCertificate(await actors.as("certifier"), {
-    subject: { kind: "unit", id: unit },
+  await createCertificate(await actors.as("certifier"), {
+    kind: "unit", subject: unit,
     standard,
-    verdict: "PASS",
+    verdict: "pass",
   });
   const chips = await chipsNamed(actors, serials.join(), 1);
   await issueSeals(await actors.as("sealer"), { chips });

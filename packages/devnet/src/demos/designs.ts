@@ -11,7 +11,7 @@ import {
   searchDesigns,
 } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
-import { issueCertificate } from "@touchmark/tasks/certification";
+import { createCertificate } from "@touchmark/tasks/certification";
 import {
   grantLicence,
   type PublishDesignInput,
@@ -20,7 +20,7 @@ import {
   publishKit,
   reviseDesign,
 } from "@touchmark/tasks/designs";
-import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
+import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
@@ -83,10 +83,10 @@ export async function publishHinges(
     price: Amount.of(349),
     parents: [{ version: original.version }],
   });
-  await issueCertificate(await actors.as("certifier"), {
-    subject: { kind: "version", id: remix.version },
+  await createCertificate(await actors.as("certifier"), {
+    kind: "design", subject: remix.version,
     standard,
-    verdict: "PASS",
+    verdict: "pass",
   });
   return remix;
 }
@@ -103,7 +103,7 @@ export async function license(
   allowance: Allowance,
 ): Promise<Id<"licn">> {
   const terms = { ...allowance, grantee: actors.account(maker), validFor: LICENCE_TERM };
-  return (await grantLicence(await actors.as("ben"), { subject: { kind: "version", id: version }, ...terms }))
+  return (await grantLicence(await actors.as("ben"), { kind: "design", subject: version, ...terms }))
     .licence;
 }
 
@@ -116,17 +116,15 @@ export async function publishSettings(
 ): Promise<Id<"kit">> {
   const licence = await license(actors, version, "otto", { quota: 0, tests: 1 });
   const otto = await actors.as("otto");
-  const machineKeys = () => actors.signer("otto-printer");
   const settings = sampleFile("hinge.ini", `; demo ${run}\nlayer_height = 0.2\nfill_density = 40%\n`);
-  const { job } = await openAndStartJob(otto, {
+  const { job } = await startJob(otto, {
     ...workshop.otto,
-    purpose: { kind: "test", version, licence },
+    target: { version }, type: "test", licence,
     settings: await digestOfSource(settings.source),
-    machineKeys,
   });
-  const made = await finishJob(otto, { job, machineKeys });
+  const made = await finishJob(otto, { job, });
   const units = made.units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: workshop.ottosGauge, measurements: PASSING_MEASUREMENTS });
-  await endJob(otto, { job, action: "close" });
+  await closeJob(otto, { job });
   return (await publishKit(otto, { job, settings, fee: Amount.of(80) })).kit;
 }

@@ -16,7 +16,7 @@ import {
 } from "@touchmark/client";
 import { memoryStore, type WorkflowClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
-import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
+import { acceptLot, transferLot, createLot } from "@touchmark/tasks/production";
 import { awardedOrder, publishRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -55,8 +55,8 @@ const BIDDING_PERIODS_MAX = 30;
 async function supplyBearings(actors: Actors, maker: Maker): Promise<void> {
   const step = `${maker} bearings`;
   const sue = await actors.once("sue", step);
-  const { lot } = await registerLot(sue, { material: "bearing-608", quantity: parseMeasurement("10000pcs") });
-  await offerLot(sue, { lot, to: actors.account(maker), expiresIn: DAY });
+  const { lot } = await createLot(sue, { material: "bearing-608", quantity: parseMeasurement("10000pcs") });
+  await transferLot(sue, { lot, to: actors.account(maker), expires: DAY });
   await acceptLot(await actors.once(maker, step), { lot });
 }
 

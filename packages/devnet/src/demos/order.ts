@@ -1,8 +1,8 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
 import { Amount, DAY, Duration, type Id, MILLISECOND, readAllBytes, type SealChip } from "@touchmark/client";
-import { issueCertificate } from "@touchmark/tasks/certification";
+import { createCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
-import { finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
+import { finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { placeBid, publishRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Actors } from "../actors.ts";
@@ -81,13 +81,11 @@ export async function produceUnits(
   workshop: Workshop,
 ): Promise<readonly Id<"unit">[]> {
   const mia = await actors.as("mia");
-  const machineKeys = () => actors.signer("mia-printer");
-  const { job } = await openAndStartJob(mia, {
+  const { job } = await startJob(mia, {
     ...workshop.mia,
-    purpose: { kind: "order", order },
-    machineKeys,
+    target: { order },
   });
-  const units = (await finishJob(mia, { job, machineKeys })).units.map((it) => it.unit);
+  const units = (await finishJob(mia, { job, })).units.map((it) => it.unit);
   await inspectUnits(await actors.as("ivo"), {
     units,
     instrument: workshop.ivosGauge,
@@ -104,7 +102,7 @@ export async function certifyUnits(
   const certifier = await actors.as("certifier");
   await Promise.all(
     units.map((id) =>
-      issueCertificate(certifier, { subject: { kind: "unit", id }, standard, verdict: "PASS" }),
+      createCertificate(certifier, { kind: "unit", subject: id, standard, verdict: "pass" }),
     ),
   );
 }

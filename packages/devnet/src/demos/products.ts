@@ -9,7 +9,7 @@ import {
   parseTolerances,
 } from "@touchmark/client";
 import { type DesignOptions, type PublishedDesign, publishDesign } from "@touchmark/tasks/designs";
-import { finishJob, inspectUnits, openAndStartJob, serialPrefixOf } from "@touchmark/tasks/production";
+import { finishJob, inspectUnits, startJob, serialPrefixOf } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import {
@@ -114,15 +114,14 @@ export async function makeStock(
   { qty = 1, maker = "mia", lots }: StockInput = {},
 ): Promise<Stock> {
   const [client, { machine, gauge, lot }] = await Promise.all([actors.as(maker), equipMaker(actors, maker)]);
-  const machineKeys = () => actors.signer(`${maker}-printer`);
   const prefix = `${serialPrefixOf(metadata.title)}-${uniqueTag()}`;
   const serials = Array.from({ length: qty }, (_, at) => `${prefix}-${at + 1}`);
-  const { job } = await openAndStartJob(client, {
-    ...{ purpose: { kind: "stock", version }, qty, machine, machineKeys, lots: lots ?? [lot] },
+  const { job } = await startJob(client, {
+    ...{ target: { version }, type: "stock", qty, machine, lots: lots ?? [lot] },
     // Identical requests would share one run, and so one job.
     settings: await digestOfSource(sampleFile("settings.ini", prefix).source),
   });
-  const units = (await finishJob(client, { job, serials, machineKeys })).units.map((it) => it.unit);
+  const units = (await finishJob(client, { job, serials, })).units.map((it) => it.unit);
   await inspectUnits(client, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   return { job, machine, units, serials };
 }

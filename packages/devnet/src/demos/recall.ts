@@ -15,7 +15,7 @@ import {
 } from "@touchmark/client";
 import { hashFile } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
-import { acceptLot, mergeLots, offerLot, registerLot, splitLot } from "@touchmark/tasks/production";
+import { acceptLot, mergeLots, transferLot, createLot, splitLot } from "@touchmark/tasks/production";
 import { acceptRemedy, fundRecall, offerRemedy, openRecall } from "@touchmark/tasks/recalls";
 import {
   acceptUnit,
@@ -52,12 +52,12 @@ function itemOf<T>(items: readonly T[], index: number): T {
 
 async function supplyLot(actors: Actors, quantity: string): Promise<Id<"lot">> {
   const [sue, mia] = await Promise.all([actors.as("sue"), actors.as("mia")]);
-  const { lot } = await registerLot(sue, {
+  const { lot } = await createLot(sue, {
     material: MATERIAL,
     quantity: parseMeasurement(quantity),
     programme: "none",
   });
-  await offerLot(sue, { lot, to: actors.account("mia"), price: undefined, expiresIn: DAY });
+  await transferLot(sue, { lot, to: actors.account("mia"), price: undefined, expires: DAY });
   await acceptLot(mia, { lot });
   return lot;
 }

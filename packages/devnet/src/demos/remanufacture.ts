@@ -19,7 +19,7 @@ import {
 import { type PublishedDesign } from "@touchmark/tasks/designs";
 import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
-import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
+import { acceptLot, mergeLots, transferLot, createLot } from "@touchmark/tasks/production";
 import {
   answerWarrantyClaim,
   claimWarranty,
@@ -215,7 +215,7 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
   const { actors, out } = demo;
   const [sue, mia] = await Promise.all([actors.as("sue"), actors.as("mia")]);
   const [{ lot: virgin }] = await Promise.all([
-    registerLot(sue, { material: MATERIAL, quantity: parseMeasurement("30g"), programme: "none" }),
+    createLot(sue, { material: MATERIAL, quantity: parseMeasurement("30g"), programme: "none" }),
     sell(demo, unit, "otto", "sue", 0),
   ]);
   // The workflow would refuse this before signing, so the demo sends the operation itself.
@@ -233,7 +233,7 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
     yields: [{ name: MATERIAL, measurement: parseMeasurement("19g") }],
   });
   const { lot } = await mergeLots(sue, { lots: [...recycled.lots, virgin] });
-  await offerLot(sue, { lot, to: actors.account("mia"), expiresIn: OFFER_TERM });
+  await transferLot(sue, { lot, to: actors.account("mia"), expires: OFFER_TERM });
   await acceptLot(mia, { lot });
   const { left, unit: measure } = await mia.require(lots, lot);
   const [made] = (await makeStock(actors, design, { lots: [lot] })).units;

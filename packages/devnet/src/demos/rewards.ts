@@ -1,7 +1,7 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
 import { Amount, DAY, Duration, digestOfSource, type Id, type RewardWork, rewards } from "@touchmark/client";
 import { type PublishedDesign, publishKit } from "@touchmark/tasks/designs";
-import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
+import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
 import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
@@ -113,15 +113,14 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
 
 async function publishTestedKit(actors: Actors, { version }: PublishedDesign): Promise<Id<"kit">> {
   const [otto, { machine, gauge, lot }] = await Promise.all([actors.as("otto"), equipMaker(actors, "otto")]);
-  const machineKeys = () => actors.signer("otto-printer");
   const settings = sampleFile("bracket.ini", `; ${Date.now()}\nlayer_height = 0.2\n`);
-  const { job } = await openAndStartJob(otto, {
-    ...{ purpose: { kind: "test", version }, machine, lots: [lot], machineKeys },
+  const { job } = await startJob(otto, {
+    ...{ target: { version }, type: "test", machine, lots: [lot], },
     settings: await digestOfSource(settings.source),
   });
-  const units = (await finishJob(otto, { job, machineKeys })).units.map((it) => it.unit);
+  const units = (await finishJob(otto, { job, })).units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
-  await endJob(otto, { job, action: "close" });
+  await closeJob(otto, { job });
   return (await publishKit(otto, { job, settings, fee: Amount.of(0) })).kit;
 }
 

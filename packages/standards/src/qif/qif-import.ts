@@ -30,21 +30,33 @@ import { type QifDocument, type QifResult, readQif } from "./qif-document.ts";
 const SERIAL_BYTES_MAX = 64;
 const RESULTS_MAX = 1_024;
 
-export interface QifImportInput {
-  readonly file: FileInput;
-  /** The units of the values, if the file declares none. */
-  readonly units?: readonly string[] | undefined;
-  /** Only this job's units match. */
-  readonly job?: Id<"job"> | undefined;
-  /** The default is the job's maker, or the caller. */
-  readonly maker?: Id<"acct"> | undefined;
-  /** Matches the file's serial number 7 with PREFIX-7. With a job, the default is the prefix of `job finish`. */
-  readonly prefix?: string | undefined;
-  /** Records the results that match, even if others do not. */
-  readonly isPartial?: boolean | undefined;
-  readonly instrument?: Id<"mach"> | undefined;
-  readonly standard?: Id<"stnd"> | undefined;
+/** A laboratory may read only the public part of a job. */
+async function findPublicJob(text: string, { client }: FieldContext) {
+  const { noun, path, idKind } = jobs;
+  return await resolve(client, { ...publicJobs, noun, path, idKind }, text).catch((error: unknown) => {
+    if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
+    const advice = `${error.advice}\nIf the node restricts reading, give the job's full id, or the maker and a prefix instead of the job.`;
+    throw new InputError(error.message, advice, error.code, { fix: error.fix });
+  });
 }
+
+const FIELDS = {
+  job: field
+    .record(jobs, { hint: "The title of the job's design, or its id. Leave it out to search all of the maker's units", find: findPublicJob })
+    .optional()
+    .positional(),
+  qif: field.file("QIF file", "The QIF results file"),
+  qifUnits: field.text("Units", "For a QIF file that states no units, such as in,deg. Leave it out for mm,deg").optional(),
+  maker: field.participant("Maker", "The maker of the units. Leave it out for the job's maker, or you").optional(),
+  prefix: field
+    .text("Prefix", "Matches the file's serial number 7 with the unit PREFIX-7. With a job, the default is the design's title in capitals")
+    .optional(),
+  partial: field.flag("Partial", "Record the results that match, even if others do not"),
+  ...INSPECTOR_FIELDS,
+};
+
+type QifImportInput = Values<typeof FIELDS>;
+
 
 interface ImportedInspection extends UnitInspection {
   readonly serial: string;
@@ -52,16 +64,10 @@ interface ImportedInspection extends UnitInspection {
   readonly isNew: boolean;
 }
 
-export interface QifImport extends DocumentResult {
-  readonly digest: Digest;
-  readonly inspections: readonly ImportedInspection[];
-  /** What did not match. Empty unless `isPartial` is set. */
-  readonly problems: readonly string[];
-}
 
-export async function importQif(client: WorkflowClient, input: QifImportInput): Promise<QifImport> {
-  const { file, instrument, standard } = input;
-  const document = await readQif(file, input.units);
+async function importQif(client: WorkflowClient, input: QifImportInput, run: Run) {
+  const { qif: file, instrument, standard } = input;
+  const document = await readQif(file, input.qifUnits?.split(","));
   const total = document.results.length + document.unidentifiedLines.length;
   if (total === 0 || total > RESULTS_MAX)
     throw new InputError(
@@ -76,14 +82,14 @@ export async function importQif(client: WorkflowClient, input: QifImportInput): 
   }
   const { inspections } = matcher;
   const problems = matcher.problems();
-  if (inspections.length === 0 || (problems.length > 0 && input.isPartial !== true))
+  if (inspections.length === 0 || (problems.length > 0 && !input.partial))
     throw new InputError(
       `${total - inspections.length} of ${total} results in ${file.name} do not match, so nothing was recorded`,
       [
         ...problems,
         inspections.length > 0
           ? "To record the results that match, add --partial."
-          : "Name the job, as in `touchmark job inspect JOB --qif FILE`, or check --maker and --prefix.",
+          : "Name the job, as in `touchmark production job inspect JOB --qif FILE`, or check --maker and --prefix.",
       ].join("\n"),
       "MEASUREMENTS_MISMATCH",
     );
@@ -95,9 +101,41 @@ export async function importQif(client: WorkflowClient, input: QifImportInput): 
     instrument,
     standard,
   };
-  const stored = pending.length === 0 ? { file: undefined } : await recordInspectionReport(client, report);
+  const stored = pending.length === 0 ? { file: undefined } : await recordInspectionReport(client, run, report);
   return { ...stored, digest, inspections, problems };
 }
+
+export const inspectJob = task({
+  name: "production.job.inspect",
+  title: "Import inspection results",
+  summary: "Import inspection results from a QIF file",
+  details: "Each result is recorded for the unit with its serial number, and the file is stored as the report. Importing the same file again records nothing twice.",
+  examples: ['"Wheel hub" --qif results.qif --as ivo', "--qif results.qif --maker mia --prefix WHEEL-HUB --as ivo"],
+  input: FIELDS,
+  hasTable: true,
+  execute: importQif,
+  report({ result: { inspections, problems, digest, file } }) {
+    const rows = inspections.map(({ serial, unit, results, isNew }) => ({
+      serial,
+      unit: idToText("unit", unit),
+      verdict: verdictOf(results),
+      recorded: isNew ? "now" : "earlier",
+      "out of tolerance": formatFailures(results),
+    }));
+    const added = rows.filter((it) => it.recorded === "now");
+    const failed = added.filter((it) => it.verdict === "FAIL");
+    const count = `${added.length} ${added.length === 1 ? "inspection" : "inspections"}`;
+    return {
+      message:
+        added.length === 0
+          ? "These results are already recorded."
+          : `Recorded ${count}: ${added.length - failed.length} passed and ${failed.length} failed.`,
+      fields: { file: file && idToText("file", file), digest: bytesToHex(digest) },
+      table: { columns: ["serial", "verdict", "recorded", "out of tolerance"], rows, csvColumns: ["unit"], json: { units: rows, problems } },
+      next: failed.slice(0, 1).map((it) => suggest("unit.show", it.unit)),
+    };
+  },
+});
 
 interface Scope {
   readonly maker: Id<"acct">;

@@ -23,7 +23,7 @@ export interface AgentOptions {
   /** It must be durable, and must delete entries at once. It holds the spending so far and the salts of bids. */
   readonly store: WorkflowStore;
   /** Needed if the policy simulates production. */
-  readonly machineKeys?: MachineKeys | undefined;
+  readonly machineKeys?: WorkflowOptions["localKey"];
   readonly onEvent: (event: AgentEvent) => void;
 }
 
@@ -71,13 +71,13 @@ export class Agent {
       review: undefined,
       onProgress: undefined,
       idempotencyKey: undefined,
-      localKey: undefined,
+      localKey: machineKeys,
     };
     const client = new WorkflowClient({ ...connection, ...unattended, store });
     const me = await client.me();
     const outbox = store.open(`agent-${storageName([client.chainId, me, policy.currency])}`);
     const commitments = new Commitments(outbox, policy.limits, await client.currency(policy.currency));
-    return new Agent({ client, store, me, policy, commitments, machineKeys }, onEvent);
+    return new Agent({ client, store, me, policy, commitments }, onEvent);
   }
 
   /** Whether the work on an RFQ or order, or a request to a node, has failed and not yet succeeded. */

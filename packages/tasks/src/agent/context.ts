@@ -40,7 +40,6 @@ export interface AgentContext {
   readonly me: Id<"acct">;
   readonly policy: AgentPolicy;
   readonly commitments: Commitments;
-  readonly machineKeys: MachineKeys | undefined;
   log(kind: AgentEvent["kind"], message: string): void;
 }
 

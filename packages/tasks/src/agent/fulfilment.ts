@@ -1,7 +1,7 @@
 /** Takes an order from acceptance to payment. Each call takes the next step that proven state allows. */
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Order, orderOutcomes, orders } from "@touchmark/state";
-import { openJob } from "../production/jobs.ts";
+import { createJob } from "../production/jobs.ts";
 import { productionSteps, readOrderProduction } from "../production/order-production.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { assembleOrder, isInProduction, type OrderPart, readOrderParts } from "../trade/bills.ts";
@@ -47,7 +47,7 @@ async function produce(ctx: AgentContext, id: Id<"ordr">, own: Commitment, parts
     const machine = (await partsInHand(ctx, own, parts)) && (await freeMachine(ctx));
     if (machine === undefined) return;
     const lots = await chooseLots(ctx, [{ record: production.version, qty: step.qty }]);
-    const { job } = await openJob(client, { purpose: { kind: "order", order: id }, machine, lots });
+    const { job } = await createJob(client, { target: { order: id }, machine, lots });
     await logBooking(ctx, job, machine, await describeGoods(client, { ...terms, qty: step.qty }));
   } else if (step.kind === "assemble") {
     const inHand = await partsInHand(ctx, own, parts);

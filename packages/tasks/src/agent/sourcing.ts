@@ -23,7 +23,7 @@ import {
   publicUnits,
   units,
 } from "@touchmark/state";
-import { openJob } from "../production/jobs.ts";
+import { createJob } from "../production/jobs.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import { WorkflowClient } from "../runtime/client.ts";
@@ -137,9 +137,9 @@ async function makePart(ctx: AgentContext, own: Commitment, part: OrderPart, { r
     },
     perform: async (client, plan) => ({
       ...plan,
-      ...(await openJob(withRoyaltyLimit(client, record.price), {
+      ...(await createJob(withRoyaltyLimit(client, record.price), {
         ...plan,
-        purpose: { kind: "stock", version },
+        target: { version }, type: "stock",
       })),
     }),
   });

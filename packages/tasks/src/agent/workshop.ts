@@ -4,7 +4,7 @@ import { formatMeasurement, shortId } from "@touchmark/client";
 import type { Id } from "@touchmark/core";
 import { type Job, machines, type Version } from "@touchmark/state";
 import { usableLots } from "../production/job-plans.ts";
-import { endJob, finishJob, startJob } from "../production/jobs.ts";
+import { closeJob, finishJob, startJob } from "../production/jobs.ts";
 import type { Found } from "../records/names.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import type { AgentContext } from "./context.ts";
@@ -62,17 +62,17 @@ export async function logBooking(ctx: AgentContext, job: Id<"job">, machine: Id<
 
 /** Takes an open job as far as possible. Unless production is simulated, the machine starts and finishes it. */
 export async function runJob(ctx: AgentContext, { id: job, record }: Found<"job", Job>): Promise<void> {
-  const { client, policy, machineKeys } = ctx;
+  const { client, policy } = ctx;
   const name = shortId("job", job);
   if (record.status !== "OPEN" && record.status !== "RUNNING") return;
-  if (record.made === record.qty) await endJob(client, { job, action: "close" });
+  if (record.made === record.qty) await closeJob(client, { job });
   else if (!policy.simulate) return;
   else {
     if (record.status === "OPEN") {
-      await startJob(client, { job, machineKeys });
+      await startJob(client, { target: { job } });
       ctx.log("start", `Started job ${name}`);
     }
-    await finishJob(client, { job, machineKeys });
+    await finishJob(client, { job, });
   }
   ctx.log("finish", `Finished job ${name}, which made ${await describeGoods(client, record)}`);
 }

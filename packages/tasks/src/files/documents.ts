@@ -25,10 +25,6 @@ export interface DocumentResult {
   readonly file: Id<"file"> | undefined;
 }
 
-/** The output field of a report for a stored document. */
-export function fileOutput({ file }: DocumentResult): { readonly file: string | undefined } {
-  return { file: file && idToText("file", file) };
-}
 
 export interface DocumentPlan {
   /** Who may read the document besides the caller. */

@@ -384,7 +384,7 @@ export class WorkflowClient {
       if (idempotencyKey === undefined) await this.store.remove(id);
       return result;
     } catch (error) {
-      if (!(await run.hasEffects())) await this.store.remove(id);
+      if (run.isEnded ? idempotencyKey === undefined : !(await run.hasEffects())) await this.store.remove(id);
       throw error;
     }
   }

@@ -41,6 +41,8 @@ export function storageName(value: unknown): string {
 export class Run {
   /** The same for every attempt at the same request. */
   readonly id: string;
+  /** Set by `endWith`. */
+  isEnded = false;
   private readonly outbox: Outbox;
   private readonly submitStep: (request: StepRequest) => Promise<StepReceipt>;
   /** The steps that may have changed the ledger. */
@@ -60,6 +62,12 @@ export class Run {
   async hasEffects(): Promise<boolean> {
     const listed = new TextDecoder().decode((await this.outbox.get(STEPS_KEY))?.bytes).split(" ");
     return listed.some((key) => key !== "" && (this.effective.has(key) || !this.started.has(key)));
+  }
+
+  /** Returns an error that ends the run although it has changed the ledger. The same request then starts a new run. */
+  endWith(error: Error): Error {
+    this.isEnded = true;
+    return error;
   }
 
   /** Stores a value, such as a salt, before it is used. A resumed run gets the same value. */

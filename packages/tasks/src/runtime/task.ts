@@ -16,7 +16,21 @@ export interface TaskReport {
   readonly message: string;
   /** New ids and other results, which are the output with --json. The id of the task's record is added. */
   readonly fields?: Readonly<Record<string, Json | undefined>>;
+  /** Needs `hasTable` in the declaration. */
+  readonly table?: ReportTable;
   readonly next?: readonly Suggestion[];
+}
+
+/** Results with one row for each item, such as the units of a job. */
+export interface ReportTable {
+  readonly columns: readonly string[];
+  readonly rows: readonly Readonly<Record<string, Json>>[];
+  /** Shown instead of a table without rows. */
+  readonly empty?: string;
+  /** Further columns for CSV. */
+  readonly csvColumns?: readonly string[];
+  /** The fields that replace the table in JSON. */
+  readonly json: Readonly<Record<string, Json>>;
 }
 
 export interface TaskOutcome<F, Result> {
@@ -42,6 +56,8 @@ export interface AnyTask {
   readonly input: Fields;
   /** The task reads `client.chips()`, so its command has a flag for chip files. */
   readonly usesChips?: boolean;
+  /** The report has a table, so the command can print CSV. */
+  readonly hasTable?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
 }

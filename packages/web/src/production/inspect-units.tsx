@@ -69,31 +69,18 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
   const { characteristics } = props.version;
   const [unitId, setUnitId] = useState("");
   const [instrumentId, setInstrumentId] = useState("");
-  const [defect, setDefect] = useState("");
   const [values, setValues] = useState<Readonly<Record<number, string>>>({});
   const unitOptions = units.map(({ id, record }) => ({ value: idToText("unit", id), label: record.serial }));
   const options = [...unitOptions, { value: ALL_UNITS, label: `All ${units.length}, with the same values` }];
   const chosen = (options.find((it) => it.value === unitId) ?? options[0])?.value ?? ALL_UNITS;
   const instrument = instruments.find((it) => idToText("mach", it.id) === instrumentId) ?? instruments[0];
-  const run = (client: WorkflowClient) =>
-    inspectUnits(client, {
-      units: units.map((it) => it.id).filter((id) => chosen === ALL_UNITS || idToText("unit", id) === chosen),
-      instrument: instrument?.id,
-      defect: defect.trim() || undefined,
-      measurements: characteristics.map((it, at) => measurementOf(it, values[at] ?? "")),
-    });
-  return (
-    <ActionPrompt
-      variant={variant}
-      buttonLabel="Record an inspection"
-      title="Record an inspection"
-      success="You recorded the inspection."
-      run={run}
-      onDone={() => {
-        setValues({});
-        setDefect("");
-      }}
-    >
+  const fixed = {
+    units: unitOptions.map((it) => it.value).filter((it) => chosen === ALL_UNITS || it === chosen),
+    instrument: instrument && idToText("mach", instrument.id),
+    measurements: characteristics.map(({ code, upper, unit }, at) => `${code}=${values[at]?.trim()}${familiarUnit(upper, unit)}`),
+  };
+  const controls = (
+    <>
       {units.length > 1 && <Select label="Unit" value={chosen} onChange={setUnitId} options={options} />}
       <Select
         label="Instrument"
@@ -111,15 +98,9 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
           onChange={(text) => setValues({ ...values, [at]: text })}
         />
       ))}
-      <TextField
-        label="Defect (optional)"
-        hint="A defect fails the unit. Anyone can read this text."
-        example="Cracked rim"
-        value={defect}
-        onChange={setDefect}
-      />
-    </ActionPrompt>
+    </>
   );
+  return <TaskButton variant={variant} task={inspectUnits} fixed={fixed} controls={controls} onDone={() => setValues({})} />;
 }
 
 function problemWith(characteristic: Characteristic, text: string): string | undefined {

@@ -30,12 +30,11 @@ interface JobProps {
 }
 
 async function readContext(client: WorkflowClient, job: Job) {
-  const [machine, version, title] = await Promise.all([
+  const [machine, version] = await Promise.all([
     client.require(machines, job.machine),
     client.require(designVersions, job.version),
-    versionTitle(client, job.version),
   ]);
-  return { machine, version, prefix: serialPrefixOf(title) };
+  return { machine, version };
 }
 
 type JobContext = Awaited<ReturnType<typeof readContext>>;
@@ -43,47 +42,31 @@ type JobContext = Awaited<ReturnType<typeof readContext>>;
 export function JobActions({ job, small = false }: JobProps) {
   const client = useClient();
   const context = useLoad(() => readContext(client, job.record), [client, idToText("job", job.id)]);
-  const [action, past] =
-    job.record.made === 0 ? (["abort", "aborted"] as const) : (["close", "closed"] as const);
-  const label = action === "abort" ? "Abort the job" : "Close the job";
+  const fixed = { job: idToText("job", job.id) };
   return (
     <div class="row">
       <Loaded load={context} loading={<LoadingText />}>
         {(it) => <NextJobAction job={job} small={small} {...it} />}
       </Loaded>
-      <ActionButton
-        variant="quiet"
-        small={small}
-        title={label}
-        success={`You ${past} the job. Its unused material is available again.`}
-        run={(it) => endJob(it, { job: job.id, action })}
-      >
-        {label}
-      </ActionButton>
+      <TaskButton variant="quiet" small={small} task={job.record.made === 0 ? cancelJob : closeJob} fixed={fixed} />
     </div>
   );
 }
 
-function NextJobAction({ job, small, machine, version, prefix }: JobProps & JobContext) {
+function NextJobAction({ job, small, machine, version }: JobProps & JobContext) {
   const { status, stepsDone, made, qty } = job.record;
   const style = { small, variant: small ? undefined : "primary" } as const;
   const hasKey = useLoad(() => hasMachineKey(machine), [machine], { live: true });
+  const start = useStartTask();
   const needsKey = status === "OPEN" || version.requiredSteps.some((it) => !stepsDone.includes(it));
   if (made === qty) return null;
   return (
     <Loaded load={hasKey} loading={<LoadingText />}>
       {(isHeld) => {
         if (needsKey && !isHeld) return <LoadMachineKey machine={machine} small={small} />;
-        if (status === "RUNNING") return <FinishJob key={made} {...{ job, version, prefix, style }} />;
+        if (status === "RUNNING") return <FinishJob key={made} {...{ job, version, style }} />;
         return (
-          <ActionButton
-            {...style}
-            title="Start the job"
-            success="The job is running."
-            run={(client) => startJob(client, { job: job.id, machineKeys })}
-          >
-            Start the job
-          </ActionButton>
+          <Button {...style} onClick={() => start(startJob, { target: idToText("job", job.id) })}>Start the job</Button>
         );
       }}
     </Loaded>
@@ -92,7 +75,6 @@ function NextJobAction({ job, small, machine, version, prefix }: JobProps & JobC
 
 interface FinishJobProps extends Pick<JobProps, "job"> {
   readonly version: Version;
-  readonly prefix: string;
   readonly style: ButtonStyle;
 }
 
@@ -131,50 +113,13 @@ function FinishJob(props: FinishJobProps) {
   );
 }
 
-function FinishJobForm({
-  job,
-  fields,
-  prefix,
-  style,
-}: FinishJobProps & { readonly fields: readonly UsedField[] }) {
-  const left = job.record.qty - job.record.made;
-  const [qty, setQty] = useState(`${left}`);
-  const [scrap, setScrap] = useState("0");
-  const [serials, setSerials] = useState("");
+function FinishJobForm({ job, fields, style }: FinishJobProps & { readonly fields: readonly UsedField[] }) {
   const [used, setUsed] = useState<Readonly<Record<number, string>>>({});
-  const run = (client: WorkflowClient) => {
-    const failed = parseCount("Failed pieces", scrap, 0, JOB_UNITS_MAX);
-    return finishJob(client, {
-      job: job.id,
-      qty: parseCount("Good units", qty, failed === 0 ? 1 : 0, left),
-      scrap: failed,
-      serials: serials.trim() === "" ? undefined : parseList(serials),
-      used: fields.flatMap(({ name, unit }, at) => {
-        const text = used[at]?.trim();
-        return text ? [{ name, measurement: parseMeasurement(text + unit) }] : [];
-      }),
-      machineKeys,
-    });
+  const fixed = {
+    job: idToText("job", job.id),
+    used: fields.flatMap(({ name, unit }, at) => (used[at]?.trim() ? [`${name}=${used[at].trim()}${unit}`] : [])),
   };
-  return (
-    <ActionPrompt
-      {...style}
-      buttonLabel="Finish the job"
-      title="Finish the job"
-      success="You recorded what the job made."
-      run={run}
-    >
-      <div class="columns field-pair">
-        <TextField label="Good units" inputMode="numeric" required value={qty} onChange={setQty} />
-        <TextField label="Failed pieces" inputMode="numeric" required value={scrap} onChange={setScrap} />
-      </div>
-      <TextArea
-        label="Serial numbers (optional)"
-        hint={`One on each line. If you leave this empty, the units get the next free numbers after “${prefix}-”.`}
-        value={serials}
-        onChange={setSerials}
-      />
-      {fields.map(({ name, unit, range }, at) => (
+  const controls = fields.map(({ name, unit, range }, at) => (
         <TextField
           label={`Total ${name} used${range === undefined ? "" : " (optional)"}`}
           required={range === undefined}
@@ -187,7 +132,7 @@ function FinishJobForm({
           value={used[at] ?? ""}
           onChange={(text) => setUsed({ ...used, [at]: text })}
         />
-      ))}
-    </ActionPrompt>
-  );
+      ));
+  const initial = { qty: `${job.record.qty - job.record.made}` };
+  return <TaskButton {...style} task={finishJob} fixed={fixed} initial={initial} controls={controls} />;
 }

@@ -48,6 +48,16 @@ const OPEN_COLUMNS: readonly Column<Row>[] = [
 const keyOf = ({ id }: Row) => idToText("job", id);
 const isOpen = ({ record }: Row) => record.status === "OPEN" || record.status === "RUNNING";
 
+/** The second task is for a machine whose key is not in this browser. */
+function StartWithoutOrder() {
+  return (
+    <>
+      <TaskButton task={[startJob, createJob]} fixed={{ type: "stock" }}>Start a stock job</TaskButton>
+      <TaskButton task={[startJob, createJob]} fixed={{ type: "test" }}>Start a test job</TaskButton>
+    </>
+  );
+}
+
 function Jobs({ me }: { readonly me: Me }) {
   const empty = (
     <Empty
@@ -55,7 +65,7 @@ function Jobs({ me }: { readonly me: Me }) {
       title="No open jobs"
       actions={<ButtonLink href="/orders">See your orders</ButtonLink>}
     >
-      Start a job from the page of an order that you have accepted.
+      Start a job from the page of an order that you have accepted. You can also make stock or test units.
     </Empty>
   );
   return (
@@ -67,7 +77,7 @@ function Jobs({ me }: { readonly me: Me }) {
         const ended = own.filter((it) => !isOpen(it)).reverse();
         return (
           <>
-            <Card title="Open jobs">
+            <Card title="Open jobs" actions={me.roles.includes("maker") && <StartWithoutOrder />}>
               <PagedTable
                 label="Your open jobs"
                 columns={OPEN_COLUMNS}

@@ -1,7 +1,7 @@
 import { idToText, type Machine, machines } from "@touchmark/client";
 import { type Found } from "@touchmark/tasks";
 import { acceptMachine, changeMachine, rotateMachineKey } from "@touchmark/tasks/production";
-import { Printer } from "lucide-preact";
+import { Plus, Printer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { hasMachineKey, newMachineKey } from "../account/machine-keys.ts";
@@ -17,7 +17,6 @@ import { countOf, humanize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { TwoLines } from "../units/labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
-import { Calibrate, RegisterMachine } from "./machine-forms.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"mach", Machine>;
@@ -48,13 +47,17 @@ const OWN_COLUMNS: readonly Column<Row>[] = [
   },
   { header: "Region", wideOnly: true, cell: ({ record }) => record.region },
   { header: "Status", cell: ({ record }) => <MachineStatus machine={record} /> },
-  { header: "Key", number: true, cell: (row) => <MachineKey {...row} /> },
+  {
+    header: "Key and actions",
+    number: true,
+    cell: (row) => (<RowTasks {...row} entity={machines} main={[cancelMachineTransfer, resumeMachine]}><MachineKey machine={row.record} /></RowTasks>),
+  },
 ];
 
 const OFFERED_COLUMNS: readonly Column<Row>[] = [
   NAME_COLUMN,
   { header: "From", cell: ({ record }) => <ParticipantLink id={record.owner} /> },
-  { header: "Actions", number: true, cell: (row) => <AnswerOffer {...row} /> },
+  { header: "Actions", number: true, cell: (row) => (<div class="row"><RecordTasks {...row} small entity={machines} tasks={[acceptMachine, rejectMachine]} provide={provideNewKey} /></div>) },
 ];
 
 const keyOf = ({ id }: Row) => idToText("mach", id);
@@ -82,13 +85,13 @@ function Machines({ me }: { readonly me: Me }) {
               <Card
                 title="Calibration"
                 description="An instrument can record inspections only while an auditor's calibration is valid."
-                actions={<Calibrate />}
+                actions={<TaskButton task={calibrateMachine} />}
               />
             )}
             <Card
               title="Machines"
-              description="Each machine signs its own work."
-              actions={<RegisterMachine />}
+              description="Each machine signs its own work. A key that this browser creates stays here, and cannot be exported."
+              actions={<TaskButton task={createMachine} icon={Plus} variant="primary" provide={provideNewKey} />}
             >
               <PagedTable
                 label="Your machines"
@@ -127,52 +130,13 @@ function MachineStatus({
   return <TwoLines first={<Badge tone="success">Calibrated</Badge>} second={until} />;
 }
 
-function MachineKey({ id, record }: Row) {
-  const isHeld = useLoad(() => hasMachineKey(record), [record.key.join()], { live: true });
-  const missing = (
-    <div class="row">
-      <LoadMachineKey small machine={record} />
-      {record.openJobs === 0 && (
-        <ActionPrompt
-          small
-          variant="quiet"
-          buttonLabel="Replace key"
-          title={`Replace the key of ${record.serial}`}
-          success="The machine's new key is in this browser."
-          run={(client) => rotateMachineKey(client, { machine: id, newKey: newMachineKey })}
-        >
-          <p>The current key stops working, also on the machine itself. The new key stays in this browser.</p>
-        </ActionPrompt>
-      )}
-    </div>
-  );
+
+
+function MachineKey({ machine }: { readonly machine: Machine }) {
+  const isHeld = useLoad(() => hasMachineKey(machine), [machine.key.join()], { live: true });
   return (
     <Loaded load={isHeld} loading={<LoadingText />}>
-      {(it) => (it ? <span class="muted">Available</span> : missing)}
+      {(it) => (it ? <span class="muted">Key available</span> : <LoadMachineKey small machine={machine} />)}
     </Loaded>
-  );
-}
-
-function AnswerOffer({ id: machine, record }: Row) {
-  return (
-    <div class="row">
-      <ActionButton
-        small
-        title={`Accept ${record.serial}`}
-        success="The machine is yours, and its new key is in this browser."
-        run={(client) => acceptMachine(client, { machine, newKey: newMachineKey })}
-      >
-        Accept
-      </ActionButton>
-      <ActionButton
-        small
-        variant="quiet"
-        title={`Decline ${record.serial}`}
-        success="You declined the machine."
-        run={(client) => changeMachine(client, { machine, action: "rescind" })}
-      >
-        Decline
-      </ActionButton>
-    </div>
   );
 }

@@ -42,7 +42,7 @@ const STOCK_COLUMNS: readonly Column<Row>[] = [
     cell: ({ record }) => (record.programme === undefined ? "No programme" : "Certified programme"),
   },
   { header: "Status", cell: ({ record }) => <LotStatus lot={record} /> },
-  { header: "Actions", number: true, cell: (row) => <LotActions {...row} /> },
+  { header: "Actions", number: true, cell: (row) => <RowTasks {...row} entity={lots} main={[transferLot, cancelLotTransfer]} /> },
 ];
 
 const OFFERED_COLUMNS: readonly Column<Row>[] = [
@@ -59,27 +59,7 @@ const OFFERED_COLUMNS: readonly Column<Row>[] = [
   {
     header: "Actions",
     number: true,
-    cell: ({ id: lot }) => (
-      <div class="row">
-        <ActionButton
-          small
-          title="Accept the lot"
-          success="The lot is in your stock."
-          run={(it) => acceptLot(it, { lot })}
-        >
-          Accept
-        </ActionButton>
-        <ActionButton
-          small
-          variant="quiet"
-          title="Decline the lot"
-          success="You declined the lot."
-          run={(it) => changeLot(it, { lot, action: "rescind" })}
-        >
-          Decline
-        </ActionButton>
-      </div>
-    ),
+    cell: (row) => (<div class="row"><RecordTasks {...row} small entity={lots} tasks={[acceptLot, rejectLot]} /></div>),
   },
 ];
 
@@ -113,7 +93,7 @@ function Materials({ me }: { readonly me: Me }) {
             <Card
               title="Material lots"
               description="Each unit's passport names the lots that it was made from."
-              actions={isSupplier && <RegisterLot />}
+              actions={<>{stock.length > 1 && <TaskButton task={mergeLots} />}{isSupplier && <TaskButton task={createLot} icon={Plus} variant="primary" />}</>}
             >
               <PagedTable
                 label="Your lots"
@@ -144,79 +124,4 @@ function LotStatus({ lot: { isBlocked, offer, bestBefore, reserved, unit } }: { 
   );
 }
 
-function LotActions({ id: lot, record }: Row) {
-  const transfer = useTransferFields();
-  const [quantity, setQuantity] = useState("");
-  const unit = familiarUnit(record.left, record.unit);
-  if (record.status === "OFFERED")
-    return (
-      <ActionButton
-        small
-        title="Cancel the transfer"
-        success="You cancelled the transfer."
-        run={(it) => changeLot(it, { lot, action: "rescind" })}
-      >
-        Cancel
-      </ActionButton>
-    );
-  if (record.status !== "OPEN") return null;
-  const run = async (client: WorkflowClient) =>
-    offerLot(client, {
-      lot,
-      quantity: quantity.trim() === "" ? undefined : parseMeasurement(quantity.trim() + unit),
-      ...(await transfer.parse(client)),
-    });
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Transfer"
-      title={`Transfer ${record.class}`}
-      success="You offered the material."
-      run={run}
-    >
-      {transfer.fields}
-      <TextField
-        label="Quantity (optional)"
-        hint="Leave this empty to transfer the whole lot."
-        inputMode="decimal"
-        unit={unit}
-        value={quantity}
-        onChange={setQuantity}
-      />
-    </ActionPrompt>
-  );
-}
 
-function RegisterLot() {
-  const [material, setMaterial] = useState("");
-  const [quantity, setQuantity] = useState("");
-  return (
-    <ActionPrompt
-      icon={Plus}
-      variant="primary"
-      buttonLabel="Register a lot"
-      title="Register a lot"
-      success="You registered the lot."
-      run={(client) =>
-        registerLot(client, { material: material.trim(), quantity: parseMeasurement(quantity) })
-      }
-    >
-      <TextField
-        label="Material"
-        example="PLA"
-        hint="If you have a certified programme for this material, the lot counts against it."
-        required
-        value={material}
-        onChange={setMaterial}
-      />
-      <TextField
-        label="Quantity"
-        example="25 kg"
-        hint="A number and its unit."
-        required
-        value={quantity}
-        onChange={setQuantity}
-      />
-    </ActionPrompt>
-  );
-}

@@ -89,32 +89,25 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
   const { order, production, machines, lots, first } = props;
   const { materials } = production.version;
   const [machineId, setMachineId] = useState("");
-  const [qty, setQty] = useState(`${props.qty}`);
-  const [spare, setSpare] = useState("0");
   const [ticks, setTicks] = useState<Readonly<Record<string, boolean>>>({});
   const machine = machines.find((it) => idToText("mach", it.id) === machineId) ?? first;
   const isChosen = (lot: Found<"lot", Lot>) =>
     ticks[idToText("lot", lot.id)] ??
     (materials.length > 0 && lots.find((it) => it.record.class === lot.record.class) === lot);
-  const run = (client: WorkflowClient) => {
-    const chosen = lots.filter(isChosen);
-    const unchosen = materials.find(
-      (it) => it.min > 0 && !chosen.some((lot) => lot.record.class === it.class),
-    );
-    if (unchosen !== undefined)
-      throw new InputError(`no lot of ${unchosen.class} is selected`, "Select one.");
-    const input = {
-      purpose: { kind: "order", order },
-      machine: machine.id,
-      lots: chosen.map((it) => it.id),
-      qty: parseCount("Units to make", qty, 1, props.qty),
-      spare: parseCount("Spare pieces", spare, 0, JOB_UNITS_MAX),
-    } as const;
-    return machine.hasKey ? openAndStartJob(client, { ...input, machineKeys }) : openJob(client, input);
+  const unchosen = materials.find((it) => it.min > 0 && !lots.some((lot) => isChosen(lot) && lot.record.class === it.class));
+  // Without a chosen lot, the task would choose one itself.
+  const provide = () => {
+    if (unchosen !== undefined) throw new InputError(`no lot of ${unchosen.class} is selected`, "Select one.");
+    return {};
   };
-  const success = machine.hasKey ? "The job is running." : "The job is open. Its machine must start it.";
-  return (
-    <ActionPrompt variant="primary" buttonLabel="Start a job" title="Start a job" success={success} run={run}>
+  const fixed = {
+    target: idToText("ordr", order),
+    type: "",
+    machine: idToText("mach", machine.id),
+    lots: lots.filter(isChosen).map((it) => idToText("lot", it.id)),
+  };
+  const controls = (
+    <>
       <Select
         label="Machine"
         hint={
@@ -125,7 +118,6 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
         onChange={setMachineId}
         options={machines.map(machineOption)}
       />
-      <TextField label="Units to make" inputMode="numeric" required value={qty} onChange={setQty} />
       {(materials.length > 0 ? materials : materialKindsOf(lots.map((it) => it.record))).map((material) => (
         <LotChoice
           material={material}
@@ -134,15 +126,12 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
           onChange={(lot, value) => setTicks({ ...ticks, [idToText("lot", lot)]: value })}
         />
       ))}
-      <TextField
-        label="Spare pieces"
-        hint="Reserves extra material for pieces that fail."
-        inputMode="numeric"
-        required
-        value={spare}
-        onChange={setSpare}
-      />
-    </ActionPrompt>
+    </>
+  );
+  return (
+    <TaskButton variant="primary" task={machine.hasKey ? startJob : createJob} fixed={fixed} initial={{ qty: `${props.qty}` }} controls={controls} provide={provide}>
+      Start a job
+    </TaskButton>
   );
 }
 

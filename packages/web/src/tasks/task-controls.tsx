@@ -66,10 +66,12 @@ export function TaskForm(
 interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
   /** With several tasks, the form lets the user choose one, and the children are the button's text. */
   readonly task: AnyTask | readonly [AnyTask, ...AnyTask[]];
+  /** The page's own controls, whose values it passes in `fixed`. */
+  readonly controls?: ComponentChildren;
 }
 
 /** Opens the task's form in a dialog, or starts the task if the page has fixed all of its fields. */
-export function TaskButton({ task: offered, children, ...props }: TaskButtonProps) {
+export function TaskButton({ task: offered, children, controls, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
   const [{ fixed = {} }, [first], open] = [props, tasks, tasks.find((it) => it.name === openName)];
@@ -86,7 +88,7 @@ export function TaskButton({ task: offered, children, ...props }: TaskButtonProp
     <>
       <Button
         {...props}
-        onClick={() => (hasForm || tasks.length > 1 ? setOpenName(first.name) : start(first, fixed, props))}
+        onClick={() => (hasForm || controls || tasks.length > 1 ? setOpenName(first.name) : start(first, fixed, props))}
       >
         {children ?? first.title}
       </Button>
@@ -98,6 +100,7 @@ export function TaskButton({ task: offered, children, ...props }: TaskButtonProp
             ) : (
               <p class="muted">{open.summary}.</p>
             )}
+            {controls}
           </TaskForm>
         </Dialog>
       )}

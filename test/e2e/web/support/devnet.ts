@@ -15,7 +15,7 @@ import {
 import { must } from "@touchmark/core";
 import { resolve, type WorkflowClient } from "@touchmark/tasks";
 import { type DesignOptions, publishDesign } from "@touchmark/tasks/designs";
-import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
+import { finishJob, startJob } from "@touchmark/tasks/production";
 import { acceptOrder, type OrderTerms, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
@@ -89,10 +89,9 @@ export async function acceptedOrder(
 export async function produce(order: Id<"ordr">, serials?: readonly string[]): Promise<Id<"unit">> {
   const { actors } = await webDevnet();
   const max = await actors.as("max");
-  const machineKeys = () => actors.signer("max-printer");
   const { id: machine } = await resolve(max, machines, "max-printer");
-  const { job } = await openAndStartJob(max, { purpose: { kind: "order", order }, machine, machineKeys });
-  const { units } = await finishJob(max, { job, machineKeys, serials });
+  const { job } = await startJob(max, { target: { order }, machine, });
+  const { units } = await finishJob(max, { job, serials });
   return must(units[0], "a unit").unit;
 }
 

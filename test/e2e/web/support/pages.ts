@@ -24,7 +24,7 @@ import {
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
-import { registerLot } from "@touchmark/tasks/production";
+import { createLot } from "@touchmark/tasks/production";
 import { openRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
 import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
@@ -169,7 +169,7 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     async recall() {
       // No unit is made from this lot, so other tests see no recall.
       const sue = await actors.as("sue");
-      const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
+      const { lot } = await createLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
       const { recall } = await openRecall(sue, {
         source: { kind: "lot", id: lot },
         reason: "Wrong hardness",

@@ -88,6 +88,6 @@ export function ledgerJobSource(ledger: Ledger, machineKeys: readonly Encryption
     jobs: () => ledger.jobs(),
     findGcode: (job) => findGcode(ledger.client, job),
     fetch: (file) => fetchGcode(inMemory, file, machineKeys),
-    start: (job, file) => startJob(ledger.client, { job: job.id, content: file.digest }),
+    start: async (job, file) => void (await startJob(ledger.client, { target: { job: job.id }, content: file.digest })),
   };
 }

@@ -1,0 +1,31 @@
+import * as production from "@touchmark/tasks/production";
+import type { ComponentChildren } from "preact";
+
+interface RowTasksProps<K, V> {
+  readonly entity: Entity<K, V>;
+  readonly id: K;
+  readonly record: V;
+  /** The tasks whose buttons are always shown. The others are in a collapsed section. */
+  readonly main: readonly AnyTask[];
+  readonly children?: ComponentChildren;
+}
+
+export const provideNewKey = () => ({ newKey: newMachineKey });
+
+/** The tasks for a machine or a lot in a table. */
+export function RowTasks<K, V>({ main, children, ...props }: RowTasksProps<K, V>) {
+  const others = tasksIn(production).filter((it) => !main.includes(it));
+  return (
+    <div class="stack-tight">
+      <div class="row">
+        {children}
+        <RecordTasks {...props} small tasks={main} provide={provideNewKey} />
+      </div>
+      <Disclosure summary="More">
+        <div class="row">
+          <RecordTasks {...props} small tasks={others} provide={provideNewKey} />
+        </div>
+      </Disclosure>
+    </div>
+  );
+}
