@@ -23,6 +23,7 @@ const PACKAGES = [
   "consensus",
   "simulator",
   "state",
+  "api",
   "client",
   "tasks",
   "standards",

@@ -1,12 +1,11 @@
+import { proofResponse, threadResponse } from "@touchmark/api";
 import {
   Api,
   type Fetch,
   LightClient,
   type LightCrypto,
-  proofResponse,
   readThread,
   type TrustPoint,
-  threadResponse,
 } from "@touchmark/client";
 import { finalDigest } from "@touchmark/consensus";
 import {

@@ -1,7 +1,7 @@
+import type { BatchResponse } from "@touchmark/api";
 import {
   Api,
   ApiError,
-  type BatchResponse,
   op,
   ProofBuilder,
   type SignedTransaction,

@@ -1,4 +1,5 @@
-import { ApiError, type BatchResponse, type SignedTransaction } from "@touchmark/client";
+import type { BatchResponse } from "@touchmark/api";
+import { ApiError, type SignedTransaction } from "@touchmark/client";
 import { until } from "../until.ts";
 import type { Load, MakeTransaction } from "./load.ts";
 

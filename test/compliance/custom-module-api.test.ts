@@ -1,13 +1,14 @@
-import { Api, type FeedEvent, LightClient, opFromJson, readEvents, trustGenesis } from "@touchmark/client";
+import type { FeedEvent } from "@touchmark/api";
+import { Api, LightClient, opFromJson, readEvents, trustGenesis } from "@touchmark/client";
 import { loadModules, readModulePackage } from "@touchmark/client/native";
 import { bytesToHex, decode, encode, isRejection, toJson } from "@touchmark/core";
 import { genesisSchema, registry } from "@touchmark/state";
 import { readTransactionDetails } from "@touchmark/tasks/views";
 import { expect, test } from "vitest";
+import { txidOf } from "../../packages/node/test/api/node.ts";
+import { genesisOf } from "../../packages/node/test/execution/test-chain.ts";
 import { writeModulePackage } from "../support/custom-module.ts";
 import { NATIVE, NO_DELAY, ProvableNode, readAll } from "../support/provable-node.ts";
-import { genesisOf } from "../../packages/node/test/execution/test-chain.ts";
-import { txidOf } from "../../packages/node/test/api/node.ts";
 
 const genesis = genesisOf();
 const decoded = decode(genesisSchema, genesis);

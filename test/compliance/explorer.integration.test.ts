@@ -1,4 +1,5 @@
-import { Api, ApiError, ClientError, LightClient, listTransactions } from "@touchmark/client";
+import { listTransactions } from "@touchmark/api";
+import { Api, ApiError, ClientError, LightClient } from "@touchmark/client";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { WorkflowClient } from "@touchmark/tasks";
 import { lookUp, readBlockDetails, readRecordDetails, readTransactionDetails } from "@touchmark/tasks/views";
@@ -65,7 +66,7 @@ test("a node cannot alter the hash, the time or the transactions of a final bloc
 
 test("in members mode, an anonymous reader gets proven outcomes without operations or events", async () => {
   const { api, client, paid, refused, height } = await startWithPayments("members");
-  expect((await listTransactions(api, { height })).items).toMatchObject([
+  expect((await api.call(listTransactions, { height })).items).toMatchObject([
     { txid: refused, status: "failed", participant: undefined, operations: [] },
     { txid: paid, status: "ok", participant: undefined, operations: [] },
   ]);

@@ -1,5 +1,5 @@
 /** Plays ledger stories up to a row, indexes their blocks, and reads every participant's inbox. */
-import { INBOX_ITEMS_MAX, type Inbox, inboxResponse } from "@touchmark/client";
+import { INBOX_ITEMS_MAX, type Inbox, inboxResponse } from "@touchmark/api";
 import {
   Amount,
   addNanos,

@@ -1,5 +1,6 @@
 /** How a client schedules a ledger version. `test/e2e/faults/upgrade.test.ts` has the activation itself. */
 
+import { getLedgerVersions } from "@touchmark/api";
 import { DAY, Duration, Height, HOUR, SECOND } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
 import { type Summary, WorkflowClient } from "@touchmark/tasks";
@@ -58,7 +59,7 @@ test("N-373 N-375 a proposal reports which validators support the version, and t
   ]);
   for (const name of ["Ben", "Cy"]) await voteOnProposal(as(name), { proposal, approves: true });
   await node.advance(Number((7n * DAY) / SECOND));
-  expect(await node.api.versions()).toMatchObject({
+  expect(await node.api.call(getLedgerVersions)).toMatchObject({
     active: 1,
     scheduled: [{ version: 2, from: height }],
     supported: SUPPORTED_VERSION,

@@ -1,3 +1,4 @@
+import { signedEnvelope } from "@touchmark/api";
 import {
   Api,
   type Fetch,
@@ -7,7 +8,6 @@ import {
   proveOutcome,
   readTransaction,
   Submitter,
-  signedEnvelope,
   submitOnce,
   TransactionBuilder,
 } from "@touchmark/client";

@@ -1,12 +1,7 @@
 /** Recalls in the authenticity result, and what a malicious node can do about them. */
-import {
-  ClientError,
-  keyFromSeed,
-  LightClient,
-  type ProofResponse,
-  signerOf,
-  verifyAuthenticity,
-} from "@touchmark/client";
+
+import type { ProofResponse } from "@touchmark/api";
+import { ClientError, keyFromSeed, LightClient, signerOf, verifyAuthenticity } from "@touchmark/client";
 import {
   bytesToHex,
   Epoch,

@@ -1,4 +1,5 @@
-import { Api, PAGE_MAX, readEvents } from "@touchmark/client";
+import { PAGE_MAX } from "@touchmark/api";
+import { Api, readEvents } from "@touchmark/client";
 import { bytesToHex, bytesToKey, encode, type IdKind, idToText, must, toId } from "@touchmark/core";
 import {
   balances,

@@ -1,12 +1,5 @@
-import {
-  Api,
-  type BlockResponse,
-  type Op,
-  op,
-  type SignedTransaction,
-  Submitter,
-  TransactionBuilder,
-} from "@touchmark/client";
+import type { BlockResponse } from "@touchmark/api";
+import { Api, type Op, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
 import {
   Amount,
   bytesToHex,

@@ -1,5 +1,6 @@
 /** A channel that makes sealed units, and its main chain. Both answer as a node would, with real proofs. */
 
+import type { ProofResponse, ThreadItem } from "@touchmark/api";
 import type { ExcerptNode } from "@touchmark/client";
 import {
   type DisclosureRequest,
@@ -9,10 +10,8 @@ import {
   LightClient,
   NodePassportSource,
   op,
-  type ProofResponse,
   prepareDisclosure,
   readDisclosure,
-  type ThreadItem,
 } from "@touchmark/client";
 import { isValidatorKey, type SetChange } from "@touchmark/consensus";
 import {

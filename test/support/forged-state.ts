@@ -1,5 +1,5 @@
 /** The states and certificates that Byzantine validators can make up. */
-import type { ProofResponse } from "@touchmark/client";
+import type { ProofResponse } from "@touchmark/api";
 import { type FinalityCertificate, isValidatorIndex, type SetChange } from "@touchmark/consensus";
 import { Amount, addNanos, DAY, encode, equalBytes, MILLISECOND, must, type Nanos } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";

@@ -1,4 +1,6 @@
 /** One chain in memory: the real engine, Merkle tree and finality certificates, without consensus or a network. */
+
+import { type ProofResponse, SET_CHANGES_PAGE, type SetChangesResponse } from "@touchmark/api";
 import {
   certificateVerifier,
   keyFromSeed,
@@ -7,9 +9,6 @@ import {
   type LightSource,
   type Op,
   op,
-  type ProofResponse,
-  SET_CHANGES_PAGE,
-  type SetChangesResponse,
   type TrustPoint,
 } from "@touchmark/client";
 import { type FinalityCertificate, isValidatorKey, type SetChange } from "@touchmark/consensus";

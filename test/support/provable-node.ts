@@ -1,7 +1,8 @@
 /** A real API and executor with real certificates, whose blocks and clock the test controls. */
+
+import type { FeedEvent } from "@touchmark/api";
 import {
   Api,
-  type FeedEvent,
   type Op,
   type Outbox,
   type OutboxEntry,

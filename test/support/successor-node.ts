@@ -2,7 +2,8 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import { LightApi, proofResponse, setChangesResponse, signerOf } from "@touchmark/client";
+import { proofResponse, setChangesResponse } from "@touchmark/api";
+import { LightApi, signerOf } from "@touchmark/client";
 import { readKeyFile } from "@touchmark/client/native";
 import { isValidatorKey } from "@touchmark/consensus";
 import { hexToBytes, type Json, must, toJson } from "@touchmark/core";

@@ -2,8 +2,9 @@
  * N-84: reads the ledger's events in order, without gaps or duplicates, across reconnections. A cursor has
  * the form `height.index` and points just after its event, so a reader can store it and resume later.
  */
+
+import { type FeedEvent, feedEvent, skippedFeedEvent, WITHHELD_EVENTS } from "@touchmark/api";
 import { fromJson, isRejection } from "@touchmark/core";
-import { type FeedEvent, feedEvent, skippedFeedEvent, WITHHELD_EVENTS } from "./api-schemas.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
 import { withoutUnknownEvent } from "./custom-kinds.ts";
 import { ApiError, ClientError } from "./errors.ts";

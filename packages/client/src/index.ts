@@ -260,11 +260,8 @@ export {
   type WarrantyClaim,
   warrantyClaims,
 } from "@touchmark/state";
-export * from "./api-schemas.ts";
 export type { TokenNeed, TokenSource } from "./authorizer.ts";
 export { BusyRetries, backoffMs, type RetryTimer, systemTimer } from "./backoff.ts";
-export * from "./bill-schemas.ts";
-export * from "./block-proof-schemas.ts";
 export type { Point } from "./catalogue/geometry.ts";
 export { IMAGE_BYTES_MAX, imageBlob, imageMediaType } from "./catalogue/image.ts";
 export { MESH_TRIANGLES_MAX, type Mesh } from "./catalogue/mesh.ts";
@@ -316,8 +313,6 @@ export {
   type Suggestion,
 } from "./errors.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./events.ts";
-export * from "./explorer-schemas.ts";
-export * from "./file-schemas.ts";
 export * from "./file-text.ts";
 export * from "./genesis-builder.ts";
 export * from "./genesis-draft.ts";
@@ -332,11 +327,9 @@ export {
   Api,
   type ApiOptions,
   type Credentials,
-  type Fetch,
   type ListingOptions,
   type Wait,
 } from "./http.ts";
-export * from "./inbox.ts";
 export * from "./key-file.ts";
 export { type AsyncSigner, keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
 export * from "./light/attachments.ts";
@@ -394,9 +387,7 @@ export * from "./light/trusted-set.ts";
 export * from "./light/unit-label.ts";
 export * from "./light/usage.ts";
 export * from "./light/verified-events.ts";
-export { type CallOptions, LightApi } from "./light-api.ts";
-export * from "./light-schemas.ts";
-export * from "./maintenance.ts";
+export { type CallOptions, type Fetch, LightApi } from "./light-api.ts";
 export * from "./measurements.ts";
 export * from "./money.ts";
 export * from "./next-steps.ts";
@@ -404,14 +395,9 @@ export * from "./operation-text.ts";
 export { eachPage, type PageReader } from "./pages.ts";
 export { formatParameter, parseParameter } from "./parameter-text.ts";
 export { ProofBuilder } from "./proof-builder.ts";
-export * from "./recall-reports.ts";
 export * from "./record-fields.ts";
 export * from "./seals.ts";
-export * from "./search.ts";
-export * from "./search-schemas.ts";
-export * from "./share-schemas.ts";
 export { shortId, shortIdText } from "./short-id.ts";
-export * from "./sign-in.ts";
 export * from "./software-chip.ts";
 export { SseError, SseParser } from "./sse.ts";
 export {
@@ -421,7 +407,6 @@ export {
   projectionKeyOf,
   shapeOfEntry,
 } from "./state-entries.ts";
-export * from "./statement.ts";
 export * from "./submission/failure.ts";
 export * from "./submission/submit.ts";
 export * from "./submission/submit-once.ts";

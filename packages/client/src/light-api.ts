@@ -1,21 +1,35 @@
 /**
- * N-81: the HTTP transport, with the few public routes that a passport needs. `Api` adds sign-in and the other
- * routes, whose schemas are much larger.
+ * N-81: the HTTP transport, with the few endpoints that a passport needs. `Api` adds sign-in and other
+ * endpoints, whose schemas are much larger.
  */
+
 import {
-  bytesToHex,
+  BYTES_TYPE,
+  type CallInput,
+  type Endpoint,
+  getFileContent,
+  getProof,
+  getThread,
+  JSON_TYPE,
+  type JsonResponse,
+  listSetChanges,
+  type Parameters,
+  type ProofResponse,
+  type SetChangesResponse,
+  type ThreadResponse,
+  urlOf,
+} from "@touchmark/api";
+import {
   concatBytes,
   type Epoch,
   equalBytes,
   fromJson,
   type Id,
-  idToText,
   isRejection,
   type Schema,
 } from "@touchmark/core";
 import { discard } from "./authorizer.ts";
 import { ApiError, ClientError, parseProblemDetails } from "./errors.ts";
-import * as schemas from "./light-schemas.ts";
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
@@ -36,19 +50,28 @@ export interface PageOptions extends CallOptions {
   readonly limit?: number;
 }
 
-export interface Request {
-  readonly method?: "GET" | "POST";
+export interface RequestOptions extends CallOptions {
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface Request extends RequestOptions {
+  readonly method?: Endpoint["method"];
+  /** The path with its query string. */
   readonly path: string;
-  readonly query?: Readonly<Record<string, string | number | bigint | undefined>>;
-  readonly body?: { readonly type: string; readonly content: Uint8Array<ArrayBuffer> | string };
+  /** Raw bytes, or JSON text. */
+  readonly body?: Uint8Array<ArrayBuffer> | string | undefined;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly timeoutMs?: number;
-  /**
-   * By default, a request carries the current token. Submissions use `ifRequired`, so that invalid credentials
-   * cannot block a transaction on a main chain.
-   */
-  readonly sendsToken?: "never" | "ifRequired";
-  readonly signal?: AbortSignal | undefined;
+  readonly sendsToken?: Endpoint["sendsToken"];
+}
+
+/** The input is optional if the endpoint requires no parameter. */
+type CallArguments<Input> = Partial<Input> extends Input ? [input?: Input] : [input: Input];
+
+export function requestOf(endpoint: Endpoint, input: object): Request {
+  const { signal, timeoutMs, body, ...parameters }: RequestOptions & { readonly body?: unknown } = input;
+  const { method, sendsToken } = endpoint;
+  const path = urlOf(endpoint, parameters);
+  return { method, path, body: endpoint.body?.write(body), sendsToken, signal, timeoutMs };
 }
 
 /** A response whose body has not been read yet. */
@@ -63,8 +86,6 @@ const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
 const ERROR_BYTES_MAX = 16 * 1024;
 const NO_SIGNAL = new AbortController().signal;
 
-export const JSON_TYPE = "application/json";
-export const BYTES_TYPE = "application/octet-stream";
 const PROBLEM_TYPE = "application/problem+json";
 
 /** Validates a node URL, which must have no path, query or credentials. */
@@ -87,22 +108,29 @@ export class LightApi {
     this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   }
 
+  /** Calls an endpoint of `@touchmark/api` and validates the response against its schema. It verifies no proof. */
+  call<P extends Parameters, Q extends Parameters, B, T>(
+    endpoint: Endpoint<P, Q, B, JsonResponse<T>>,
+    ...[input]: CallArguments<NoInfer<CallInput<P, Q, B>> & RequestOptions>
+  ): Promise<T> {
+    return this.json(endpoint.response.schema, requestOf(endpoint, input ?? {}));
+  }
+
   /** Returns the unverified proof of a state entry. Use `LightClient` to verify it. */
-  async proof(key: Uint8Array, { signal }: CallOptions = {}): Promise<schemas.ProofResponse> {
-    const result = await this.json(schemas.proofResponse, { path: `/v1/proofs/${bytesToHex(key)}`, signal });
+  async proof(key: Uint8Array, { signal }: CallOptions = {}): Promise<ProofResponse> {
+    const result = await this.call(getProof, { key, signal });
     if (!equalBytes(result.key, key)) throw this.malformed("got the proof of a different entry");
     return result;
   }
 
   /** N-86: validator set changes from this epoch onwards. */
-  setChanges(from: Epoch, { signal }: CallOptions = {}): Promise<schemas.SetChangesResponse> {
-    return this.json(schemas.setChangesResponse, { path: "/v1/validators/changes", query: { from }, signal });
+  setChanges(from: Epoch, { signal }: CallOptions = {}): Promise<SetChangesResponse> {
+    return this.call(listSetChanges, { from, signal });
   }
 
   /** Returns one unverified page of a unit's digital thread. Use `readThread` for a verified one. */
-  async thread(unit: Id<"unit">, { signal, ...query }: PageOptions = {}): Promise<schemas.ThreadResponse> {
-    const path = `/v1/units/${idToText("unit", unit)}/thread`;
-    const result = await this.json(schemas.threadResponse, { path, query, signal });
+  async thread(unit: Id<"unit">, { signal, after, limit }: PageOptions = {}): Promise<ThreadResponse> {
+    const result = await this.call(getThread, { id: unit, after, limit, signal });
     if (!equalBytes(result.unit, unit)) throw this.malformed("got a different unit");
     return result;
   }
@@ -113,7 +141,7 @@ export class LightApi {
     offset: number,
     signal: AbortSignal,
   ): Promise<ReadableStream<Uint8Array>> {
-    const path = `/v1/files/${idToText("file", id)}/content`;
+    const path = urlOf(getFileContent, { id });
     const headers = offset === 0 ? {} : { range: `bytes=${offset}-` };
     const { response } = await this.send({ path, headers, signal }, BYTES_TYPE);
     if (response.body !== null && response.status === (offset === 0 ? 200 : 206)) return response.body;
@@ -121,7 +149,7 @@ export class LightApi {
     throw this.malformed(`${path}: status ${response.status} for the bytes from ${offset}`);
   }
 
-  /** Sends a request and validates the JSON response. Routes that few pages need are functions built on this. */
+  /** Sends a request and validates the JSON response. Use `call` for the endpoints of a node. */
   async json<T>(schema: Schema<T>, request: Request, prepare = (json: unknown) => json): Promise<T> {
     const result = fromJson(schema, prepare(await this.unvalidated(request)));
     if (isRejection(result)) throw this.malformed(`${request.path}: ${result}`);
@@ -154,11 +182,7 @@ export class LightApi {
   }
 
   private async attempt(request: Request, accepts: string, token: string | undefined): Promise<OpenResponse> {
-    const { method = "GET", path, query = {}, body, timeoutMs = this.timeoutMs } = request;
-    const parameters = Object.entries(query).flatMap(([name, value]) =>
-      value === undefined ? [] : [`${name}=${encodeURIComponent(`${value}`)}`],
-    );
-    const url = `${this.url}${path}${parameters.length === 0 ? "" : `?${parameters.join("&")}`}`;
+    const { method = "GET", path, body, timeoutMs = this.timeoutMs } = request;
     const caller = request.signal ?? NO_SIGNAL;
     // An event stream or a download has no overall timeout. Its reader applies an idle timeout instead.
     const signal = accepts === JSON_TYPE ? AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]) : caller;
@@ -173,17 +197,17 @@ export class LightApi {
       headers: {
         ...request.headers,
         accept: `${accepts}, ${PROBLEM_TYPE}`,
-        ...(body === undefined ? {} : { "content-type": body.type }),
+        ...(body === undefined ? {} : { "content-type": typeof body === "string" ? JSON_TYPE : BYTES_TYPE }),
         ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       },
       redirect: "error",
       credentials: "omit",
       cache: "no-store",
       signal,
-      ...(body === undefined ? {} : { body: body.content }),
+      ...(body === undefined ? {} : { body }),
     };
     try {
-      return { response: await this.fetch(url, init), networkError };
+      return { response: await this.fetch(this.url + path, init), networkError };
     } catch (cause) {
       throw networkError(cause);
     }

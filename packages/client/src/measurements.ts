@@ -2,7 +2,9 @@
  * Quantities and measurements as people write them, such as `1.5kg` and `40.02mm`. The ledger stores
  * a whole number and a unit name. Conversion is exact: a value is never rounded.
  */
+
 import { Quantity } from "@touchmark/core";
+import type { MeterValues } from "@touchmark/state";
 import { ClientError } from "./errors.ts";
 
 /** The value is `digits` × 10^-`decimals` of `unit`. The unit is empty if the text had none. */
@@ -117,4 +119,9 @@ export function formatMeasurement(value: number, unit: string): string {
   });
   const chosen = choices.find(({ decimals }) => Math.abs(value) >= 10 ** decimals) ?? choices.at(-1);
   return `${decimalText(BigInt(value), chosen?.decimals ?? 0)}${chosen?.name ?? unit}`;
+}
+
+/** For example "4,600 hours, 310 cycles". */
+export function formatTotals(totals: MeterValues): string {
+  return totals.map(({ meter, value }) => `${value.toLocaleString("en-GB")} ${meter}`).join(", ");
 }

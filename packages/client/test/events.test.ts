@@ -1,7 +1,8 @@
 import { createServer, type Server, type ServerResponse } from "node:http";
+import type { FeedEvent } from "@touchmark/api";
 import { Prng } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
-import { Api, type FeedEvent, readEvents } from "../src/index.ts";
+import { Api, readEvents } from "../src/index.ts";
 
 const servers: Server[] = [];
 

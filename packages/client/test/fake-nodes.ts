@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { type SubmitResponse, submitResponse } from "@touchmark/api";
 import {
   bytesToHex,
   isRejection,
@@ -8,7 +9,7 @@ import {
   type Txid,
   toJson,
 } from "@touchmark/core";
-import { readTransaction, type SubmitResponse, submitResponse } from "../src/index.ts";
+import { readTransaction } from "../src/index.ts";
 
 /** Faults that a fake node can inject into a request. */
 const FAULTS = [

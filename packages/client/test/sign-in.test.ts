@@ -1,3 +1,4 @@
+import { listBlocks, listClocks, listValidators } from "@touchmark/api";
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { Api, type Credentials, newKey, readEvents, signerOf, toTxid } from "../src/index.ts";
@@ -62,32 +63,32 @@ class MembersNode {
 test("N-170 the client signs in only when asked, once for concurrent requests, and again after a 401", async () => {
   const node = new MembersNode();
   const api = node.api({ signer });
-  await api.validators();
+  await api.call(listValidators);
   expect(node.signIns).toBe(0);
-  await Promise.all([api.clocks(), api.blocks(), api.clocks()]);
-  await api.blocks();
+  await Promise.all([api.call(listClocks), api.call(listBlocks), api.call(listClocks)]);
+  await api.call(listBlocks);
   expect(node.signIns).toBe(1);
   node.tokens.clear();
-  await Promise.all([api.blocks(), api.clocks(), api.clocks()]);
+  await Promise.all([api.call(listBlocks), api.call(listClocks), api.call(listClocks)]);
   expect(node.signIns).toBe(2);
 });
 
 test("N-170 a key that lost its access gets an error instead of a filtered list, but reads public data", async () => {
   const node = new MembersNode();
   const api = node.api({ signer });
-  await api.clocks();
+  await api.call(listClocks);
   node.tokens.clear();
   node.isDenying = true;
-  await api.validators();
-  await expect(api.blocks()).rejects.toMatchObject({ code: "SIGN_IN_DENIED" });
+  await api.call(listValidators);
+  await expect(api.call(listBlocks)).rejects.toMatchObject({ code: "SIGN_IN_DENIED" });
   node.isDenying = false;
-  await api.blocks();
+  await api.call(listBlocks);
 });
 
 test("N-170 a node that rejects every token cannot make the client sign in without end", async () => {
   const node = new MembersNode();
   node.forgetsTokens = true;
-  await expect(node.api({ signer }).blocks()).rejects.toMatchObject({ code: "TOKEN_INVALID" });
+  await expect(node.api({ signer }).call(listBlocks)).rejects.toMatchObject({ code: "TOKEN_INVALID" });
   expect(node.signIns).toBe(2);
 });
 
@@ -96,9 +97,9 @@ test("N-170 an API key is sent with reads but not with submissions", async () =>
   const api = node.api({ apiKey: "tmk_1" });
   await api.submit({ txid: toTxid(new Uint8Array(32)), bytes: new Uint8Array(1) }, { wait: "received" });
   expect(node.received).toEqual([]);
-  await expect(api.clocks()).rejects.toMatchObject({ status: 401 });
+  await expect(api.call(listClocks)).rejects.toMatchObject({ status: 401 });
   node.tokens.add("tmk_1");
-  await api.clocks();
+  await api.call(listClocks);
   expect(node.received).toEqual(["tmk_1", "tmk_1"]);
 });
 

@@ -3,7 +3,6 @@ import { afterEach, expect, test } from "vitest";
 import {
   Amount,
   Api,
-  type Fetch,
   keyFromSeed,
   type Outbox,
   type OutboxEntry,
@@ -13,6 +12,7 @@ import {
   submitOnce,
   TransactionBuilder,
 } from "../src/index.ts";
+import type { Fetch } from "../src/light-api.ts";
 import { FakeLedger, FakeNode } from "./fake-nodes.ts";
 
 const nodes: FakeNode[] = [];

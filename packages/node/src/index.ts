@@ -1,5 +1,4 @@
 export const PACKAGE = "@touchmark/node";
-export type { RouteVisibility } from "./api/router.ts";
 export { ROUTES } from "./api/routes/table.ts";
 export type { NodeOptions } from "./app/node.ts";
 export { runNode, runNodeMain } from "./app/program.ts";

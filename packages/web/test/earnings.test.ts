@@ -1,4 +1,5 @@
-import { Amount, type DailyEarning, toId } from "@touchmark/client";
+import type { DailyEarning } from "@touchmark/api";
+import { Amount, toId } from "@touchmark/client";
 import { expect, test } from "vitest";
 import {
   DAY_MS,

@@ -1,5 +1,5 @@
 /** Tests of the recall routes and of the loop that extends a recall. They run on both databases. */
-import { diversionReport, recalledUnits, recallProgress, recallSteps } from "@touchmark/client";
+import { diversionReport, recalledUnits, recallProgress, recallSteps } from "@touchmark/api";
 import { bytesToHex, fromJson, type Id, idToText, isRejection, must, type Schema } from "@touchmark/core";
 import { lots, markCountOf, participants } from "@touchmark/state";
 import { followRecallSteps } from "@touchmark/tasks/recalls";

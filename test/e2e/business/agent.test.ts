@@ -1,19 +1,7 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
+import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
 import { publishProduct } from "@touchmark/cli";
-import {
-  Amount,
-  Api,
-  ApiError,
-  assembliesResponse,
-  billResponse,
-  DAY,
-  Duration,
-  type Id,
-  idToText,
-  orders,
-  SECOND,
-  subOrdersResponse,
-} from "@touchmark/client";
+import { Amount, Api, ApiError, DAY, Duration, type Id, idToText, orders, SECOND } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { numberOfKey, rfqs } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
@@ -170,16 +158,12 @@ test("an agent makes a part itself if its RFQ ends without a bid, and a node tha
   expect(await readOrderParts(cy, { id, record: await cy.require(orders, id) })).toMatchObject([
     { title: "Pin", needed: 2, installed: 2, subOrders: [{ details: undefined }] },
   ]);
-  const [assembly, pin] = [version, part].map((it) => `/v1/versions/${idToText("vers", it)}`);
-  expect(await cy.api.json(billResponse, { path: `${assembly}/bill` })).toEqual({
+  expect(await cy.api.call(getBill, { id: version })).toEqual({
     items: [{ version: part, qty: 2 }],
   });
-  expect((await cy.api.json(assembliesResponse, { path: `${pin}/assemblies` })).items).toEqual([
-    { version, qty: 2 },
-  ]);
-  const path = `/v1/orders/${idToText("ordr", id)}/sub-orders`;
-  expect((await cy.api.json(subOrdersResponse, { path })).items).toMatchObject([{ version: part }]);
-  await expect((await actors.as("max")).api.json(subOrdersResponse, { path })).rejects.toMatchObject({
+  expect((await cy.api.call(listAssemblies, { id: part })).items).toEqual([{ version, qty: 2 }]);
+  expect((await cy.api.call(listSubOrders, { id })).items).toMatchObject([{ version: part }]);
+  await expect((await actors.as("max")).api.call(listSubOrders, { id })).rejects.toMatchObject({
     status: 404,
   });
 });

@@ -1,7 +1,8 @@
 /** The commands that read the ledger, on a public devnet after the default demo. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { searchDesigns } from "@touchmark/client";
+import { searchDesigns } from "@touchmark/api";
 import { must } from "@touchmark/core";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
@@ -138,7 +139,7 @@ test("the load command makes real payments", async () => {
 
 test("a second demo adds no duplicates, and keeps the user's changes to its designs", async () => {
   const { api } = await devnet.actors.as("cy");
-  const titles = async () => (await searchDesigns(api, {})).items.map((it) => it.title).sort();
+  const titles = async () => (await api.call(searchDesigns)).items.map((it) => it.title).sort();
   await devnet.run("design reprice 'Long cabinet hinge' --price 9 --as ben");
   await devnet.run("design retire 'Twisted vase' --as noor");
   await expect.poll(titles, { timeout: 60_000 }).not.toContain("Twisted vase");

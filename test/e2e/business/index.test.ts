@@ -1,3 +1,4 @@
+import { searchNames } from "@touchmark/api";
 import { Api, op, TransactionBuilder } from "@touchmark/client";
 import { sendAdminRequest } from "@touchmark/client/native";
 import { Amount, Duration, idToText, Nanos, SECOND, ZERO_DIGEST } from "@touchmark/core";
@@ -21,7 +22,7 @@ test("a node finalises transactions while its PostgreSQL server is down, and reb
   const api = new Api({ url: network.urlOf(0) });
   const { id } = await api.participant(network.attestor.publicKey);
   const found = () =>
-    api.names("acct", idToText("acct", id).slice(0, 12)).then(
+    api.call(searchNames, { kind: "acct", q: idToText("acct", id).slice(0, 12) }).then(
       (it) => it.items.length,
       (it) => it.code,
     );

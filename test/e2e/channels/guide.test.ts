@@ -1,6 +1,8 @@
 /** Runs the channel guide's blocks for setup, membership and recovery, in the order of one channel's life. */
+
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { listValidators } from "@touchmark/api";
 import { giveMoney } from "@touchmark/cli";
 import { Api, op, trustGenesis } from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
@@ -111,7 +113,7 @@ async function advanceSetChange(): Promise<void> {
     trusted: trustGenesis(savedChannel(mia).genesis, NATIVE_CRYPTO),
     crypto: NATIVE_CRYPTO,
   });
-  const { items } = await client.api.validators();
+  const { items } = await client.api.call(listValidators);
   // Blocks at other times would only keep a joining node from catching up.
   if (!items.some(({ record }) => record.status === "READY" || record.status === "LEAVING")) return;
   const to = await resolveParticipant(client, "moe");

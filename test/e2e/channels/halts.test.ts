@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { listValidators } from "@touchmark/api";
 import { type Actors, nodeHome } from "@touchmark/cli";
 import { Amount, bytesToHex } from "@touchmark/core";
 import { runNode } from "@touchmark/node";
@@ -151,7 +152,7 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   const channel = await network.channel();
   const output = async (line: string) => (await network.touchmark(line)).out;
   const endorsers = async () => {
-    const { items } = await (await main.as("mia")).api.validators();
+    const { items } = await (await main.as("mia")).api.call(listValidators);
     return items.filter((it) => it.record.recovery).map((it) => bytesToHex(it.key));
   };
   const [oldKey] = main.devnet.keys;

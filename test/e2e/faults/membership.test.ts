@@ -1,4 +1,5 @@
 import { rmSync } from "node:fs";
+import { listValidators } from "@touchmark/api";
 import { op, ProofBuilder } from "@touchmark/client";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -21,7 +22,7 @@ async function untilSetIs(nodes: readonly number[]): Promise<void> {
   const signers = await Promise.all(nodes.map((it) => cluster.network.currentSignerOf(it)));
   const expected = signers.map((it) => bytesToHex(it.publicKey));
   const currentSet = async () => {
-    const { items } = await cluster.api(0).validators();
+    const { items } = await cluster.api(0).call(listValidators);
     return new Set(items.filter((it) => it.isInSet).map((it) => bytesToHex(it.key)));
   };
   const load = new Load(cluster, 1);

@@ -1,5 +1,6 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { listValidators } from "@touchmark/api";
 import { LightClient, memoryTrustStore, type SignedTransaction, trustGenesis } from "@touchmark/client";
 import { runNode } from "@touchmark/node";
 import { afterEach, expect, test, vi } from "vitest";
@@ -105,7 +106,7 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
   await cluster.startNodes([follower]);
   await cluster.mint();
   const registered = async () =>
-    (await cluster.api(0).validators()).items.filter((it) => it.record.recovery).length;
+    (await cluster.api(0).call(listValidators)).items.filter((it) => it.record.recovery).length;
   await cluster.until("the recovery keys", async () => (await registered()) === validators.length);
   const trusted = { ...trustGenesis(network.genesis.json), store: memoryTrustStore() };
   await new LightClient(cluster.api(0), trusted).readHead();

@@ -1,5 +1,7 @@
 /** One upgrade of a network to a ledger version that exists only in tests. The tests are its steps, in order. */
+
 import { join } from "node:path";
+import { getLedgerVersions } from "@touchmark/api";
 import { op } from "@touchmark/client";
 import { Amount, Height, HOUR, MILLISECOND, Nanos } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -40,7 +42,8 @@ beforeAll(async () => {
 afterAll(() => Cluster.stopAll());
 
 test("N-373 a node reports the version that each validator supports", async () => {
-  const supported = async () => (await cluster.api(0).versions()).validators.map((it) => it.supported);
+  const supported = async () =>
+    (await cluster.api(0).call(getLedgerVersions)).validators.map((it) => it.supported);
   await cluster.until("every validator's version", async () => !(await supported()).includes(undefined));
   expect((await supported()).toSorted()).toEqual([1, 2, 2, 2]);
 });
@@ -48,8 +51,11 @@ test("N-373 a node reports the version that each validator supports", async () =
 test("N-370 L-18 a vote schedules version 2, and nodes reject its operation until it is active", async () => {
   activation = Height.of((await finalHeightOf(0)) + NOTICE_BLOCKS);
   await cluster.enact({ kind: "version.activate", version: 2, height: activation }, [1, 2]);
-  await cluster.until("the schedule", async () => (await cluster.api(0).versions()).scheduled.length > 0);
-  expect(await cluster.api(0).versions()).toMatchObject({
+  await cluster.until(
+    "the schedule",
+    async () => (await cluster.api(0).call(getLedgerVersions)).scheduled.length > 0,
+  );
+  expect(await cluster.api(0).call(getLedgerVersions)).toMatchObject({
     active: 1,
     scheduled: [{ version: 2, from: activation }],
   });

@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { sharesResponse } from "@touchmark/api";
 import {
   Api,
   bytesSource,
@@ -16,7 +17,6 @@ import {
   readAllBytes,
   receiveShare,
   respondWith,
-  sharesResponse,
   signerOf,
   splitKey,
   trustGenesis,

@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { listValidators } from "@touchmark/api";
 import { Amount, Api, bytesToHex, files, op } from "@touchmark/client";
 import { resolveFile } from "@touchmark/tasks/files";
 import { afterAll, expect, test, vi } from "vitest";
@@ -47,7 +48,7 @@ async function untilValidators(count: number): Promise<void> {
   });
   await vi.waitFor(async () => {
     await payer.submit("payment", randomUUID(), () => payment);
-    const { items } = await api.validators();
+    const { items } = await api.call(listValidators);
     expect(items.filter((it) => it.isInSet)).toHaveLength(count);
   }, PATIENTLY);
 }

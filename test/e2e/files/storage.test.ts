@@ -1,6 +1,8 @@
 /** File storage on four validators and a follower. Validator 3 keeps its files in SeaweedFS. */
+
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { listPeers, UPLOAD_CHUNK_BYTES } from "@touchmark/api";
 import {
   Api,
   bytesSource,
@@ -8,7 +10,6 @@ import {
   op,
   readAllBytes,
   type StoredFile,
-  UPLOAD_CHUNK_BYTES,
   uploadFile,
   waitForCopies,
 } from "@touchmark/client";
@@ -131,7 +132,7 @@ test("F-2 F-3 an upload resumes after kill -9, is replicated, and damaged copies
   );
   for (let node = 0; node < NODES; node++) {
     expect(network.errorsOf(node)).toEqual([]);
-    expect((await apiOf(node).peers()).items.filter((it) => it.score > 0)).toEqual([]);
+    expect((await apiOf(node).call(listPeers)).items.filter((it) => it.score > 0)).toEqual([]);
   }
 });
 

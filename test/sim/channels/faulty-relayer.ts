@@ -1,5 +1,7 @@
 /** The real relayer, behind a network that loses, delays, reorders and repeats its requests. */
-import { ClientError, LightClient, type Op, type ProofResponse } from "@touchmark/client";
+
+import type { ProofResponse } from "@touchmark/api";
+import { ClientError, LightClient, type Op } from "@touchmark/client";
 import { bytesToKey } from "@touchmark/core";
 import { type RelayChain, Relayer } from "@touchmark/tasks/channels";
 import type { TestChannel } from "../../support/linked-chains.ts";

@@ -1,4 +1,6 @@
 /** `NOUN list --csv`, which prints every field of every record. */
+
+import { PAGE_MAX } from "@touchmark/api";
 import {
   Amount,
   type CsvColumn,
@@ -7,7 +9,6 @@ import {
   eachPage,
   formatDecimal,
   type ListedEntity,
-  PAGE_MAX,
 } from "@touchmark/client";
 import type { Session } from "../session/session.ts";
 import type { JsonObject } from "../terminal/output.ts";

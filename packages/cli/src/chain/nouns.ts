@@ -1,5 +1,5 @@
+import { bestPriceResponse, getBestPrice, pageOf, recordOf } from "@touchmark/api";
 import {
-  bestPriceResponse,
   describeEntry,
   designOffers,
   ENTITIES,
@@ -13,13 +13,11 @@ import {
   type LightClient,
   type ListedEntity,
   lotGtin,
-  pageOf,
   parseEntryKey,
   parseSubject,
   projectionKeyOf,
   publicSeals,
   publicUnits,
-  recordOf,
   type Shape,
   shapeOfEntry,
   storeKey,
@@ -60,7 +58,7 @@ function addBestPrice(noun: Command, sessionOf: SessionOf): void {
     .action(async (id: string, _: object, self: Command) => {
       const session = sessionOf(self);
       const { api, out } = session;
-      const best = await api.bestPrice(parseId("rfq", await fullId(session, "rfq", id)));
+      const best = await api.call(getBestPrice, { id: parseId("rfq", await fullId(session, "rfq", id)) });
       out.record(objectOf(toJson(bestPriceResponse, best)));
       if (best.unitPrice === undefined)
         out.note("No price: there is no bid yet, bids are sealed, or bidding has closed.");

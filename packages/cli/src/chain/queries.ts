@@ -2,13 +2,25 @@ import {
   type BalancesResponse,
   blockResponse,
   blocksResponse,
-  bytesToHex,
   clocksResponse,
+  type FeedEvent,
+  feedEvent,
+  getLedgerVersions,
+  type LedgerVersions,
+  listBlocks,
+  listClocks,
+  listPeers,
+  listValidators,
+  peersResponse,
+  statusResponse,
+  validatorsResponse,
+  versionsResponse,
+} from "@touchmark/api";
+import {
+  bytesToHex,
   currencies,
   eachPage,
-  type FeedEvent,
   type FeedOptions,
-  feedEvent,
   formatDecimal,
   Height,
   hexToBytes,
@@ -16,17 +28,12 @@ import {
   idFromText,
   idToText,
   isRejection,
-  type LedgerVersions,
   type LightClient,
   parseCursor,
   participants,
-  peersResponse,
   readEvents,
   readVerifiedEvents,
-  statusResponse,
   toJson,
-  validatorsResponse,
-  versionsResponse,
 } from "@touchmark/client";
 import { KeyFileError } from "@touchmark/client/native";
 import { describeCredit } from "@touchmark/tasks/trade";
@@ -85,12 +92,12 @@ function printVerification(
 }
 
 /** CSV has every block unless --limit is given. A table has one page. */
-async function listBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
+async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
   const count = isCsv
     ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
     : parseInteger("--limit", limit, 1, BLOCKS_MAX);
   const read = async (before: Height | undefined) => {
-    const page = await api.blocks({
+    const page = await api.call(listBlocks, {
       limit: Math.min(count, BLOCKS_MAX),
       ...(before !== undefined && { before }),
     });
@@ -123,7 +130,7 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
     .action(async (text: string | undefined, { limit }: { limit: string }, self: Command) => {
       const session = sessionOf(self);
       const { api, out, isJson } = session;
-      if (text === undefined) return await listBlocks(session, limit);
+      if (text === undefined) return await printBlocks(session, limit);
       const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
       const { transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
       out.record(isJson ? { ...block, transactions, finality } : block);
@@ -158,7 +165,7 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("Show the node's status and the ledger versions")
     .action(async (_: object, command: Command) => {
       const { api, out, isJson } = sessionOf(command);
-      const [nodeStatus, versions] = await Promise.all([api.status(), api.versions()]);
+      const [nodeStatus, versions] = await Promise.all([api.status(), api.call(getLedgerVersions)]);
       const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
       out.record({ ...objectOf(toJson(statusResponse, nodeStatus)), ...details });
     });
@@ -169,11 +176,13 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("List validators")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
-      const rows = rowsOf(toJson(validatorsResponse, await api.validators())).map(({ record, ...it }) => ({
-        ...it,
-        ...objectOf(record),
-        hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
-      }));
+      const rows = rowsOf(toJson(validatorsResponse, await api.call(listValidators))).map(
+        ({ record, ...it }) => ({
+          ...it,
+          ...objectOf(record),
+          hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
+        }),
+      );
       out.list(["key", "status", "isInSet", "hasRecoveryKey", "participant"], rows, "No validators.");
       out.unproven();
     });
@@ -183,8 +192,8 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("List the node's peers with their roles and scores, and its bans")
     .action(async (_: object, command: Command) => {
       const { api, out, isCsv } = sessionOf(command);
-      const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.peers()));
-      const members = rowsOf(toJson(validatorsResponse, await api.validators()));
+      const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.call(listPeers)));
+      const members = rowsOf(toJson(validatorsResponse, await api.call(listValidators)));
       const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
       const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
       const columns = ["key", "role", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
@@ -199,7 +208,7 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("Show each validator's clock offset from the node, in nanoseconds")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
-      const rows = rowsOf(toJson(clocksResponse, await api.clocks()));
+      const rows = rowsOf(toJson(clocksResponse, await api.call(listClocks)));
       out.list(["key", "offset", "measuredAt"], rows, "No clock measurements yet.", {
         times: ["measuredAt"],
       });

@@ -1,3 +1,4 @@
+import { signedEnvelope, type TransactionResponse, transactionResponse } from "@touchmark/api";
 import {
   bytesToHex,
   describeTransaction,
@@ -11,11 +12,8 @@ import {
   readTransaction,
   refusalTitle,
   type SignedTransaction,
-  signedEnvelope,
-  type TransactionResponse,
   toJson,
   toTxid,
-  transactionResponse,
 } from "@touchmark/client";
 import type { Command } from "commander";
 import type { Session, SessionOf } from "../session/session.ts";

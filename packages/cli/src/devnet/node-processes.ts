@@ -1,7 +1,8 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Api, type Credentials, MILLISECOND, type StatusResponse } from "@touchmark/client";
+import type { StatusResponse } from "@touchmark/api";
+import { Api, type Credentials, MILLISECOND } from "@touchmark/client";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { type Io, stopSignal } from "../terminal/io.ts";
 import { apiUrl, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";

@@ -1,3 +1,4 @@
+import { listValidators } from "@touchmark/api";
 import {
   bytesToHex,
   equalBytes,
@@ -22,7 +23,7 @@ import { withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 
 async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uint8Array> {
-  const { items } = await session.api.validators();
+  const { items } = await session.api.call(listValidators);
   const current = items.find((it) => it.isInSet && equalBytes(it.record.participant, operator));
   const name = idToText("acct", operator);
   if (current === undefined) {

@@ -1,20 +1,17 @@
 /** The commands for the issuer of a recall, and for anyone who follows or extends one. */
 
+import { completionOf, getRecallProgress, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
 import {
   certificates,
-  completionOf,
   type Id,
   idToText,
   jobs,
-  listRecalledUnits,
   machines,
   type Nanos,
   RECALL_UNITS_MAX,
   type RecallSource,
-  readRecallProgress,
   recallFunds,
   recalls,
-  SEARCH_PAGE_MAX,
   shortId,
   timeFromText,
   toJson,
@@ -183,7 +180,7 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
   const { id, record } = await resolve(client, recalls, text);
   const fund = await client.get(recallFunds, id);
   // The counts need a sign-in and an index. The recall itself is public, and must be shown without them.
-  const progress = await readRecallProgress(client.api, id).catch((error: unknown) => {
+  const progress = await client.api.call(getRecallProgress, { id }).catch((error: unknown) => {
     cli.warn(
       `The node did not report the recall's progress: ${error instanceof Error ? error.message : error}`,
     );
@@ -228,7 +225,8 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
   const rows: Row[] = [];
   let after: string | undefined;
   do {
-    const page = await listRecalledUnits(client.api, recall, {
+    const page = await client.api.call(listRecalledUnits, {
+      id: recall,
       limit: SEARCH_PAGE_MAX,
       ...(after && { after }),
     });

@@ -1,8 +1,8 @@
+import type { MaintenanceItem } from "@touchmark/api";
 import {
   formatTotals,
   type Id,
   idToText,
-  type MaintenanceItem,
   METER_TOTAL_MAX,
   METERS,
   type PlannedMeter,

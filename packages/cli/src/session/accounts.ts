@@ -1,8 +1,9 @@
 /** Reads accounts and balances, with proofs if a genesis is known. */
+
+import type { BalancesResponse } from "@touchmark/api";
 import {
   type Api,
   accountUsage,
-  type BalancesResponse,
   balances,
   bytesToHex,
   type Height,

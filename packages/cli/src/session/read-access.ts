@@ -1,15 +1,8 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  Api,
-  ApiError,
-  bytesToHex,
-  type Credentials,
-  signerOf,
-  type TokenNeed,
-  type TokenResponse,
-} from "@touchmark/client";
+import type { TokenResponse } from "@touchmark/api";
+import { Api, ApiError, bytesToHex, type Credentials, signerOf, type TokenNeed } from "@touchmark/client";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { writeDurably } from "../terminal/files.ts";
 import type { Io } from "../terminal/io.ts";

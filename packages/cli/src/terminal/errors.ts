@@ -1,3 +1,4 @@
+import { getProblem, urlOf } from "@touchmark/api";
 import { ApiError, ClientError, type ClientErrorCode, InputError } from "@touchmark/client";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
 
@@ -143,7 +144,8 @@ export function toCliError(error: unknown): CliError | undefined {
     return new CliError(error.code, CLIENT_EXITS[error.code], error.message, advice);
   }
   if (error instanceof ApiError) {
-    const advice = API_ADVICE.get(error.code) ?? `See /v1/problems/${error.code} on the node for details.`;
+    const advice =
+      API_ADVICE.get(error.code) ?? `See ${urlOf(getProblem, { code: error.code })} on the node for details.`;
     return new CliError(error.code, exitCodeFor(error), error.message, advice);
   }
   if (error instanceof ModuleError) return new CliError(error.code, EXIT.usage, error.message, error.advice);

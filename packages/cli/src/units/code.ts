@@ -1,13 +1,7 @@
 /** N-317: the commands for scratch-off codes, intended markets and the diversion report. */
 
-import {
-  type Diversion,
-  idToText,
-  listDiversions,
-  publicUnits,
-  SEARCH_PAGE_MAX,
-  timeToText,
-} from "@touchmark/client";
+import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { idToText, publicUnits, timeToText } from "@touchmark/client";
 import { assignMarket, checkCode, issueCodes } from "@touchmark/tasks/units";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead, onWrite } from "../session/invocation.ts";
@@ -65,7 +59,8 @@ async function printDiversions({ client, out }: Invocation): Promise<void> {
   const items: Diversion[] = [];
   let after: string | undefined;
   do {
-    const page = await listDiversions(client.api, await client.me(), {
+    const page = await client.api.call(listDiversions, {
+      participant: await client.me(),
       limit: SEARCH_PAGE_MAX,
       ...(after && { after }),
     });

@@ -1,3 +1,4 @@
+import { threadEntry } from "@touchmark/api";
 import {
   type Api,
   designVersions,
@@ -19,7 +20,6 @@ import {
   readThread,
   shortId,
   type TrustPoint,
-  threadEntry,
   toJson,
   verifyAuthenticity,
 } from "@touchmark/client";

@@ -1,6 +1,7 @@
 /** Shows what waits for a participant, with the commands that deal with each item. */
 
-import { type InboxItem, readInbox } from "@touchmark/client";
+import type { InboxItem } from "@touchmark/api";
+import { getInbox } from "@touchmark/api";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
@@ -40,7 +41,10 @@ export function addInboxCommands(program: Command, sessionOf: SessionOf): void {
   });
   onRead(withCsv(inbox), sessionOf, async (cli, flags: { readonly as?: string }) => {
     const { client } = cli;
-    const { items, isComplete } = await readInbox(client.api, await client.me(), { signal: client.signal });
+    const { items, isComplete } = await client.api.call(getInbox, {
+      participant: await client.me(),
+      signal: client.signal,
+    });
     for (const item of items) await print(cli, item, flags.as);
     if (items.length === 0) cli.out.list(COLUMNS, [], "Nothing waits for you.");
     if (!isComplete) cli.warn("The inbox is too large to show completely. Some items may be missing.");

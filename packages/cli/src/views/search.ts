@@ -5,22 +5,24 @@ import {
   type DesignSort,
   type FoundMachine,
   type FoundMaker,
+  type MakerMatch,
+  matchMakers,
+  type Page,
+  SEARCH_PAGE_MAX,
+  searchDesigns,
+  searchMakers,
+  traceLot,
+} from "@touchmark/api";
+import {
   type Id,
   idFromText,
   idToText,
   isRejection,
   lots,
-  type MakerMatch,
-  matchMakers,
-  type Page,
   publicLots,
   rfqs,
-  SEARCH_PAGE_MAX,
-  searchDesigns,
-  searchMakers,
   shortId,
   standards,
-  traceLot,
 } from "@touchmark/client";
 import { participantName, resolve } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
@@ -169,7 +171,7 @@ async function showDesigns(cli: Invocation, text: string, flags: SearchFlags): P
     price?.currency ?? (flags.currency === undefined ? undefined : await client.currency(flags.currency));
   const designer = flags.designer === undefined ? undefined : await cli.participant(flags.designer);
   const filters = {
-    text,
+    q: text,
     tags,
     designer,
     policy,
@@ -179,7 +181,9 @@ async function showDesigns(cli: Invocation, text: string, flags: SearchFlags): P
     currency: currency?.code,
     maxPrice: price?.amount,
   };
-  const found = await readPages(flags.limit, (page) => searchDesigns(client.api, { ...filters, ...page }));
+  const found = await readPages(flags.limit, (page) =>
+    client.api.call(searchDesigns, { ...filters, ...page }),
+  );
   const rows: Row[] = [];
   for (const it of found.items)
     rows.push({
@@ -241,7 +245,9 @@ async function showMakers(cli: Invocation, flags: SearchFlags): Promise<void> {
     minCompleted,
     maxDisputedBps: percent && percent * BPS_PER_PERCENT,
   };
-  const found = await readPages(flags.limit, (page) => searchMakers(client.api, { ...filters, ...page }));
+  const found = await readPages(flags.limit, (page) =>
+    client.api.call(searchMakers, { ...filters, ...page }),
+  );
   const rows = found.items.map((it) => ({
     ...makerRow(cli, it),
     machines: it.machines.map(machineText).join("; "),
@@ -263,7 +269,9 @@ async function showMatches(
     that: "that is open",
   });
   const include = flags.all === true ? "all" : "eligible";
-  const found = await readPages(flags.limit, (page) => matchMakers(client.api, id, { include, ...page }));
+  const found = await readPages(flags.limit, (page) =>
+    client.api.call(matchMakers, { id, include, ...page }),
+  );
   const rows = found.items.map((it) => {
     const listed = (label: string, isMet: boolean) => {
       const details = it.reasons.filter((reason) => reason.isMet === isMet).map((reason) => reason.detail);
@@ -304,7 +312,7 @@ async function showTrace(cli: Invocation, name: string, flags: { readonly limit:
   const lot = await findLot(cli, name);
   const derived: Id<"lot">[] = [];
   const found = await readPages(flags.limit, async (page) => {
-    const trace = await traceLot(client.api, lot, page);
+    const trace = await client.api.call(traceLot, { id: lot, ...page });
     derived.push(...trace.lots);
     return trace;
   });

@@ -2,6 +2,7 @@
 import { hkdf } from "@noble/hashes/hkdf.js";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
+import type { ShareResponse } from "@touchmark/api";
 import {
   concatBytes,
   DIGEST_BYTES,
@@ -16,7 +17,6 @@ import {
 } from "@touchmark/core";
 import type { OwnerCopy } from "@touchmark/state";
 import { combine, split } from "shamir-secret-sharing";
-import type { ShareResponse } from "../share-schemas.ts";
 import { decryptBytes, encryptBytes } from "./age.ts";
 import {
   ENCRYPTION_KEY_BYTES,

@@ -2,6 +2,8 @@
  * N-481: reads the contents of a disclosure. Its author and its verifier both run this code, and the author
  * includes exactly the entries that it reads. Every new read here is therefore something that a channel reveals.
  */
+
+import type { ThreadEntry } from "@touchmark/api";
 import {
   assertNever,
   bytesToKey,
@@ -41,7 +43,6 @@ import { type ProvenReader, verifyAuthenticity } from "../light/authenticity.ts"
 import { verifyThread } from "../light/digital-thread.ts";
 import type { LightClient } from "../light/light-client.ts";
 import { type OpenRecall, RecallFinder } from "../light/recalls.ts";
-import type { ThreadEntry } from "../light-schemas.ts";
 import { shortId } from "../short-id.ts";
 import { unproven } from "./excerpts.ts";
 import { certificateFindings, type Finding, lotFindings, unitFindings } from "./findings.ts";

@@ -1,4 +1,6 @@
 /** N-481: builds a disclosure from a channel's node and a main-chain node. It publishes nothing. */
+
+import type { StateExcerpt } from "@touchmark/api";
 import { assert, concatBytes, equalBytes, type Id, type Json, utf8Length } from "@touchmark/core";
 import {
   accreditations,
@@ -32,7 +34,6 @@ import { PORTABLE_CRYPTO } from "../light/light-client.ts";
 import { NodePassportSource } from "../light/passport-source.ts";
 import { fetchSetChanges } from "../light/set-changes.ts";
 import type { LightCrypto } from "../light/trusted-set.ts";
-import type { StateExcerpt } from "../light-schemas.ts";
 import { readContents } from "./contents.ts";
 import { decodeEntry, type ExcerptNode, proveReads } from "./excerpts.ts";
 import { type Finding, resultOf, unitFindings } from "./findings.ts";

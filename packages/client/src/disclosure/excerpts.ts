@@ -1,4 +1,6 @@
 /** N-481: state excerpts. An excerpt proves several entries under one state root, so they are true together. */
+
+import { EXCERPT_ENTRIES_MAX, type StateExcerpt } from "@touchmark/api";
 import { bytesToKey, type Digest, decode, equalBytes, type Hasher, isRejection } from "@touchmark/core";
 import {
   type Keyspace,
@@ -14,7 +16,6 @@ import type { Api } from "../http.ts";
 import type { ProvenReader } from "../light/authenticity.ts";
 import type { LightClient, Proven } from "../light/light-client.ts";
 import { NodePassportSource, type PassportApi } from "../light/passport-source.ts";
-import { EXCERPT_ENTRIES_MAX, type StateExcerpt } from "../light-schemas.ts";
 
 type Entry = StateExcerpt["entries"][number];
 

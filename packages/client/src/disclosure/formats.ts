@@ -1,4 +1,6 @@
 /** N-480: the two files of a disclosure. Both are JSON. */
+
+import { type StateExcerpt, stateExcerpt, threadEntry } from "@touchmark/api";
 import { setChange } from "@touchmark/consensus";
 import {
   fromJson,
@@ -14,7 +16,6 @@ import {
 } from "@touchmark/core";
 import { channelId, choice, disclosureSubject } from "@touchmark/state";
 import { FILE_CHANGES_MAX } from "../light/set-changes.ts";
-import { type StateExcerpt, stateExcerpt, threadEntry } from "../light-schemas.ts";
 import { unproven } from "./excerpts.ts";
 import { DISCLOSURE_PROOF_FORMAT, isDisclosureProof } from "./recognition.ts";
 

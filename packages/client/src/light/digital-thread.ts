@@ -2,6 +2,8 @@
  * U-1: verifies a unit's digital thread. The unit's state entry holds a running hash (`head`) of all its
  * events, so a proof of that entry authenticates the whole list.
  */
+
+import type { ThreadEntry, ThreadItem, ThreadResponse } from "@touchmark/api";
 import {
   encode,
   equalBytes,
@@ -22,7 +24,6 @@ import {
   threadEventSchema,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import type { ThreadEntry, ThreadItem, ThreadResponse } from "../light-schemas.ts";
 import type { LightClient } from "./light-client.ts";
 
 /** INCOMPLETE: there are fewer events than the unit has. ALTERED: the events do not match its hash. */

@@ -1,4 +1,6 @@
 /** N-151: verifies ledger headers and their receipts against a certified state. */
+
+import type { Anchor } from "@touchmark/api";
 import { type Digest, equalBytes } from "@touchmark/core";
 import {
   headerDigest,
@@ -9,7 +11,6 @@ import {
   receiptsRootOfTree,
   sliceRoot,
 } from "@touchmark/state";
-import type { Anchor } from "../block-proof-schemas.ts";
 import type { LightClient } from "./light-client.ts";
 
 /** Verifies consecutive headers, oldest first. Returns the header of the certified state. */

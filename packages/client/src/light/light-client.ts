@@ -1,3 +1,4 @@
+import type { ProofResponse } from "@touchmark/api";
 import { isValidatorKey, setFingerprint } from "@touchmark/consensus";
 import {
   bytesToKey,
@@ -26,7 +27,6 @@ import {
 } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import { LightApi } from "../light-api.ts";
-import type { ProofResponse } from "../light-schemas.ts";
 import { fetchSetChanges, followSetChanges, type LightSource } from "./set-changes.ts";
 import type { EpochSet, TrustPoint, Witnesses } from "./trust-point.ts";
 import { type LightCrypto, TrustedSet } from "./trusted-set.ts";

@@ -1,4 +1,6 @@
 /** Proves the outcome of a transaction through an untrusted node. */
+
+import type { ReceiptProofResponse, TxidsProofResponse } from "@touchmark/api";
 import { equalBytes, type Height, type Nanos, subtractNanos, type Txid } from "@touchmark/core";
 import {
   type LedgerHeader,
@@ -7,9 +9,9 @@ import {
   receiptDigest,
   txidsDigest,
 } from "@touchmark/state";
-import type { ReceiptProofResponse, TxidsProofResponse } from "../block-proof-schemas.ts";
 import { ApiError } from "../errors.ts";
-import type { Api, CallOptions } from "../http.ts";
+import type { Api } from "../http.ts";
+import type { CallOptions } from "../light-api.ts";
 import { verifyHeaders, verifyReceipts } from "./headers.ts";
 import type { LightClient } from "./light-client.ts";
 

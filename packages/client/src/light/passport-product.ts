@@ -1,5 +1,6 @@
 /** Assembles the product of a passport from public, proven records. Independent reads run in parallel. */
 
+import type { ThreadEntry } from "@touchmark/api";
 import {
   assert,
   bytesToHex,
@@ -61,8 +62,7 @@ import {
   parseMetadata,
 } from "../catalogue/metadata.ts";
 import { ClientError } from "../errors.ts";
-import type { ThreadEntry } from "../light-schemas.ts";
-import { formatTotals } from "../maintenance.ts";
+import { formatTotals } from "../measurements.ts";
 import type { ProvenThread } from "./digital-thread.ts";
 import { unitGtin } from "./gtins.ts";
 import { type LaterLife, readLaterLife } from "./later-life.ts";

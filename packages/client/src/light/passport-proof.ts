@@ -2,6 +2,8 @@
  * N-253: a passport proof is one file with everything that a passport shows: state entries with their Merkle
  * proofs, the digital thread, catalogue files, and the validator set changes since genesis.
  */
+
+import { type ProofResponse, proofResponse, type ThreadEntry, threadEntry } from "@touchmark/api";
 import { setChange } from "@touchmark/consensus";
 import {
   binary,
@@ -21,7 +23,6 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { type Attachment, type Keyspace, type LedgerHeader, publicUnits, storeKey } from "@touchmark/state";
-import { type ProofResponse, proofResponse, type ThreadEntry, threadEntry } from "../light-schemas.ts";
 import { type AuthenticitySubject, parseSubject, subjectToText } from "./authenticity.ts";
 import { isPublicEvent, type ProvenThread, verifyThread } from "./digital-thread.ts";
 import { HEAD_KEY, LightClient, type LightOptions, PORTABLE_CRYPTO, type Proven } from "./light-client.ts";

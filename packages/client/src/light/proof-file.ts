@@ -3,6 +3,7 @@
  * genesis, so it can be verified offline from any earlier trust point that has not expired.
  */
 
+import { type ProofResponse, proofResponse } from "@touchmark/api";
 import { type SetChange, setChange } from "@touchmark/consensus";
 import {
   decode,
@@ -17,7 +18,6 @@ import {
 } from "@touchmark/core";
 import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import { type ProofResponse, proofResponse } from "../light-schemas.ts";
 import { describeEntry, type EntryDescription } from "../state-entries.ts";
 import { timeToText } from "../time-text.ts";
 import { HEAD_KEY, type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";

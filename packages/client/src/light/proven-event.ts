@@ -1,7 +1,8 @@
 /** N-158, N-475: the digest and the value of an event in a proof. */
+
+import type { ProvenEvent } from "@touchmark/api";
 import { type Digest, decode, decodeFirst, encode, isRejection, type Schema } from "@touchmark/core";
 import { eventDigest, isCustomNumber, type Named, registry } from "@touchmark/state";
-import type { ProvenEvent } from "../block-proof-schemas.ts";
 import type { LightClient } from "./light-client.ts";
 
 const kindNumber: Pick<Schema<number>, "read"> = {

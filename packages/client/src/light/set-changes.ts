@@ -1,8 +1,9 @@
 /** N-122: the validator set changes that a proof file carries, to lead a reader from genesis to its entries. */
+
+import type { ProofResponse, SetChangesResponse } from "@touchmark/api";
 import type { SetChange } from "@touchmark/consensus";
 import { Epoch, isRejection, type Rejection, type Result } from "@touchmark/core";
 import { ClientError } from "../errors.ts";
-import type { ProofResponse, SetChangesResponse } from "../light-schemas.ts";
 import type { LightCode, TrustedSet } from "./trusted-set.ts";
 
 /** The part of `Api` that a light client uses. */

@@ -1,4 +1,6 @@
 /** A unit's totals, limits and faults, computed from proven entries by the ledger's own functions. */
+
+import type { ThreadEntry } from "@touchmark/api";
 import { type Id, isRejection, Nanos, validate } from "@touchmark/core";
 import {
   ASSEMBLY_DEPTH_MAX,
@@ -18,7 +20,6 @@ import {
   unitUsage,
 } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import type { ThreadEntry } from "../light-schemas.ts";
 
 type Get = <K, V>(space: Keyspace<K, V>, key: K) => Promise<V | undefined>;
 

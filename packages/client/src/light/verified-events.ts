@@ -1,9 +1,9 @@
 /** N-158: reads the ledger's events with proofs, so that a node cannot alter, add or hide any unnoticed. */
+
+import type { EventsProofResponse, FeedEvent, ProvenEvent } from "@touchmark/api";
 import { toTxid } from "@touchmark/core";
 import { type LedgerHeader, receiptDigest } from "@touchmark/state";
-import type { FeedEvent } from "../api-schemas.ts";
 import { backoffMs, systemTimer } from "../backoff.ts";
-import type { EventsProofResponse, ProvenEvent } from "../block-proof-schemas.ts";
 import { ApiError, ClientError } from "../errors.ts";
 import { type FeedOptions, parseCursor } from "../events.ts";
 import type { Api } from "../http.ts";

@@ -5,9 +5,10 @@
  * N-154: a node that has seen the bytes can pass them on, whatever it responds. With a trust point, the submitter
  * therefore reports only outcomes that are proven, and rejections that it can check by itself.
  */
+
+import type { TransactionStatus } from "@touchmark/api";
 import { bytesToHex, type Height, must, type Txid } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
-import type { TransactionStatus } from "../api-schemas.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError, isTrustError } from "../errors.ts";
 import type { Api, Wait } from "../http.ts";

@@ -1,7 +1,7 @@
 /** Calls the verifier of an NFC tag. A fake tag chooses the address, so no response is trusted. */
 import { type Id, type Json, type Schema, toJson } from "@touchmark/core";
 import { ApiError, ClientError, InputError } from "../errors.ts";
-import { JSON_TYPE, LightApi, type Request } from "../light-api.ts";
+import { LightApi, type Request } from "../light-api.ts";
 import {
   type PeerTapRequest,
   peerTapRequest,
@@ -45,7 +45,7 @@ function call<T>({ origin }: URL, schema: Schema<T>, request: Request): Promise<
 
 function post(verifierUrl: string, route: string, json: Json, timeoutMs: number): Promise<TapResponse> {
   const url = parseUrl(verifierUrl);
-  const body = { type: JSON_TYPE, content: JSON.stringify(json) };
+  const body = JSON.stringify(json);
   return call(url, tapResponse, { method: "POST", path: `${url.pathname}/${route}`, body, timeoutMs });
 }
 

@@ -1,7 +1,7 @@
+import type { CopiesResponse } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { systemTimer } from "../backoff.ts";
 import { ClientError } from "../errors.ts";
-import type { CopiesResponse } from "../file-schemas.ts";
 import type { Api } from "../http.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
 

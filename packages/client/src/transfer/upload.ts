@@ -1,34 +1,10 @@
-import {
-  concatBytes,
-  type Digest,
-  type Hasher,
-  type Id,
-  idToText,
-  portableHasher,
-  u64ToBytes,
-} from "@touchmark/core";
-import { chainDigest } from "@touchmark/state";
+import { UPLOAD_CHUNK_BYTES, uploadChunkDigest } from "@touchmark/api";
+import { idToText, portableHasher } from "@touchmark/core";
 import { ApiError, ClientError } from "../errors.ts";
-import { UPLOAD_CHUNK_BYTES } from "../file-schemas.ts";
 import type { Api } from "../http.ts";
 import type { AsyncSigner } from "../keys.ts";
 import type { FileSource } from "./file-source.ts";
 import { Retries, type StoredFile, type TransferOptions } from "./transfer.ts";
-
-export interface UploadChunk {
-  readonly file: Id<"file">;
-  readonly offset: number;
-  readonly bytes: Uint8Array;
-}
-
-/** N-181: the signature covers the bytes, so a replay to another node can only repeat the owner's upload. */
-export function uploadChunkDigest(
-  chain: { readonly hasher: Hasher; readonly chainId: string },
-  { file, offset, bytes }: UploadChunk,
-): Digest {
-  const fields = concatBytes(file, u64ToBytes(BigInt(offset)), chain.hasher.sha256(bytes));
-  return chainDigest(chain, "file-chunk", fields);
-}
 
 export interface UploadOptions extends TransferOptions {
   readonly chainId: string;

@@ -1,3 +1,4 @@
+import type { SharesResponse } from "@touchmark/api";
 import { type Id, must, toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { collectShares } from "../../src/custody/collect-shares.ts";
@@ -8,7 +9,6 @@ import {
   newEncryptionKeyPair,
   type RetryTimer,
   respondWith,
-  type SharesResponse,
   splitKey,
 } from "../../src/index.ts";
 

@@ -1,9 +1,9 @@
+import type { ThreadItem as Item } from "@touchmark/api";
 import { Epoch, encode, Height, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, type PublicUnit, publicUnits, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import {
-  type ThreadItem as Item,
   LightClient,
   type LightSource,
   newLedgerSecret,

@@ -1,6 +1,6 @@
+import type { ThreadItem } from "@touchmark/api";
 import { encode, Height, type Id, Nanos, toId, utf8ToBytes } from "@touchmark/core";
 import { appendToThread, EMPTY_THREAD, eventDigest, registry, type Thread } from "@touchmark/state";
-import type { ThreadItem } from "../../src/index.ts";
 import { CHAIN } from "./signed-chain.ts";
 
 const digestOf = (text: string) => CHAIN.hasher.sha256(utf8ToBytes(text));

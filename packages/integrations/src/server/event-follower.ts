@@ -1,8 +1,9 @@
 /** Copies verified events from the nodes to the event log. */
 import { setImmediate } from "node:timers/promises";
-import { type FeedEvent, readVerifiedEvents } from "@touchmark/client";
+import type { FeedEvent } from "@touchmark/api";
+import { readVerifiedEvents } from "@touchmark/client";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import type { EventLog } from "./event-log.ts";
 
 export interface FollowOptions {

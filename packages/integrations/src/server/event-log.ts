@@ -1,14 +1,7 @@
 /** A local copy of the verified ledger events that the organisation may read. */
 import { EventEmitter, once } from "node:events";
-import {
-  type FeedEvent,
-  feedEvent,
-  fromJson,
-  InputError,
-  isRejection,
-  parseCursor,
-  toJson,
-} from "@touchmark/client";
+import { type FeedEvent, feedEvent } from "@touchmark/api";
+import { fromJson, InputError, isRejection, parseCursor, toJson } from "@touchmark/client";
 import type { Database, Row } from "./database.ts";
 
 export interface LoggedEvent extends FeedEvent {

@@ -1,7 +1,8 @@
 /** Delivers each webhook's events one at a time, in ledger order. */
 import { setMaxListeners } from "node:events";
 import { setImmediate } from "node:timers/promises";
-import type { FeedEvent, RetryTimer } from "@touchmark/client";
+import type { FeedEvent } from "@touchmark/api";
+import type { RetryTimer } from "@touchmark/client";
 import type { EventLog } from "../server/event-log.ts";
 import type { Logger } from "../server/integration.ts";
 import { matches } from "./filter.ts";

@@ -1,13 +1,7 @@
 /** Selects the events of a webhook. */
-import {
-  closestMatch,
-  type FeedEvent,
-  fromBech32m,
-  InputError,
-  isRejection,
-  registry,
-  toJson,
-} from "@touchmark/client";
+
+import type { FeedEvent } from "@touchmark/api";
+import { closestMatch, fromBech32m, InputError, isRejection, registry, toJson } from "@touchmark/client";
 
 export interface Filter {
   /** Event names, or prefixes such as `order.*`. An empty list selects every event. */

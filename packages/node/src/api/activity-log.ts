@@ -1,5 +1,5 @@
 /** Recent throughput and latency, in memory. It runs on the API thread, so consensus never waits for it. */
-import type { ActivityInterval, ActivityPeriod, ActivityResponse } from "@touchmark/client";
+import type { ActivityInterval, ActivityPeriod, ActivityResponse } from "@touchmark/api";
 import { Duration, MILLISECOND, Nanos } from "@touchmark/core";
 import type { BlockRecord } from "../execution/tables.ts";
 

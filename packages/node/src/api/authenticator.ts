@@ -2,10 +2,12 @@
 import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import {
   type ChallengeResponse,
+  Problem,
+  RETRY_AFTER,
   signInDigest,
   type TokenRequest,
   type TokenResponse,
-} from "@touchmark/client";
+} from "@touchmark/api";
 import {
   binary,
   boolean,
@@ -28,7 +30,6 @@ import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { participants, resolveActor, resolveReader, type StateView } from "@touchmark/state";
 import { type AccessMode, ANONYMOUS, type Caller } from "./caller.ts";
 import { isChannel, isOpenOnChannel, resolveChannelKey } from "./channel-access.ts";
-import { Problem, RETRY_AFTER } from "./problems.ts";
 
 export const CHALLENGE_LIFETIME_MS = 60_000;
 export const TOKEN_LIFETIME_MS = 15 * 60_000;

@@ -4,11 +4,12 @@ import {
   type EventsProofResponse,
   PAGE_MAX,
   PAGE_TXIDS_MAX,
+  Problem,
   type ProofResponse,
   type ProvenEvent,
   type ReceiptProofResponse,
   type TxidsProofResponse,
-} from "@touchmark/client";
+} from "@touchmark/api";
 import { DIGEST_BYTES, type Digest, encode, Height, must, type Nanos, type Txid } from "@touchmark/core";
 import {
   EVENTS_MAX,
@@ -26,7 +27,6 @@ import {
 } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { isCustom, withPortableCode } from "./custom-kinds.ts";
-import { Problem } from "./problems.ts";
 import type { Viewer } from "./viewer.ts";
 
 /** A page ends at these sizes, unless its first block or receipt alone is larger. */

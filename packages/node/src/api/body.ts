@@ -1,8 +1,8 @@
 /** N-71: Checks and decodes request bodies. Fastify reads them. */
 import type { IncomingHttpHeaders } from "node:http";
+import type { BodyFormats } from "@touchmark/api";
+import { Problem } from "@touchmark/api";
 import type { FastifyInstance } from "fastify";
-import { Problem } from "./problems.ts";
-import type { BodyFormats } from "./router.ts";
 
 const RAW_TYPE = "application/octet-stream";
 

@@ -1,5 +1,5 @@
+import { Problem } from "@touchmark/api";
 import type { ByteRange } from "../files/content.ts";
-import { Problem } from "./problems.ts";
 
 const ONE_RANGE = /^bytes=(\d{0,15})-(\d{0,15})$/i;
 

@@ -1,6 +1,6 @@
-import type { ProofResponse } from "@touchmark/client";
+import type { ProofResponse } from "@touchmark/api";
+import { Problem, RETRY_AFTER } from "@touchmark/api";
 import { Height, must } from "@touchmark/core";
-import { Problem, RETRY_AFTER } from "./problems.ts";
 import type { Service } from "./service.ts";
 
 const ATTEMPTS = 3;

@@ -1,9 +1,10 @@
 /** Decides who may use the API of a channel's node. On a channel, "public" means public within the channel. */
+import { createToken, getChallenge } from "@touchmark/api";
 import { equalBytes, type Id, isRejection, type Nanos, type Result, reject } from "@touchmark/core";
 import { channelLink, participants, resolveActor, SINGLETON_KEY, type StateView } from "@touchmark/state";
 
 /** N-490: every other path needs credentials, whatever visibility its route declares. */
-const OPEN_PATHS: ReadonlySet<string | undefined> = new Set(["/v1/auth/challenge", "/v1/auth/token"]);
+const OPEN_PATHS: ReadonlySet<string | undefined> = new Set([getChallenge.path, createToken.path]);
 
 /** `path` is a route's path template, or undefined for a request that matches no route. */
 export function isOpenOnChannel(path: string | undefined): boolean {

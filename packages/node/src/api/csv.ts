@@ -1,7 +1,8 @@
 /** The CSV form of the list routes. It converts the JSON reply, so the same access rules apply. */
+
+import { choiceParameter, type Parameters } from "@touchmark/api";
 import { type CsvColumn, csvColumns, csvLines } from "@touchmark/client";
 import type { Shape } from "@touchmark/core";
-import { choiceParameter, type Parameters } from "./parameters.ts";
 
 export const CSV_TYPE = "text/csv; charset=utf-8; header=present";
 /** Set to `true` where the JSON form has `isComplete: false`. */

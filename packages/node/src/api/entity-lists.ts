@@ -1,5 +1,5 @@
 /** N-48, N-174: lists of entities, filtered by a linked id, by status and by what the viewer may read. */
-import { PAGE_MAX } from "@touchmark/client";
+import { PAGE_MAX, Problem } from "@touchmark/api";
 import {
   bytesToHex,
   compareBytes,
@@ -20,7 +20,6 @@ import { idsIn } from "../execution/block-records.ts";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { LINK_AUDIENCES, type LinkAudience } from "../execution/tables.ts";
 import type { Sql } from "../indexer/database.ts";
-import { Problem } from "./problems.ts";
 import { unitsOfLot } from "./search/lot-trace.ts";
 import { type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
 import type { Viewer } from "./viewer.ts";

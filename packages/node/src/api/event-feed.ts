@@ -1,7 +1,7 @@
 /** The server-sent event feed and its cursors. */
 
 import type { Writable } from "node:stream";
-import { feedEvent, WITHHELD_EVENTS } from "@touchmark/client";
+import { CURSOR_PATTERN, feedEvent, Problem, RETRY_AFTER, WITHHELD_EVENTS } from "@touchmark/api";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
 import type { Named } from "@touchmark/state";
 import type { ChainReader, IndexedEvent } from "../execution/chain-reader.ts";
@@ -10,7 +10,6 @@ import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import { customKindsField } from "./custom-kinds.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
-import { Problem, RETRY_AFTER } from "./problems.ts";
 import type { Viewer } from "./viewer.ts";
 
 /** N-73: A position in the feed: after the first `index` events of `height`. */
@@ -18,8 +17,6 @@ export interface Cursor {
   readonly height: Height;
   readonly index: number;
 }
-
-export const CURSOR_PATTERN = /^(0|[1-9][0-9]{0,15})\.(0|[1-9][0-9]{0,15})$/;
 
 export function cursorFromText(text: string): Cursor | undefined {
   const [, height, index] = CURSOR_PATTERN.exec(text) ?? [];

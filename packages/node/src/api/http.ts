@@ -1,8 +1,10 @@
 /** The Fastify setup that the API port and the metrics port share. */
+
 import { createServer, type RequestListener, type Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { isIP, type Socket } from "node:net";
 import cors from "@fastify/cors";
+import { Problem, problemText, SubmitRejection, submitTransaction } from "@touchmark/api";
 import { errorCodes, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from "fastify";
 import type { TlsFiles } from "../config/tls.ts";
 import { isLoopback, normalizeAddress, sourceOf } from "../p2p/addresses.ts";
@@ -13,7 +15,6 @@ import { INCOMPLETE_HEADER } from "./csv.ts";
 import { hostNameOf, OwnHosts } from "./hosts.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { ListenAddress } from "./node-link.ts";
-import { Problem, problemText, SubmitRejection } from "./problems.ts";
 
 export interface HttpSettings {
   /** N-140: The names of this node. */
@@ -193,7 +194,7 @@ export function sendText(reply: FastifyReply, status: number, type: string, text
 
 function sendProblem(reply: FastifyReply, problem: Problem): void {
   const { method, url } = reply.request;
-  const isSubmission = method === "POST" && url.startsWith("/v1/transactions");
+  const isSubmission = method === "POST" && url.startsWith(submitTransaction.path);
   sendText(reply.headers(problem.headers), problem.status, PROBLEM_TYPE, problemText(problem, isSubmission));
 }
 

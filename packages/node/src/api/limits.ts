@@ -1,4 +1,4 @@
-import { BATCH_MAX } from "@touchmark/client";
+import { BATCH_BYTES_MAX, BATCH_MAX, jsonBytesMax } from "@touchmark/api";
 import { assert } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 
@@ -18,8 +18,6 @@ export interface ApiLimits {
   readonly waitMs: number;
   /** Timeout for calls to the consensus thread. */
   readonly linkMs: number;
-  readonly batchTransactions: number;
-  readonly batchBytes: number;
   /** Total size of the request bodies above `smallBodyBytes` that are being read or processed. */
   readonly bodyBytes: number;
   readonly bodyBytesPerClient: number;
@@ -46,8 +44,6 @@ export const API_LIMITS: ApiLimits = {
   idleMs: 65_000,
   waitMs: 30_000,
   linkMs: 5_000,
-  batchTransactions: BATCH_MAX,
-  batchBytes: 2 * MIB,
   bodyBytes: 32 * MIB,
   bodyBytesPerClient: 8 * MIB,
   smallBodyBytes: 16 * 1024,
@@ -60,13 +56,8 @@ export const API_LIMITS: ApiLimits = {
   slowSubscriberMs: 30_000,
 };
 
-/** An upper bound on the size of `items` byte strings, `bytes` long in total, when encoded as hex in JSON. */
-export function jsonBytesMax(bytes: number, items: number): number {
-  return 2 * bytes + 64 * items + 64;
-}
-
-assert(API_LIMITS.batchBytes > TRANSACTION_BYTES_MAX, "a batch must fit the largest transaction");
+assert(BATCH_BYTES_MAX > TRANSACTION_BYTES_MAX, "a batch must fit the largest transaction");
 assert(
-  API_LIMITS.bodyBytesPerClient >= jsonBytesMax(API_LIMITS.batchBytes, 1_000),
+  API_LIMITS.bodyBytesPerClient >= jsonBytesMax(BATCH_BYTES_MAX, BATCH_MAX),
   "the body budget must fit the largest batch",
 );

@@ -2,6 +2,8 @@
  * N-557: what a machine's key may read besides public data. The key is stored on an exposed host, so this is a list
  * of what a machine needs for its work, and everything else is denied.
  */
+
+import { listShares, recordPathOf } from "@touchmark/api";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   type FileRecord,
@@ -18,6 +20,7 @@ import {
   machineStorageUsage,
   machines,
   type Named,
+  routeOf,
   type StateView,
   storageUsage,
 } from "@touchmark/state";
@@ -30,12 +33,12 @@ export interface MachineReader {
 
 /** The routes that need sign-in and that a machine may call. Their handlers filter each record. */
 export const MACHINE_ROUTES: ReadonlySet<string> = new Set([
-  "/v1/jobs",
-  "/v1/jobs/{id}",
-  "/v1/licences",
-  "/v1/machines",
-  "/v1/machines/{id}",
-  "/v1/requests/{id}/shares/{custodian}",
+  routeOf(jobs),
+  recordPathOf(jobs),
+  routeOf(licences),
+  routeOf(machines),
+  recordPathOf(machines),
+  listShares.path,
 ]);
 
 interface Rule<K, V> {

@@ -1,7 +1,8 @@
 /** N-70: The calls between the API thread and the consensus thread. */
 
 import type { MessagePort } from "node:worker_threads";
-import type { ValidatorVersion } from "@touchmark/client";
+import type { ValidatorVersion } from "@touchmark/api";
+import { Problem, RETRY_AFTER } from "@touchmark/api";
 import type { PeerKey, SubmitResult } from "@touchmark/consensus";
 import { copyBytes, type Epoch, type Height, type Txid } from "@touchmark/core";
 import type { ClockReport, LaneClock } from "../clock/clock-monitor.ts";
@@ -13,7 +14,6 @@ import { NodeError } from "../runtime/errors.ts";
 import { type RpcHandlers, WorkerRpc } from "../runtime/worker-rpc.ts";
 import { isDamage } from "../storage/damage-reports.ts";
 import type { LogFields } from "../telemetry/log.ts";
-import { Problem, RETRY_AFTER } from "./problems.ts";
 import { type PackedResults, packTransactions, unpackResults } from "./submit-batch.ts";
 
 export interface NodeStatus {

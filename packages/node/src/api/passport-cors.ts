@@ -3,15 +3,13 @@
  * that the user opens could then read a node on a private network. Such a request therefore gets only public
  * data, even from a node in public mode.
  */
+import { getFileContent, getProof, getThread, listSetChanges } from "@touchmark/api";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Route } from "./router.ts";
 
-const PASSPORT_PATHS: ReadonlySet<string> = new Set([
-  "/v1/proofs/{key}",
-  "/v1/validators/changes",
-  "/v1/units/{id}/thread",
-  "/v1/files/{id}/content",
-]);
+const PASSPORT_PATHS: ReadonlySet<string> = new Set(
+  [getProof, listSetChanges, getThread, getFileContent].map((it) => it.path),
+);
 const ALLOW_ORIGIN = "access-control-allow-origin";
 
 /** Sets the CORS headers and returns true if an origin that is not in `api.cors-origins` calls such a route. */

@@ -1,5 +1,5 @@
 /** Request rates per client address. The size and concurrency limits are in limits.ts. */
-import { Problem } from "./problems.ts";
+import { Problem } from "@touchmark/api";
 import type { Route } from "./router.ts";
 
 /** N-100: Each class has its own counter, so a client that reads heavily can still submit. */
@@ -17,15 +17,9 @@ const WINDOW_MS = 2_000;
 /** Counters per class. The one with the oldest window is dropped first. */
 const ADDRESSES_MAX = 32_768;
 
-/** Lists and proofs count as searches because they read hundreds of state entries. */
-export function routeClassOf({ method, path, query }: Pick<Route, "method" | "path" | "query">): RouteClass {
-  // The API thread itself verifies the signature of a sign-in.
-  if (path === "/v1/auth/token") return "search";
-  // A count of copies sends a request to every peer.
-  if (path === "/v1/files/{id}/copies") return "search";
-  // Earnings are added up over all of an account's payments.
-  if (path === "/v1/balances/{id}/earnings") return "search";
-  if (path.startsWith("/v1/proofs/")) return "search";
+/** Lists count as searches because they read hundreds of state entries. */
+export function routeClassOf({ method, query, isExpensive }: Route): RouteClass {
+  if (isExpensive === true) return "search";
   if (method === "POST") return "submit";
   return "limit" in query ? "search" : "read";
 }

@@ -1,5 +1,7 @@
 /** Lists the transactions of final blocks, newest first. */
-import { statusOfCode, type TransactionSummary, type TransactionsResponse } from "@touchmark/client";
+
+import type { TransactionSummary, TransactionsResponse } from "@touchmark/api";
+import { statusOfCode } from "@touchmark/client";
 import { Height, type Txid } from "@touchmark/core";
 import type { Service } from "./service.ts";
 import { holderOfKey, type Viewer } from "./viewer.ts";

@@ -1,5 +1,5 @@
+import { busy, Problem, RETRY_AFTER } from "@touchmark/api";
 import type { ApiLimits } from "./limits.ts";
-import { busy, Problem, RETRY_AFTER } from "./problems.ts";
 
 /** N-73: Limits the requests in progress per address, and the memory that their bodies use. */
 export class RequestSlots {

@@ -1,20 +1,19 @@
-/** Route definitions. server.ts registers them with Fastify. */
+/** Binds a handler to each endpoint. server.ts registers the routes with Fastify. */
 import type { ServerResponse } from "node:http";
+import {
+  type Endpoint,
+  type JsonResponse,
+  type Parameter,
+  type Parameters,
+  Problem,
+  type RouteVisibility,
+  type ValuesOf,
+} from "@touchmark/api";
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
-import type { Keyspace } from "@touchmark/state";
 import type { Caller } from "./caller.ts";
 import { type CsvReply, csvReply, FORMAT_QUERY, itemShapeOf, prefersCsv } from "./csv.ts";
-import type { Parameter, Parameters, ValuesOf } from "./parameters.ts";
-import { type ApiCode, Problem } from "./problems.ts";
 import type { Service } from "./service.ts";
 import type { Viewer } from "./viewer.ts";
-
-/** A route accepts its body as raw bytes or as JSON, each with its own size limit. */
-export interface BodyFormats<B> {
-  readonly description: string;
-  readonly raw: { readonly bytesMax: number; read(bytes: Uint8Array): B };
-  readonly json: { readonly schema: Schema<unknown>; readonly bytesMax: number; read(json: unknown): B };
-}
 
 export type Reply =
   | CsvReply
@@ -26,14 +25,6 @@ export type Reply =
       /** Called instead of `start` if the client has left. */
       readonly abandon?: () => void;
     };
-
-/** N-74: Describes one response of a route for the OpenAPI document. */
-export interface ResponseSpec {
-  readonly description: string;
-  readonly type: "application/json" | "application/octet-stream" | "text/event-stream";
-  /** Undefined means any JSON object. */
-  readonly schema: Schema<unknown> | undefined;
-}
 
 interface Client {
   readonly address: string;
@@ -55,40 +46,14 @@ interface Call<P extends Parameters, Q extends Parameters, B> {
   readonly client: Client;
 }
 
-/** N-173: who may call a route in members mode. In public mode, every route is open. */
-export type RouteVisibility =
-  /** No sign-in is needed. */
-  | "public"
-  /** No sign-in is needed, and the handler leaves out what `viewer` may not read. */
-  | "filtered"
-  | "members"
-  /** Sign-in is needed, and the handler returns only what `viewer` may read. */
-  | "parties"
-  | "operator";
-
-/** The visibility of a route that serves the entries of one keyspace. */
-export function visibilityOf({ visibility }: Keyspace<unknown, unknown>): RouteVisibility {
-  return typeof visibility === "string" ? visibility : "parties";
-}
-
 function mayCall(viewer: Viewer, visibility: RouteVisibility): boolean {
   return visibility === "filtered" || viewer.canSeeAll(visibility === "parties" ? "members" : visibility);
 }
 
-interface RouteDefinition<P extends Parameters, Q extends Parameters, B> {
-  readonly method: "GET" | "POST";
-  /** An OpenAPI path template, such as `/v1/blocks/{height}`. */
-  readonly path: string;
-  readonly description: string;
-  readonly visibility: RouteVisibility;
-  readonly parameters?: P;
-  readonly query?: Q;
-  readonly body?: BodyFormats<B>;
-  readonly responses: Readonly<Record<number, ResponseSpec>>;
-  /** Problems specific to this route. */
-  readonly problems?: readonly ApiCode[];
-  handle(service: Service, call: Call<P, Q, B>): Reply | Promise<Reply>;
-}
+type Handler<P extends Parameters, Q extends Parameters, B, T> = (
+  service: Service,
+  call: Call<P, Q, B>,
+) => T | Promise<T>;
 
 /** A request whose parameters have not been validated yet. */
 interface RawCall {
@@ -99,9 +64,9 @@ interface RawCall {
 }
 
 /** N-70: One entry of the route table. */
-export interface Route
-  extends Required<Omit<RouteDefinition<Parameters, Parameters, never>, "handle" | "body">> {
-  readonly body: BodyFormats<unknown> | undefined;
+export interface Route extends Endpoint {
+  readonly parameters: Parameters;
+  readonly query: Parameters;
   readonly hasCsv: boolean;
   run(service: Service, call: RawCall): Reply | Promise<Reply>;
 }
@@ -131,23 +96,32 @@ export function parseParameters<P extends Parameters>(
   return values as ValuesOf<P>;
 }
 
-export function route<const P extends Parameters, const Q extends Parameters, B = undefined>(
-  definition: RouteDefinition<P, Q, B>,
+/** A route whose handler returns the value of the endpoint's JSON response. */
+export function route<P extends Parameters, Q extends Parameters, B, T>(
+  endpoint: Endpoint<P, Q, B, JsonResponse<T>>,
+  handle: Handler<P, Q, B, NoInfer<T>>,
 ): Route {
-  const { handle, ...spec } = definition;
+  return rawRoute(endpoint, async (service, call) =>
+    reply(endpoint.response.schema, await handle(service, call)),
+  );
+}
+
+/** A route whose handler chooses the status, or starts a stream. */
+export function rawRoute<P extends Parameters, Q extends Parameters, B>(
+  endpoint: Endpoint<P, Q, B>,
+  handle: Handler<P, Q, B, Reply>,
+): Route {
   return withCsv({
+    ...endpoint,
     hasCsv: false,
-    parameters: {},
-    query: {},
-    problems: [],
-    ...spec,
-    body: definition.body,
+    parameters: endpoint.parameters ?? {},
+    query: endpoint.query ?? {},
     run(service, { path, query, body, client }) {
       const viewer = service.viewerOf(client.caller);
-      if (!mayCall(viewer, spec.visibility) && !viewer.isMachineOn(spec.path)) throw viewer.denial();
+      if (!mayCall(viewer, endpoint.visibility) && !viewer.isMachineOn(endpoint.path)) throw viewer.denial();
       return handle(service, {
-        path: parseParameters(definition.parameters, path),
-        query: parseParameters(definition.query, query),
+        path: parseParameters(endpoint.parameters, path),
+        query: parseParameters(endpoint.query, query),
         // biome-ignore lint/nursery/noUnsafeTypeAssertion: the server decoded the body with this route's formats
         body: body as B,
         client,
@@ -159,7 +133,7 @@ export function route<const P extends Parameters, const Q extends Parameters, B 
 
 /** Adds the CSV form to a route that returns a list. A route may have its own `format` parameter. */
 function withCsv(base: Route): Route {
-  const item = base.method === "GET" ? itemShapeOf(base.responses[200]?.schema?.shape) : undefined;
+  const item = base.method === "GET" ? itemShapeOf(base.response.schema?.shape) : undefined;
   if (item === undefined) return base;
   const ownsFormat = "format" in base.query;
   const list: Route = {
@@ -184,10 +158,6 @@ function withCsv(base: Route): Route {
 
 export function reply<T>(schema: Schema<T>, value: T, status = 200): Reply {
   return { kind: "json", status, json: toJson(schema, value) };
-}
-
-export function json(description: string, schema: Schema<unknown>): ResponseSpec {
-  return { description, type: "application/json", schema };
 }
 
 /** N-71: Converts the path or query parameters that Fastify has parsed. A repeated parameter is an array there. */

@@ -1,3 +1,4 @@
+import { busy, getLedgerVersions, getStatus } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client";
 import type { Duration, Hasher, Height } from "@touchmark/core";
 import type { SaltSource } from "@touchmark/state";
@@ -21,7 +22,6 @@ import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./htt
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
 import { allowUnlistedOrigin } from "./passport-cors.ts";
-import { busy } from "./problems.ts";
 import { RateLimiter, type RateSettings, routeClassOf } from "./rate-limit.ts";
 import { RequestSlots } from "./request-slots.ts";
 import { parameterTexts, type Route } from "./router.ts";
@@ -58,7 +58,7 @@ export interface ApiServerOptions extends ApiSettings {
 }
 
 /** Served during a replay too, so that an operator can follow it with `touchmark status`. */
-const STATUS_PATHS = ["/v1/status", "/v1/ledger-versions"];
+const STATUS_PATHS = [getStatus.path, getLedgerVersions.path];
 
 type ParsedParameters = Readonly<Record<string, unknown>>;
 interface RouteTypes {

@@ -1,4 +1,5 @@
-import { type BatchItem, type EncryptionKeyPair, signedEnvelope, statusOfCode } from "@touchmark/client";
+import { type BatchItem, busy, mayExecuteAfter, PROBLEMS, Problem, signedEnvelope } from "@touchmark/api";
+import { type EncryptionKeyPair, statusOfCode } from "@touchmark/client";
 import type { SubmitResult } from "@touchmark/consensus";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import {
@@ -21,7 +22,7 @@ import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
 import type { WaitResult } from "./outcome-waiters.ts";
-import { busy, mayExecuteAfter, PROBLEMS, Problem } from "./problems.ts";
+import type { Present } from "./search/makers.ts";
 import { Viewer } from "./viewer.ts";
 
 export interface ServiceOptions {
@@ -94,6 +95,11 @@ export class Service {
     this.salts = salts;
     this.limits = limits;
     this.shares = createShareRelay({ chain, finality, link, chainId: salts.chainId, keys: encryptionKeys });
+  }
+
+  /** The latest state, with the time up to which transactions are final. */
+  get present(): Present {
+    return { state: this.chain.view, now: this.finality.horizon ?? Nanos.min };
   }
 
   viewerOf(caller: Caller): Viewer {

@@ -1,28 +1,15 @@
 /** State queries for the ledger routes: pages of a keyspace and reads at a past height. */
 
-import { PAGE_MAX } from "@touchmark/client";
+import { Problem } from "@touchmark/api";
 import { bytesToHex, concatBytes, type Height, hexToBytes } from "@touchmark/core";
 import { decodeStored, KEYSPACE_NUMBER_BYTES, type Keyspace, storeKey } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { firstKeyOf } from "../storage/level-store.ts";
-import { integerParameter, optionalHeight, textParameter } from "./parameters.ts";
-import { type ApiCode, Problem } from "./problems.ts";
 
 export interface EntryPage<K, V> {
   readonly items: readonly { readonly id: K; readonly record: V }[];
   readonly next: string | undefined;
 }
-
-export const pageLimit = integerParameter("Maximum number of items to return, from 1 to 1000.", {
-  min: 1,
-  max: PAGE_MAX,
-  defaultValue: 100,
-});
-
-export const pageQuery = {
-  after: textParameter("The `next` value of the previous page.", /^(?:[0-9a-f]{2}){1,256}$/),
-  limit: pageLimit,
-} as const;
 
 export interface PageQuery {
   /** The `next` cursor of the previous page. */
@@ -60,12 +47,6 @@ export async function entryPage<K, V>(
         : undefined,
   };
 }
-
-/** N-115: The `height` query parameter of routes that return a single record. */
-export const asOf = {
-  height: optionalHeight("Return the state after this height. Defaults to the latest state."),
-};
-export const AS_OF_PROBLEMS = ["HEIGHT_NOT_FOUND", "STATE_PRUNED"] as const satisfies readonly ApiCode[];
 
 export interface AsOf {
   readonly height: Height | undefined;

@@ -1,4 +1,4 @@
-import type { ThreadItem } from "@touchmark/client";
+import type { ThreadItem } from "@touchmark/api";
 import { encode } from "@touchmark/core";
 import { eventDigest, eventSalt, registry, type SaltSource } from "@touchmark/state";
 import type { IndexedEvent } from "../execution/chain-reader.ts";

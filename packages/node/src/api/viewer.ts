@@ -1,4 +1,6 @@
 /** N-173: decides which state entries and events a request may read. */
+
+import { Problem } from "@touchmark/api";
 import { decode, equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
 import {
   allows,
@@ -20,7 +22,6 @@ import {
 import { ASK_FOR_TOKEN } from "./authenticator.ts";
 import type { AccessMode, Caller } from "./caller.ts";
 import { MACHINE_ROUTES, type MachineReader, machineCanRead, machineCanReadEvent } from "./machine-access.ts";
-import { Problem } from "./problems.ts";
 
 const EVENT_VISIBILITY = new Map(registry.events.map((it) => [it.name, it.visibility]));
 const KEYSPACES_BY_NUMBER = new Map(KEYSPACE_DEFINITIONS.map((it) => [it.number, it]));
@@ -96,6 +97,11 @@ export class Viewer {
 
   is(id: Uint8Array | undefined): boolean {
     return id !== undefined && this.participant !== undefined && equalBytes(id, this.participant);
+  }
+
+  /** Denies a request about a participant's private records, unless the viewer may read them all. */
+  requireSelf(id: Id<"acct">): void {
+    if (!this.seesEverything && !this.is(id)) throw this.denial();
   }
 
   /** N-557: whether the viewer is a machine that may call a route that otherwise needs a participant. */

@@ -4,12 +4,12 @@ import { dirname, extname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
+import { Problem } from "@touchmark/api";
 import { WEB_CONFIG_PATH, type WebConfig, webConfig } from "@touchmark/client";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Epoch, toJson } from "@touchmark/core";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { type OpenedHome, readForks } from "../config/home.ts";
-import { Problem } from "./problems.ts";
 
 /** The web package is next to the node package, in a clone and in an installation. */
 const BUILT_APP = join(dirname(fileURLToPath(new URL("./web-app.ts", import.meta.url))), "../../../web/dist");

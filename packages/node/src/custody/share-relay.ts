@@ -1,5 +1,5 @@
 /** N-195: passes a client's request for a share to the custodian's nodes, and serves such requests from peers. */
-import { CUSTODIAN_NODES_MAX, type ShareResponse, shareResponse } from "@touchmark/client";
+import { CUSTODIAN_NODES_MAX, type ShareResponse, shareResponse } from "@touchmark/api";
 import type { PeerKey } from "@touchmark/consensus";
 import {
   bytesToKey,

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { type CopiesResponse, readAllBytes } from "@touchmark/client";
+import type { CopiesResponse } from "@touchmark/api";
+import { readAllBytes } from "@touchmark/client";
 import { type Digest, decode, type Height, isRejection } from "@touchmark/core";
 import type { Metrics } from "../telemetry/metrics.ts";
 import { BlockList } from "./block-list.ts";

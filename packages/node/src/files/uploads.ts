@@ -1,4 +1,5 @@
-import type { StoredFile, UploadResponse } from "@touchmark/client";
+import type { UploadResponse } from "@touchmark/api";
+import type { StoredFile } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { ContentMismatch, nameOf } from "./content.ts";
 import type { FileTelemetry } from "./file-telemetry.ts";

@@ -4,7 +4,7 @@
  *
  * The state may be later than the event. This file therefore reads only fields that never change.
  */
-import type { Movement, MovementReason } from "@touchmark/client";
+import type { Movement, MovementReason } from "@touchmark/api";
 import { assert, equalBytes, type Id, type IdKind, idToText, toId } from "@touchmark/core";
 import {
   chainSpace,

@@ -1,6 +1,6 @@
 /** The rows that the index holds for a record. They depend only on the ledger state. */
 
-import type { HoldPurpose } from "@touchmark/client";
+import type { HoldPurpose } from "@touchmark/api";
 import {
   bytesToHex,
   type Id,

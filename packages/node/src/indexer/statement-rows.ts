@@ -1,5 +1,5 @@
 /** Collects the rows behind statements and earnings for a group of blocks. */
-import { EARNING_SOURCES } from "@touchmark/client";
+import { EARNING_SOURCES } from "@touchmark/api";
 import { bytesToKey, type Height, type Id, idToText, type Nanos } from "@touchmark/core";
 import type { Receipt, StateView } from "@touchmark/state";
 import { lastHeightOfSet, withHeight } from "./block-sets.ts";

@@ -4,7 +4,7 @@
  * transactions, such as evidence of equivocation.
  */
 import { join } from "node:path";
-import type { ValidatorVersion } from "@touchmark/client";
+import type { ValidatorVersion } from "@touchmark/api";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import { assert, equalBytes, type Hasher, hexToBytes, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";

@@ -1,13 +1,12 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { UPLOAD_CHUNK_BYTES, uploadChunkDigest } from "@touchmark/api";
 import {
   Api,
   bytesSource,
   downloadFile,
   readAllBytes,
   type StoredFile,
-  UPLOAD_CHUNK_BYTES,
-  uploadChunkDigest,
   uploadFile,
   waitForCopies,
 } from "@touchmark/client";

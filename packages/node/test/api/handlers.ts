@@ -1,8 +1,9 @@
 /** Calls route handlers for a given caller, without HTTP or sign-in. */
+
+import { Problem } from "@touchmark/api";
 import { type Id, must } from "@touchmark/core";
 import type { Receipt, Write } from "@touchmark/state";
 import type { Caller } from "../../src/api/caller.ts";
-import { Problem } from "../../src/api/problems.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { linkWrites } from "../../src/execution/block-records.ts";
 import { pack, unpack } from "../../src/storage/level-protocol.ts";
@@ -21,8 +22,8 @@ export const ROUTE_NAMES = ROUTES.map(({ method, path }) => `${method} ${path}`)
 export const CSV_ROUTES = ROUTES.filter((it) => it.hasCsv).map((it) => it.path);
 
 /** The path templates of the GET routes whose response is a list, or has one as a field. */
-export const ROUTES_WITH_LISTS = ROUTES.filter(({ method, responses }) => {
-  const shape = responses[200]?.schema?.shape;
+export const ROUTES_WITH_LISTS = ROUTES.filter(({ method, response }) => {
+  const shape = response.schema?.shape;
   const shapes = shape?.kind === "tuple" ? Object.values(shape.fields) : [shape];
   return method === "GET" && shapes.some((it) => it?.kind === "list");
 }).map((it) => it.path);

@@ -1,4 +1,4 @@
-import { excerptKeys } from "@touchmark/client";
+import { excerptKeys, openApi } from "@touchmark/api";
 import {
   addNanos,
   bytesToHex,
@@ -13,7 +13,6 @@ import {
 } from "@touchmark/core";
 import { balances, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { openApi } from "../../src/api/openapi.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { keyOf } from "../execution/test-chain.ts";
 import { type Doc, schemaErrors } from "./json-schema.ts";
@@ -306,9 +305,9 @@ test("N-74 the schema validator detects responses that do not match", () => {
 });
 
 test("N-74 every problem that a route declares appears in the OpenAPI document", () => {
-  for (const { problems } of ROUTES) for (const code of problems) expect(code).toMatch(/^[A-Z_]+$/);
+  for (const { problems = [] } of ROUTES) for (const code of problems) expect(code).toMatch(/^[A-Z_]+$/);
   const text = JSON.stringify(DOCUMENT);
-  for (const { problems } of ROUTES) for (const code of problems) expect(text).toContain(`${code}: `);
+  for (const { problems = [] } of ROUTES) for (const code of problems) expect(text).toContain(`${code}: `);
 });
 
 type Operations = Readonly<Record<string, { readonly operationId: string }>>;

@@ -1,4 +1,4 @@
-import { proofResponse } from "@touchmark/client";
+import { proofResponse } from "@touchmark/api";
 import { laneBatch } from "@touchmark/consensus";
 import {
   bytesToHex,

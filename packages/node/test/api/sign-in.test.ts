@@ -1,11 +1,5 @@
-import {
-  Api,
-  type ChallengeResponse,
-  challengeResponse,
-  ProofBuilder,
-  signInDigest,
-  tokenRequest,
-} from "@touchmark/client";
+import { type ChallengeResponse, challengeResponse, signInDigest, tokenRequest } from "@touchmark/api";
+import { Api, ProofBuilder } from "@touchmark/client";
 import { addNanos, bytesToHex, DAY, Duration, fromJson, isRejection, must, toJson } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { chainDigest, keys, type Op, possessionDigest } from "@touchmark/state";

@@ -1,4 +1,5 @@
-import { Api, type ThreadItem, threadResponse, verifyThread } from "@touchmark/client";
+import { type ThreadItem, threadResponse } from "@touchmark/api";
+import { Api, verifyThread } from "@touchmark/client";
 import { fromJson, idToText, isRejection, must, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { units } from "@touchmark/state";

@@ -1,10 +1,5 @@
-import {
-  newEncryptionKeyPair,
-  receiveShare,
-  type ShareResponse,
-  shareResponse,
-  splitKey,
-} from "@touchmark/client";
+import { type ShareResponse, shareResponse } from "@touchmark/api";
+import { newEncryptionKeyPair, receiveShare, splitKey } from "@touchmark/client";
 import {
   addNanos,
   bytesToKey,

@@ -1,6 +1,31 @@
 /** Fuzz targets for JSON from clients, nodes and files. */
-import * as client from "@touchmark/client";
-import { batchRequest, submitRequest } from "@touchmark/client";
+import {
+  balancesResponse,
+  batchRequest,
+  batchResponse,
+  blockResponse,
+  blocksResponse,
+  clocksResponse,
+  feedEvent,
+  listParticipants,
+  peersResponse,
+  proofResponse,
+  setChangesResponse,
+  statusResponse,
+  submitRequest,
+  submitResponse,
+  threadResponse,
+  transactionResponse,
+  validatorsResponse,
+} from "@touchmark/api";
+import {
+  ClientError,
+  GenesisDraft,
+  parseCursor,
+  SseError,
+  SseParser,
+  verifyProofFile,
+} from "@touchmark/client";
 import { isValidatorKey, setChange } from "@touchmark/consensus";
 import {
   assert,
@@ -53,20 +78,20 @@ function json<T>(name: string, schema: Schema<T>): Target {
 }
 
 const RESPONSES: readonly Schema<unknown>[] = [
-  client.submitResponse,
-  client.batchResponse,
-  client.transactionResponse,
-  client.statusResponse,
-  client.setChangesResponse,
-  client.blockResponse,
-  client.blocksResponse,
-  client.participantsResponse,
-  client.balancesResponse,
-  client.validatorsResponse,
-  client.peersResponse,
-  client.clocksResponse,
-  client.proofResponse,
-  client.threadResponse,
+  submitResponse,
+  batchResponse,
+  transactionResponse,
+  statusResponse,
+  setChangesResponse,
+  blockResponse,
+  blocksResponse,
+  listParticipants.response.schema,
+  balancesResponse,
+  validatorsResponse,
+  peersResponse,
+  clocksResponse,
+  proofResponse,
+  threadResponse,
 ];
 const responseAt = (byte: number) => must(RESPONSES[byte % RESPONSES.length], "a response schema");
 
@@ -84,23 +109,23 @@ const responses: Target = {
 const events: Target = {
   name: "event-stream",
   sample(prng) {
-    const event = JSON.stringify(randomJson(prng, client.feedEvent));
+    const event = JSON.stringify(randomJson(prng, feedEvent));
     return utf8ToBytes(`: here\n\nid: ${prng.below(9)}.${prng.below(9)}\ndata: ${event}\n\n`);
   },
   accepts(bytes, prng) {
-    const parser = new client.SseParser();
+    const parser = new SseParser();
     let isAccepted = false;
     try {
       for (let at = 0; at < bytes.length; ) {
         const end = at + prng.between(1, 90);
         for (const { id, data } of parser.push(bytes.slice(at, end))) {
-          client.parseCursor(id ?? "");
-          isAccepted ||= data !== undefined && acceptsJson(client.feedEvent, utf8ToBytes(data));
+          parseCursor(id ?? "");
+          isAccepted ||= data !== undefined && acceptsJson(feedEvent, utf8ToBytes(data));
         }
         at = end;
       }
     } catch (error) {
-      if (!(error instanceof client.SseError)) throw error;
+      if (!(error instanceof SseError)) throw error;
       return false;
     }
     return isAccepted;
@@ -113,7 +138,7 @@ function isParsed(run: () => void): boolean {
     run();
     return true;
   } catch (error) {
-    if (error instanceof client.ClientError) return !error.message.includes("invalid format");
+    if (error instanceof ClientError) return !error.message.includes("invalid format");
     throw error;
   }
 }
@@ -126,13 +151,13 @@ const proofs: Target = {
   name: "proof-file",
   sample(prng) {
     const changes = Array.from({ length: prng.below(3) }, () => randomJson(prng, setChange));
-    const [head, entry] = [randomJson(prng, client.proofResponse), randomJson(prng, client.proofResponse)];
+    const [head, entry] = [randomJson(prng, proofResponse), randomJson(prng, proofResponse)];
     return utf8ToBytes(JSON.stringify({ chainId, changes, head, entry }));
   },
-  accepts: (bytes) => isParsed(() => client.verifyProofFile(trusted, tryParseJson(bytes))),
+  accepts: (bytes) => isParsed(() => verifyProofFile(trusted, tryParseJson(bytes))),
 };
 
-const draft = client.GenesisDraft.create({
+const draft = GenesisDraft.create({
   name: "fuzz",
   time: Nanos.of(1n),
   parameters: [],
@@ -145,9 +170,9 @@ const drafts: Target = {
   sample: () => utf8ToBytes(JSON.stringify(draft)),
   accepts(bytes) {
     try {
-      return client.GenesisDraft.parse(tryParseJson(bytes)).json !== undefined;
+      return GenesisDraft.parse(tryParseJson(bytes)).json !== undefined;
     } catch (error) {
-      if (error instanceof client.ClientError) return false;
+      if (error instanceof ClientError) return false;
       throw error;
     }
   },

@@ -1,4 +1,4 @@
-import { shareResponse } from "@touchmark/client";
+import { Problem, shareResponse } from "@touchmark/api";
 import {
   Committee,
   chunk,
@@ -36,7 +36,6 @@ import {
   transactionPrefix,
 } from "@touchmark/state";
 import { hostNameOf, OwnHosts } from "../../src/api/hosts.ts";
-import { Problem } from "../../src/api/problems.ts";
 import { parseParameters } from "../../src/api/router.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { parseTracking } from "../../src/clock/clock-monitor.ts";

@@ -1,4 +1,4 @@
-import type { Inbox } from "@touchmark/client";
+import type { Inbox } from "@touchmark/api";
 import type { Id, Nanos } from "@touchmark/core";
 import type { AppliedBlock, StateView } from "@touchmark/state";
 import { collectInbox } from "../../src/api/inbox/collect.ts";

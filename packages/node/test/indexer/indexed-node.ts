@@ -1,7 +1,8 @@
 /** An indexer on a chain in memory, and the routes that query it, without HTTP. */
+
+import { Problem } from "@touchmark/api";
 import { bytesToHex, must, Nanos } from "@touchmark/core";
 import { ANONYMOUS, type Caller } from "../../src/api/caller.ts";
-import { Problem } from "../../src/api/problems.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import type { Service } from "../../src/api/service.ts";
 import { Viewer } from "../../src/api/viewer.ts";

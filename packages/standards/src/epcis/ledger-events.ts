@@ -1,12 +1,7 @@
 /** Describes a ledger event as an EPCIS event. */
-import {
-  bytesToHex,
-  type FeedEvent,
-  type Id,
-  isTraceEvent,
-  parseCursor,
-  type TraceEvent,
-} from "@touchmark/client";
+
+import type { FeedEvent } from "@touchmark/api";
+import { bytesToHex, type Id, isTraceEvent, parseCursor, type TraceEvent } from "@touchmark/client";
 import { epcisEventHash } from "./event-hash.ts";
 import { type EventOfKind, type LedgerFacts, type Mappings, timestampOf } from "./event-parts.ts";
 import type { JsonObject } from "./json.ts";

@@ -3,7 +3,9 @@
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 
-import { type InboxItem, InputError, readInbox } from "@touchmark/client";
+import type { InboxItem } from "@touchmark/api";
+import { getInbox } from "@touchmark/api";
+import { InputError } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { needsRekey, rekeyFile } from "../files/rekey.ts";
 import type { MachineKeys } from "../production/machines.ts";
@@ -142,7 +144,7 @@ export class Agent {
     await Promise.all(
       client.options.apis.map((api, at) =>
         this.attempt(`node ${at}`, undefined, async () => {
-          items.push(...(await readInbox(api, me, { signal: client.signal })).items);
+          items.push(...(await api.call(getInbox, { participant: me, signal: client.signal })).items);
         }),
       ),
     );

@@ -1,7 +1,8 @@
 /** The channel nodes that a user has connected the web app to. */
 
+import { getChallenge } from "@touchmark/api";
 import type { LightApi } from "@touchmark/client";
-import { challengeResponse, InputError, trustPoint } from "@touchmark/client";
+import { InputError, trustPoint } from "@touchmark/client";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, list, text, tuple, type ValueOf } from "@touchmark/core";
 import { chainName, channelAnchors, channelId, channelLink, channels, SINGLETON_KEY } from "@touchmark/state";
@@ -32,7 +33,7 @@ export async function trustChannelNode(
   const [{ name }, anchor] = await Promise.all([main.require(channels, id), main.get(channelAnchors, id)]);
   if (anchor === undefined) throw main.light.unproven("the channel has no anchor");
   const { chainId, epoch, validators } = anchor;
-  const claimed = await node.json(challengeResponse, { path: "/v1/auth/challenge" });
+  const claimed = await node.call(getChallenge);
   if (claimed.chainId !== chainId)
     throw new InputError(
       `the node runs the chain ${claimed.chainId}, but the channel ${name} is ${chainId}`,

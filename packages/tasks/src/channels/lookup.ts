@@ -1,6 +1,7 @@
 /** Finds channels on the main chain. Names are not unique, so a saved genesis is the safest reference. */
 
-import { InputError, PAGE_MAX } from "@touchmark/client";
+import { PAGE_MAX } from "@touchmark/api";
+import { InputError } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Channel, channels } from "@touchmark/state";
 import { type Found, resolve } from "../records/names.ts";

@@ -1,5 +1,6 @@
 /** Publishes a design, a revision of a design, or another file of a version. */
 
+import { searchNames } from "@touchmark/api";
 import type { DesignMetadata } from "@touchmark/client";
 import {
   bytesSource,
@@ -175,7 +176,7 @@ function warnOfTolerances(
 /** Titles are not unique, but a command that gets a shared title has to ask for an id. */
 async function warnOfSameTitle(client: WorkflowClient, title: string): Promise<void> {
   // A node without an index cannot answer, and the warning is not worth failing for.
-  const found = await client.api.names("vers", title).catch(() => undefined);
+  const found = await client.api.call(searchNames, { kind: "vers", q: title }).catch(() => undefined);
   if (found === undefined || found.items.length === 0) return;
   client.warn(
     `Another design is already named ${JSON.stringify(title)}, so the title alone will not identify yours. To replace your own design, revise it instead.`,

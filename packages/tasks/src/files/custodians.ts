@@ -1,12 +1,12 @@
 /** F-4: chooses the custodians of a file's key, and gives each one its share. */
 
+import { getCustodyOutlook } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client";
 import {
   ApiError,
   defaultThreshold,
   encryptOwnerCopy,
   InputError,
-  readCustodyOutlook,
   type ShareBinding,
   splitKey,
 } from "@touchmark/client";
@@ -74,7 +74,10 @@ export async function describeCustodyImpact(
   const isRemoval = action.kind === "validator.remove" || action.kind === "member.remove";
   if (!isRemoval || (status !== "OPEN" && status !== "PASSED")) return undefined;
   try {
-    const { files, atRisk, unreadable } = await readCustodyOutlook(client.api, action.participant, client);
+    const { files, atRisk, unreadable } = await client.api.call(getCustodyOutlook, {
+      without: action.participant,
+      signal: client.signal,
+    });
     const advice = atRisk === 0 ? "" : " Their owners can restore access with `touchmark file rekey --all`.";
     return `Of ${files} encrypted files, ${atRisk} would have fewer than k + f key shares among the validators, and ${unreadable} fewer than the k that a reader needs (not verified).${advice}`;
   } catch (error) {

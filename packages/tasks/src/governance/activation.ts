@@ -1,5 +1,6 @@
 /** N-375: chooses the height of a ledger version's activation, and reports whether the validators are ready. */
 
+import { getLedgerVersions, listBlocks } from "@touchmark/api";
 import { ApiError, InputError, timeToText } from "@touchmark/client";
 import { Duration, Height, SECOND } from "@touchmark/core";
 import { type Action, validators } from "@touchmark/state";
@@ -18,11 +19,11 @@ const PROPOSAL_BLOCKS = 4;
 
 /** The average time between blocks, as the node reports it. */
 async function blockInterval({ api }: WorkflowClient): Promise<bigint> {
-  const { items } = await api.blocks({ limit: RECENT_BLOCKS });
+  const { items } = await api.call(listBlocks, { limit: RECENT_BLOCKS });
   const [latest] = items;
   if (latest === undefined) return IDLE_INTERVAL;
   const before = Height.of(Math.max(2, latest.height - RATE_BLOCKS));
-  const old = await api.blocks({ before, limit: 1 }).catch((error: unknown) => {
+  const old = await api.call(listBlocks, { before, limit: 1 }).catch((error: unknown) => {
     if (error instanceof ApiError && error.code === "BLOCK_PRUNED") return undefined;
     throw error;
   });
@@ -77,7 +78,10 @@ export async function activationOutlook(
   { version, height }: Pick<ActivationAction, "version" | "height">,
   hasPassed: boolean,
 ): Promise<ActivationOutlook> {
-  const [status, { validators: reports }] = await Promise.all([client.api.status(), client.api.versions()]);
+  const [status, { validators: reports }] = await Promise.all([
+    client.api.status(),
+    client.api.call(getLedgerVersions),
+  ]);
   const blocks = Math.max(0, height - status.finalHeight);
   const wait = Duration.of(BigInt(blocks) * (await blockInterval(client)));
   const namesOf = async (items: typeof reports) => {

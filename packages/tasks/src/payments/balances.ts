@@ -1,6 +1,6 @@
 /** A participant's proven balances, and the holds that make up the held money. */
 
-import { type HoldPurpose, listHolds, PAGE_MAX } from "@touchmark/client";
+import { type HoldPurpose, listHolds, PAGE_MAX } from "@touchmark/api";
 import { bytesToKey, equalBytes, fromBech32m, type Id, isRejection } from "@touchmark/core";
 import { type Balance, balances, currencies, type Hold, holds } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";
@@ -45,7 +45,7 @@ function isManagedBy(id: Id<"hold">, { owner }: Hold, record: string): boolean {
 /** The caller's holds, each proven and listed once. `unexplainedHeld` shows whether the node left any out. */
 export async function readHolds(client: WorkflowClient): Promise<readonly ProvenHold[]> {
   const me = await client.me();
-  const { items } = await listHolds(client.api, me, { signal: client.signal });
+  const { items } = await client.api.call(listHolds, { id: me, signal: client.signal });
   const distinct = new Map(items.map((it) => [bytesToKey(it.hold), it]));
   const found = await Promise.all(
     [...distinct.values()].map(async ({ hold: id, purpose, record }) => {

@@ -1,6 +1,8 @@
 /** Opening, extending, funding and withdrawing recalls. */
 
-import { InputError, op, type RecallSteps, readRecallSteps, shortId, timeToText } from "@touchmark/client";
+import type { RecallSteps } from "@touchmark/api";
+import { getRecallSteps } from "@touchmark/api";
+import { InputError, op, shortId, timeToText } from "@touchmark/client";
 import {
   type Amount,
   type Digest,
@@ -121,7 +123,7 @@ async function extendInRun(client: WorkflowClient, run: Run, recall: Id<"rcll">)
   let done = 0;
   return await followRecallSteps(
     recall,
-    (after) => readRecallSteps(client.api, recall, { after, signal: client.signal }),
+    (after) => client.api.call(getRecallSteps, { id: recall, after, signal: client.signal }),
     async (ops) => {
       client.progress({ message: `Extending the recall (${done} steps done)` });
       await run.submit(`extend ${attempt} ${done}`, () => ops);

@@ -1,12 +1,12 @@
 /** Finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
 
+import { NAME_CHARACTERS_MAX, searchNames } from "@touchmark/api";
 import {
   ApiError,
   findLotByGtin,
   findUnitByGtin,
   formatMeasurement,
   InputError,
-  NAME_CHARACTERS_MAX,
   parseGtinReference,
   provenName,
   shortId,
@@ -175,7 +175,7 @@ async function suggestions(client: WorkflowClient, kind: IdKind, text: string): 
   if (text === "" || text.length > NAME_CHARACTERS_MAX) return [];
   // The node returns the caller's records first. A caller without a registered key has none.
   const party = await client.me().catch(() => undefined);
-  const { items } = await client.api.names(kind, text, { party, signal: client.signal });
+  const { items } = await client.api.call(searchNames, { kind, q: text, party, signal: client.signal });
   return items.map((it) => it.id);
 }
 

@@ -1,6 +1,7 @@
 /** The proven result of a transaction that succeeded. */
 
-import type { Api, LightClient, ReceiptProofResponse } from "@touchmark/client";
+import type { ReceiptProofResponse } from "@touchmark/api";
+import type { Api, LightClient } from "@touchmark/client";
 import { ClientError, digestOfEvent, proveReceiptSummary, valueOfEvent } from "@touchmark/client";
 import {
   deriveId,

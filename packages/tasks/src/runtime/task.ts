@@ -2,13 +2,14 @@
  * One declaration per user task. It yields the SDK function, the command with its help and completion, the form and
  * the buttons in the web app, and the choices in the inbox.
  */
-import { type InboxAction, InputError, type Suggestion, TransactionError } from "@touchmark/client";
+import type { InboxAction } from "@touchmark/api";
+import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { assert, type Json, toJson } from "@touchmark/core";
 import type { WorkflowClient } from "./client.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
 import { type Entries, TaskInput } from "./input.ts";
-import { withSavedNames } from "./saved-names.ts";
 import type { Run } from "./run.ts";
+import { withSavedNames } from "./saved-names.ts";
 
 /** What a user is told when a task has finished. */
 export interface TaskReport {
@@ -48,7 +49,9 @@ interface Declaration<F extends Fields, Result> extends AnyTask {
   readonly input: F;
   /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
   execute(client: WorkflowClient, input: Values<F>, run: Run): Promise<Result>;
-  readonly report: string | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
+  readonly report:
+    | string
+    | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
   /** By error code, the task that fixes the error for the same record. */
   readonly fixes?: Readonly<Record<string, string>>;
 }
@@ -83,7 +86,8 @@ export function recordFieldOf(
 ): { readonly name: string; readonly control: RecordControl } | undefined {
   for (const [name, { kind }] of Object.entries(input)) {
     const { control } = kind;
-    if (control.kind === "record" && (id?.startsWith(`${control.entity.idKind}1`) ?? true)) return { name, control };
+    if (control.kind === "record" && (id?.startsWith(`${control.entity.idKind}1`) ?? true))
+      return { name, control };
   }
   return undefined;
 }
@@ -109,7 +113,8 @@ async function runTask<T>(
   } catch (error) {
     if (error instanceof InputError || error instanceof TransactionError) {
       const fix = declaration.fixes?.[error.code];
-      if (fix !== undefined) error.fix ??= { task: fix, record: Object.values(recordOf(declaration, values))[0] };
+      if (fix !== undefined)
+        error.fix ??= { task: fix, record: Object.values(recordOf(declaration, values))[0] };
     }
     throw error;
   }
@@ -141,7 +146,8 @@ export async function performTask(
 ): Promise<Performed<unknown>> {
   const declaration = declarations.get(task);
   assert(declaration !== undefined, `${task.name} was not declared with task()`);
-  const inputWith = (names: Map<string, string>) => new TaskInput(client, task.input, { given, entries, names });
+  const inputWith = (names: Map<string, string>) =>
+    new TaskInput(client, task.input, { given, entries, names });
   return await withSavedNames(client, { task: task.name, entries, inputWith }, (input) =>
     runTask(declaration, input, async (result, values) => {
       const { report: write } = declaration;

@@ -1,7 +1,8 @@
 /** Bills of materials, an order's sub-orders, and installing its parts. All reads are proven. */
 
-import { assembliesResponse, type FieldsOf, InputError, op, PIECES, shortId } from "@touchmark/client";
-import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
+import { listAssemblies } from "@touchmark/api";
+import { type FieldsOf, InputError, op, PIECES, shortId } from "@touchmark/client";
+import { type Amount, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import {
   BILL_PARTS_MAX,
   type BillLines,
@@ -72,12 +73,7 @@ export async function findAssemblies(
   part: Id<"vers">,
   limit: number,
 ): Promise<readonly Id<"vers">[]> {
-  const path = `/v1/versions/${idToText("vers", part)}/assemblies`;
-  const { items } = await client.api.json(assembliesResponse, {
-    path,
-    query: { limit },
-    signal: client.signal,
-  });
+  const { items } = await client.api.call(listAssemblies, { id: part, limit, signal: client.signal });
   const found: Id<"vers">[] = [];
   for (const { version } of items.slice(0, limit))
     if ((await client.get(bills, version))?.lines.some((it) => equalBytes(it.version, part)))

@@ -1,6 +1,7 @@
 /** A block, with what can be proven about it. */
 
-import type { Api, BlockResponse, CallOptions, LightClient } from "@touchmark/client";
+import type { BlockResponse } from "@touchmark/api";
+import type { Api, CallOptions, LightClient } from "@touchmark/client";
 import { verifyHeaders } from "@touchmark/client";
 import { equalBytes, type Height, type Txid } from "@touchmark/core";
 import { type LedgerHeader, txidsDigest } from "@touchmark/state";

@@ -1,7 +1,7 @@
 /** Each inbox action in words, and what the user can do about it. */
 
-import type { InboxAction, InboxItem } from "@touchmark/client";
-import { type Suggestion } from "@touchmark/client";
+import type { InboxAction, InboxItem } from "@touchmark/api";
+import type { Suggestion } from "@touchmark/client";
 import { loadAllTasks } from "../domains.ts";
 import { type AnyTask, recordFieldOf, suggest } from "../runtime/task.ts";
 

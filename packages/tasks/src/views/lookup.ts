@@ -1,13 +1,7 @@
 /** Finds what a search text refers to. The results are the node's word until their pages prove them. */
 
-import {
-  ApiError,
-  entityOfId,
-  entityOfKind,
-  isAccessError,
-  NAME_CHARACTERS_MAX,
-  searchDesigns,
-} from "@touchmark/client";
+import { listValidators, NAME_CHARACTERS_MAX, searchDesigns, searchNames } from "@touchmark/api";
+import { ApiError, entityOfId, entityOfKind, isAccessError } from "@touchmark/client";
 import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
 import { currencies, isCurrencyCode } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";
@@ -51,18 +45,18 @@ async function byHashOrKey(client: WorkflowClient, bytes: Uint8Array): Promise<r
     api.transaction(txid, { signal }).then(() => [{ kind: "transaction", txid }]),
   );
   if (found.length > 0) return found;
-  if ((await api.validators({ signal })).items.some((it) => equalBytes(it.key, bytes)))
+  if ((await api.call(listValidators, { signal })).items.some((it) => equalBytes(it.key, bytes)))
     return [{ kind: "validator", key: bytes }];
   return await orNothing(client.holderOf(bytes).then((it) => (it ? [record(idToText("acct", it))] : [])));
 }
 
 async function byName({ api, signal }: WorkflowClient, kind: IdKind, text: string) {
-  const { items } = await api.names(kind, text, { signal });
+  const { items } = await api.call(searchNames, { kind, q: text, signal });
   return items.filter((it) => entityOfId(it.id) !== undefined).map((it) => record(it.id));
 }
 
 async function byTitle({ api, signal }: WorkflowClient, text: string) {
-  const { items } = await searchDesigns(api, { text, limit: DESIGNS_MAX, signal });
+  const { items } = await api.call(searchDesigns, { q: text, limit: DESIGNS_MAX, signal });
   return items.map((it) => record(idToText("vers", it.version)));
 }
 

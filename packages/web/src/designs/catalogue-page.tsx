@@ -1,5 +1,6 @@
-import { DESIGN_SORTS, parseMoney, SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { DESIGN_SORTS, SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
+import { parseMoney } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { Box, Search, SearchX, Upload, X } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -27,8 +28,8 @@ async function findDesigns(
   limit = DESIGNS_PER_PAGE,
 ) {
   const format = max || currency ? await client.currency(currency) : undefined;
-  return await searchDesigns(client.api, {
-    text: q?.trim(),
+  return await client.api.call(searchDesigns, {
+    q: q?.trim(),
     tags: tag ? [tag] : [],
     policy: policyOf(policy)?.value,
     sort: DESIGN_SORTS.find((it) => it === sort),

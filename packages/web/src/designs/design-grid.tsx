@@ -1,4 +1,5 @@
-import { type FoundDesign, idToText, type PageReader } from "@touchmark/client";
+import type { FoundDesign } from "@touchmark/api";
+import { idToText, type PageReader } from "@touchmark/client";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { catalogueEntry, DesignImage } from "../records/design-image.tsx";

@@ -1,13 +1,5 @@
-import {
-  type FoundMaker,
-  type Id,
-  idToText,
-  ignoreDenial,
-  PAGE_MAX,
-  type Participant,
-  SEARCH_PAGE_MAX,
-  searchMakers,
-} from "@touchmark/client";
+import { type FoundMaker, listParticipants, PAGE_MAX, SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
+import { type Id, idToText, ignoreDenial, type Participant } from "@touchmark/client";
 import { Factory, MapPin, Search } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
@@ -57,7 +49,7 @@ export function MakersPage() {
     const [process, material, region] = ["process", "material", "region"].map(
       (it) => query[it]?.trim() || undefined,
     );
-    return searchMakers(client.api, {
+    return client.api.call(searchMakers, {
       process,
       material,
       region: region?.toUpperCase(),
@@ -130,7 +122,7 @@ function MakerNames() {
   const client = useClient();
   const { after } = useSearchQuery().query;
   const read = async (cursor: string | undefined) => {
-    const { items, next } = await client.api.participants({
+    const { items, next } = await client.api.call(listParticipants, {
       limit: PAGE_MAX,
       ...(cursor && { after: cursor }),
     });

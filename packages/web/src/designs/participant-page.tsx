@@ -1,13 +1,5 @@
-import {
-  type Id,
-  idToText,
-  ignoreDenial,
-  type Participant,
-  participants,
-  SEARCH_PAGE_MAX,
-  searchDesigns,
-  shortId,
-} from "@touchmark/client";
+import { SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
+import { type Id, idToText, ignoreDenial, type Participant, participants, shortId } from "@touchmark/client";
 import { participantName } from "@touchmark/tasks";
 import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";
@@ -189,7 +181,7 @@ function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesig
   const client = useClient();
   const { after } = useSearchQuery().query;
   const found = useLoad(
-    () => searchDesigns(client.api, { designer: id, after, limit: DESIGNS_PER_PAGE }),
+    () => client.api.call(searchDesigns, { designer: id, after, limit: DESIGNS_PER_PAGE }),
     [client, id, after],
   );
   return (
@@ -202,7 +194,7 @@ function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesig
               <DesignGrid
                 designs={items}
                 allDesigns={(cursor) =>
-                  searchDesigns(client.api, { designer: id, after: cursor, limit: SEARCH_PAGE_MAX })
+                  client.api.call(searchDesigns, { designer: id, after: cursor, limit: SEARCH_PAGE_MAX })
                 }
               />
             ) : (

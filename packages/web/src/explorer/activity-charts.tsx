@@ -1,4 +1,5 @@
-import { type ActivityPeriod, type ActivityResponse, DAY, HOUR, MINUTE } from "@touchmark/client";
+import type { ActivityPeriod, ActivityResponse } from "@touchmark/api";
+import { DAY, HOUR, MINUTE } from "@touchmark/client";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
 import { countOf } from "../ui/text.ts";

@@ -1,3 +1,4 @@
+import { getOpenApi } from "@touchmark/api";
 import { Download, SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -22,8 +23,6 @@ import {
   parseApiReference,
 } from "./openapi.ts";
 import "./api-page.css";
-
-const DOCUMENT_PATH = "/v1/openapi.json";
 
 /** The title of each group, and the first path segments of its routes. */
 const GROUPS: readonly (readonly [string, readonly string[]])[] = [
@@ -153,7 +152,7 @@ function Reference({ description, routes, schemas, json }: ApiReference & { read
 export function ApiPage() {
   const { api } = useClient();
   const load = useLoad(async () => {
-    const json = await api.unvalidated({ path: DOCUMENT_PATH });
+    const json = await api.unvalidated({ path: getOpenApi.path });
     return { ...parseApiReference(json), json };
   }, [api]);
   return (

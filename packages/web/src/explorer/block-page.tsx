@@ -1,5 +1,7 @@
-import { type BlockResponse, bytesToHex, equalBytes, Height, listTransactions } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { BlockResponse } from "@touchmark/api";
+import { listTransactions } from "@touchmark/api";
+import { bytesToHex, equalBytes, Height } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/views";
 import { ChevronLeft, ChevronRight } from "lucide-preact";
 import { useRoute } from "preact-iso";
@@ -28,7 +30,7 @@ async function readPage({ api, light }: WorkflowClient, height: number, after: s
   if (!Height.is(height)) return undefined;
   const details = await readBlockDetails(api, light, height).catch(undefinedIfMissing);
   if (details === undefined) return undefined;
-  const page = await listTransactions(api, { height, limit: PAGE_ROWS, ...(after && { after }) });
+  const page = await api.call(listTransactions, { height, limit: PAGE_ROWS, ...(after && { after }) });
   const txids = details.proven?.txids;
   if (txids !== undefined && !page.items.every(({ txid }) => txids.some((it) => equalBytes(it, txid))))
     throw light.unproven("a listed transaction is not in the block");

@@ -1,3 +1,4 @@
+import { listBlocks } from "@touchmark/api";
 import { Height } from "@touchmark/client";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
@@ -12,7 +13,7 @@ export function BlocksPage() {
   const { api } = useClient();
   const before = Number(usePageCursor());
   const load = useLoad(
-    () => api.blocks({ limit: PAGE_ROWS, ...(Height.is(before) && { before }) }),
+    () => api.call(listBlocks, { limit: PAGE_ROWS, ...(Height.is(before) && { before }) }),
     [api, before],
   );
   return (

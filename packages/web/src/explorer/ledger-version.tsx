@@ -1,5 +1,5 @@
 /** N-373: the ledger versions, as the node reports them. */
-import type { LedgerVersions } from "@touchmark/client";
+import type { LedgerVersions } from "@touchmark/api";
 import { Stat } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { formatCount } from "./format.ts";

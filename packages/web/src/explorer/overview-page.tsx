@@ -1,11 +1,6 @@
-import {
-  type ActivityPeriod,
-  type ActivityResponse,
-  type Api,
-  listTransactions,
-  readActivity,
-  type StatusResponse,
-} from "@touchmark/client";
+import type { ActivityPeriod, ActivityResponse, StatusResponse } from "@touchmark/api";
+import { getActivity, getLedgerVersions, listBlocks, listTransactions } from "@touchmark/api";
+import type { Api } from "@touchmark/client";
 import { Pause, Play } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -31,9 +26,9 @@ const TRANSACTION_ROWS = 8;
 async function readLatest(api: Api) {
   const [status, versions, blocks, transactions] = await Promise.all([
     api.status(),
-    api.versions(),
-    api.blocks({ limit: BLOCK_ROWS }),
-    listTransactions(api, { limit: TRANSACTION_ROWS }),
+    api.call(getLedgerVersions),
+    api.call(listBlocks, { limit: BLOCK_ROWS }),
+    api.call(listTransactions, { limit: TRANSACTION_ROWS }),
   ]);
   return { status, versions, blocks: blocks.items, transactions: transactions.items };
 }
@@ -98,7 +93,7 @@ export function OverviewPage() {
   const [isLive, setLive] = useState(true);
   const [period, setPeriod] = useState<ActivityPeriod>("1h");
   const latest = useLoad(() => readLatest(api), [api]);
-  const activity = useLoad(() => readActivity(api, period), [api, period]);
+  const activity = useLoad(() => api.call(getActivity, { period }), [api, period]);
   // The `live` option of `useLoad` would read once more on pausing, and move the rows under the pointer.
   useEffect(() => (isLive ? ledgerRevision.subscribe(latest.reload) : undefined), [isLive, latest.reload]);
   usePolling(activity.reload, isLive);

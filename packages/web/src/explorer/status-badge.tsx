@@ -1,4 +1,4 @@
-import type { TransactionStatus } from "@touchmark/client";
+import type { TransactionStatus } from "@touchmark/api";
 import { ShieldCheck } from "lucide-preact";
 import { Badge, type Tone } from "../ui/badge.tsx";
 

@@ -1,16 +1,13 @@
 /** The tables of blocks and transactions. Their rows are not verified, and each links to a page with proofs. */
 import {
-  type Api,
   type BlockSummary,
-  bytesToHex,
-  Height,
-  idToText,
+  listBlocks,
   listTransactions,
   PAGE_MAX,
-  type PageReader,
-  TRANSACTIONS_PAGE_MAX,
+  SEARCH_PAGE_MAX,
   type TransactionSummary,
-} from "@touchmark/client";
+} from "@touchmark/api";
+import { type Api, bytesToHex, Height, idToText, type PageReader } from "@touchmark/client";
 import { ArrowLeftRight, Blocks } from "lucide-preact";
 import { kindTitle } from "../records/operation-view.tsx";
 import { RecordLink } from "../records/record-link.tsx";
@@ -69,15 +66,15 @@ interface TableProps<Row> {
 export function allBlocks(api: Api): PageReader<BlockSummary> {
   return (cursor) => {
     const before = Number(cursor);
-    return api.blocks({ limit: PAGE_MAX, ...(Height.is(before) && { before }) });
+    return api.call(listBlocks, { limit: PAGE_MAX, ...(Height.is(before) && { before }) });
   };
 }
 
 /** The transactions of one block, or of the chain. */
 export function allTransactions(api: Api, height?: Height): PageReader<TransactionSummary> {
   return (after) =>
-    listTransactions(api, {
-      limit: TRANSACTIONS_PAGE_MAX,
+    api.call(listTransactions, {
+      limit: SEARCH_PAGE_MAX,
       ...(height !== undefined && { height }),
       ...(after && { after }),
     });

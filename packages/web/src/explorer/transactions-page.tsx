@@ -1,4 +1,4 @@
-import { listTransactions } from "@touchmark/client";
+import { listTransactions } from "@touchmark/api";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
@@ -12,7 +12,7 @@ export function TransactionsPage() {
   const { api } = useClient();
   const after = usePageCursor();
   const load = useLoad(
-    () => listTransactions(api, { limit: PAGE_ROWS, ...(after && { after }) }),
+    () => api.call(listTransactions, { limit: PAGE_ROWS, ...(after && { after }) }),
     [api, after],
   );
   return (

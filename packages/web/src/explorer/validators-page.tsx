@@ -1,13 +1,6 @@
-import {
-  type Api,
-  bytesToHex,
-  type ClocksResponse,
-  equalBytes,
-  idToText,
-  isAccessError,
-  SECOND,
-  type ValidatorsResponse,
-} from "@touchmark/client";
+import type { ClocksResponse, ValidatorsResponse } from "@touchmark/api";
+import { getLedgerVersions, listClocks, listValidators } from "@touchmark/api";
+import { type Api, bytesToHex, equalBytes, idToText, isAccessError, SECOND } from "@touchmark/client";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { RecordLink } from "../records/record-link.tsx";
@@ -45,9 +38,9 @@ async function readValidators(api: Api) {
   const withheld = (error: unknown) => (isAccessError(error) ? undefined : Promise.reject(error));
   const [status, versions, { items }, clocks] = await Promise.all([
     api.status(),
-    api.versions(),
-    api.validators(),
-    api.clocks().catch(withheld),
+    api.call(getLedgerVersions),
+    api.call(listValidators),
+    api.call(listClocks).catch(withheld),
   ]);
   const rows = items.map((item): Row => {
     const isThisNode = equalBytes(item.key, status.key);

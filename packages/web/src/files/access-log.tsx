@@ -1,12 +1,6 @@
-import {
-  type AccessReason,
-  type FileRequest,
-  fileRequests,
-  type Id,
-  idToText,
-  PAGE_MAX,
-} from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { PAGE_MAX } from "@touchmark/api";
+import { type AccessReason, type FileRequest, fileRequests, type Id, idToText } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { fileAccessLog, type LoggedRequest } from "@touchmark/tasks/files";
 import { ScrollText } from "lucide-preact";
 import type { ComponentChildren } from "preact";

@@ -1,5 +1,7 @@
-import { type CurrencyFormat, type DailyEarning, formatDecimal, readEarnings } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { DailyEarning } from "@touchmark/api";
+import { getEarnings } from "@touchmark/api";
+import { type CurrencyFormat, formatDecimal } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { TrendingUp } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
@@ -121,7 +123,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
 }
 
 async function readWithFormats(client: WorkflowClient, me: Me) {
-  const earnings = await readEarnings(client.api, me.id);
+  const earnings = await client.api.call(getEarnings, { id: me.id });
   const codes = [...new Set(earnings.items.map((it) => it.currency))].sort((a, b) => a.localeCompare(b));
   return { ...earnings, formats: await Promise.all(codes.map((it) => client.currency(it))) };
 }

@@ -1,5 +1,6 @@
-import { type HoldPurpose, idToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { HoldPurpose } from "@touchmark/api";
+import { idToText } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { type CurrencyBalance, type ProvenHold, readHolds, unexplainedHeld } from "@touchmark/tasks/payments";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";

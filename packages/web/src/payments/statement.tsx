@@ -1,12 +1,11 @@
 import {
-  bytesToHex,
+  listMovements,
   MOVEMENTS_PAGE_MAX,
   type Movement,
   type MovementReason,
   type MovementsPage,
-  type PageReader,
-  readMovements,
-} from "@touchmark/client";
+} from "@touchmark/api";
+import { bytesToHex, type PageReader } from "@touchmark/client";
 import { ArrowLeftRight } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
@@ -116,7 +115,11 @@ function rowsOf({ items }: MovementsPage): readonly Row[] {
 function Movements({ page, me }: { readonly page: MovementsPage; readonly me: Me }) {
   const { api } = useClient();
   const allRows: PageReader<Row> = async (after) => {
-    const found = await readMovements(api, me.id, { limit: MOVEMENTS_PAGE_MAX, ...(after && { after }) });
+    const found = await api.call(listMovements, {
+      id: me.id,
+      limit: MOVEMENTS_PAGE_MAX,
+      ...(after && { after }),
+    });
     return { items: rowsOf(found), next: found.next };
   };
   const empty = (
@@ -151,7 +154,7 @@ export function Statement({ me }: { readonly me: Me }) {
   const client = useClient();
   const [cursors, setCursors] = useState<readonly string[]>([]);
   const after = cursors.at(-1);
-  const read = () => readMovements(client.api, me.id, after === undefined ? {} : { after });
+  const read = () => client.api.call(listMovements, { id: me.id, ...(after === undefined ? {} : { after }) });
   const load = useLoad(read, [client, after], { live: after === undefined });
   const next = load.status === "done" ? load.value.next : undefined;
   return (

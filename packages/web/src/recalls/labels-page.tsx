@@ -1,6 +1,7 @@
 /** Scratch-off codes, intended markets and the diversion report. */
 
-import { type Diversion, idToText, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/client";
+import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { idToText } from "@touchmark/client";
 import { resolveUnit } from "@touchmark/tasks";
 import { assignMarket, type CodeCheck, checkCode, type IssuedCode, issueCodes } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
@@ -160,7 +161,7 @@ function MarketPrompt() {
 
 function Diversions({ me }: { readonly me: Me }) {
   const { api } = useClient();
-  const load = useLoad(() => listDiversions(api, me.id, { limit: SEARCH_PAGE_MAX }), [api]);
+  const load = useLoad(() => api.call(listDiversions, { participant: me.id, limit: SEARCH_PAGE_MAX }), [api]);
   const empty = <p class="muted small">No recent sale or scan is outside its market.</p>;
   return (
     <Card

@@ -1,16 +1,12 @@
 import {
   completionOf,
-  equalBytes,
-  type Id,
-  idToText,
+  getRecallProgress,
   listRecalledUnits,
   type RecalledUnit,
-  readRecallProgress,
-  recallFunds,
-  recalls,
   SEARCH_PAGE_MAX,
-} from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+} from "@touchmark/api";
+import { equalBytes, type Id, idToText, recallFunds, recalls } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
@@ -119,8 +115,8 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
   const { api } = useClient();
   const read = () =>
     Promise.all([
-      readRecallProgress(api, recall),
-      listRecalledUnits(api, recall, { limit: SEARCH_PAGE_MAX }),
+      api.call(getRecallProgress, { id: recall }),
+      api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX }),
     ]);
   const load = useLoad(read, [api, idToText("rcll", recall)]);
   const verb = isOpen ? "Extend the recall" : "Clear the assemblies";

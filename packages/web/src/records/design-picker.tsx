@@ -1,4 +1,5 @@
-import { idToText, searchDesigns } from "@touchmark/client";
+import { searchDesigns } from "@touchmark/api";
+import { idToText } from "@touchmark/client";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -16,7 +17,7 @@ export function DesignPicker({ hrefOf }: { readonly hrefOf: (version: string) =>
   const client = useClient();
   const [text, setText] = useState("");
   const found = useLoad(
-    () => searchDesigns(client.api, { text: text.trim(), limit: RESULTS_MAX }),
+    () => client.api.call(searchDesigns, { q: text.trim(), limit: RESULTS_MAX }),
     [client, text],
   );
   return (

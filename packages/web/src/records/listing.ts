@@ -1,4 +1,5 @@
-import { type Api, type ListedEntity, type ListingOptions, PAGE_MAX } from "@touchmark/client";
+import { PAGE_MAX } from "@touchmark/api";
+import type { Api, ListedEntity, ListingOptions } from "@touchmark/client";
 
 const PAGES_MAX = 5;
 

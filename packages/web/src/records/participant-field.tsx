@@ -1,4 +1,5 @@
-import { PAGE_MAX, type Role } from "@touchmark/client";
+import { listParticipants, PAGE_MAX } from "@touchmark/api";
+import type { Role } from "@touchmark/client";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -25,7 +26,9 @@ export function ParticipantField({
   onChange,
 }: ParticipantFieldProps) {
   const listId = useId();
-  const page = useCached("participant suggestions", (client) => client.api.participants({ limit: PAGE_MAX }));
+  const page = useCached("participant suggestions", (client) =>
+    client.api.call(listParticipants, { limit: PAGE_MAX }),
+  );
   const names = (valueOfLoad(page)?.items ?? [])
     .map((it) => it.record)
     .filter((it) => it.status === "VERIFIED" && (!withRole || it.roles.some(({ role }) => role === withRole)))

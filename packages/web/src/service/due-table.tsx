@@ -1,4 +1,5 @@
-import { type Id, idToText, type Maintenance, type MaintenanceItem } from "@touchmark/client";
+import type { Maintenance, MaintenanceItem } from "@touchmark/api";
+import { type Id, idToText } from "@touchmark/client";
 import type { ComponentChildren } from "preact";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Table } from "../ui/tables/table.tsx";

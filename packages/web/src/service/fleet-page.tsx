@@ -1,4 +1,5 @@
-import { idToText, readMaintenance } from "@touchmark/client";
+import { getFleetMaintenance } from "@touchmark/api";
+import { idToText } from "@touchmark/client";
 import { resolveUnit } from "@touchmark/tasks";
 import { Gauge } from "lucide-preact";
 import { useState } from "preact/hooks";
@@ -27,7 +28,9 @@ export function FleetPage() {
 
 function Fleet({ me }: { readonly me: Me }) {
   const client = useClient();
-  const load = useLoad(() => readMaintenance(client.api, { owner: me.id }), [client], { live: true });
+  const load = useLoad(() => client.api.call(getFleetMaintenance, { owner: me.id }), [client], {
+    live: true,
+  });
   const empty = (
     <Empty icon={Gauge} title="Nothing is scheduled">
       A unit appears here when its design has a service plan and a meter counts for it.

@@ -1,4 +1,5 @@
 /** One unit's meters, limits and service history. Everything but the forecast is proven. */
+import { getUnitMaintenance } from "@touchmark/api";
 import {
   equalBytes,
   FAULT_TEXT,
@@ -8,7 +9,6 @@ import {
   type MeterPoint,
   meterHistory,
   publicUnits,
-  readMaintenance,
   readThread,
   serviceAuthorisations,
   shortId,
@@ -98,7 +98,7 @@ function Actions({ view: { id, unit, parts, chain, plan } }: { readonly view: Un
 function Sections({ view }: { readonly view: UnitView }) {
   const { id, unit, faults, meters, histories, chain } = view;
   const [client, me] = [useClient(), useMe()];
-  const due = useLoad(() => readMaintenance(client.api, { unit: id }), [client], { live: true });
+  const due = useLoad(() => client.api.call(getUnitMaintenance, { id }), [client], { live: true });
   const reason = chain[0].inspection?.reason;
   return (
     <>

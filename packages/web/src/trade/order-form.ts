@@ -1,4 +1,5 @@
 /** The values of the order form, and the request that they stand for. */
+import { SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
 import {
   type CurrencyFormat,
   designs,
@@ -9,8 +10,6 @@ import {
   type Offer,
   ORDER_UNITS_MAX,
   parseMoney,
-  SEARCH_PAGE_MAX,
-  searchMakers,
   type Version,
 } from "@touchmark/client";
 import {
@@ -65,7 +64,7 @@ export async function readOrderChoices(client: WorkflowClient, id: Id<"vers">): 
 
 async function listMakers({ api }: WorkflowClient, me: Id<"acct">): Promise<OrderChoices["makers"]> {
   // Ordering does not depend on the node's index.
-  const page = await searchMakers(api, { limit: SEARCH_PAGE_MAX }).catch(() => undefined);
+  const page = await api.call(searchMakers, { limit: SEARCH_PAGE_MAX }).catch(() => undefined);
   if (page === undefined || page.next !== undefined) return [];
   return page.items
     .filter((it) => !equalBytes(it.maker, me))

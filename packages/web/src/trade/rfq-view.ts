@@ -1,5 +1,6 @@
-import { type Bid, equalBytes, type Id, ignoreDenial, matchMakers, rfqs } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { getBestPrice, matchMakers } from "@touchmark/api";
+import { type Bid, equalBytes, type Id, ignoreDenial, rfqs } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
 import type { Me } from "../account/account.ts";
 
@@ -29,8 +30,10 @@ export async function readRfqView(
     readRfqPage(client, { id, record: rfq }),
     describeGoods(client, rfq.agreement),
     // Bidding does not depend on the node's index.
-    bidder && matchMakers(client.api, id, { maker: bidder, include: "all" }).catch(() => undefined),
-    isOpen && rfq.bidding.kind === "open" ? client.api.bestPrice(id).catch(ignoreDenial) : undefined,
+    bidder && client.api.call(matchMakers, { id, maker: bidder, include: "all" }).catch(() => undefined),
+    isOpen && rfq.bidding.kind === "open"
+      ? client.api.call(getBestPrice, { id }).catch(ignoreDenial)
+      : undefined,
   ]);
   return {
     ...page,

@@ -1,14 +1,6 @@
-import {
-  advances,
-  fileRequests,
-  type InboxAction,
-  type InboxItem,
-  idToText,
-  receivables,
-  rewardClaims,
-  units,
-} from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { InboxAction, InboxItem } from "@touchmark/api";
+import { advances, fileRequests, idToText, receivables, rewardClaims, units } from "@touchmark/client";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { cached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
 

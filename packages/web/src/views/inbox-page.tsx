@@ -1,4 +1,5 @@
-import { type InboxItem, readInbox } from "@touchmark/client";
+import type { InboxItem } from "@touchmark/api";
+import { getInbox } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type WorkflowClient } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
@@ -54,7 +55,7 @@ async function withLinks(client: WorkflowClient, item: InboxItem): Promise<Linke
 }
 
 async function readLinkedInbox(client: WorkflowClient) {
-  const { items, isComplete } = await readInbox(client.api, await client.me());
+  const { items, isComplete } = await client.api.call(getInbox, { participant: await client.me() });
   return { items: await Promise.all(items.map((it) => withLinks(client, it))), isComplete };
 }
 

@@ -1,5 +1,6 @@
 /** For each route: what each kind of caller must get, and the requests with which the crawl covers it. */
-import { excerptKeys, parseEntryKey } from "@touchmark/client";
+import { excerptKeys } from "@touchmark/api";
+import { parseEntryKey } from "@touchmark/client";
 import { bytesToHex, encode, idToText, must, packList, toId } from "@touchmark/core";
 import {
   accountUsage,

@@ -1,9 +1,11 @@
 /** Reads and waits that the agent's tests share. */
+
 import { setTimeout } from "node:timers/promises";
+import { listBlocks } from "@touchmark/api";
 import type { Actors } from "@touchmark/cli";
 import { balances, type Id, orders } from "@touchmark/client";
 import { Height } from "@touchmark/core";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 
 const POLL_MS = 300;
 
@@ -30,7 +32,7 @@ export async function provenBalance(actors: Actors, name: string) {
 /** The status of every transaction in a block above `height`. */
 export async function statusesSince({ api }: WorkflowClient, height: number): Promise<readonly string[]> {
   const statuses: string[] = [];
-  const head = (await api.blocks()).items[0]?.height ?? 0;
+  const head = (await api.call(listBlocks)).items[0]?.height ?? 0;
   for (let at = height + 1; at <= head; at++)
     for (const { txid } of (await api.block(Height.of(at))).transactions)
       statuses.push((await api.transaction(txid)).status);

@@ -1,3 +1,4 @@
+import { listPeers } from "@touchmark/api";
 import { sendAdminRequest } from "@touchmark/client/native";
 import { Committee } from "@touchmark/consensus";
 import { bytesToHex, compareBytes, Epoch, must } from "@touchmark/core";
@@ -62,7 +63,7 @@ export class AttackScenario {
 
   /** The peers that the victim has banned. */
   async bans(): Promise<readonly string[]> {
-    const { bans } = await must(this.cluster.apis[VICTIM], "the victim").peers();
+    const { bans } = await must(this.cluster.apis[VICTIM], "the victim").call(listPeers);
     return bans.map(({ target }) => target);
   }
 

@@ -1,3 +1,4 @@
+import { listPeers } from "@touchmark/api";
 import { isValidatorKey } from "@touchmark/consensus";
 import { bytesToHex, must } from "@touchmark/core";
 import type { PeerAddress } from "@touchmark/node";
@@ -87,7 +88,9 @@ async function followByGossip(net: GossipNetwork): Promise<void> {
   }
   const innerKeys = inner.map((it) => cluster.keyOf(it));
   for (const api of cluster.apis)
-    expect((await api.peers()).items.filter((it) => innerKeys.includes(bytesToHex(it.key)))).toEqual([]);
+    expect((await api.call(listPeers)).items.filter((it) => innerKeys.includes(bytesToHex(it.key)))).toEqual(
+      [],
+    );
 }
 
 async function banAttacker(net: GossipNetwork): Promise<void> {
@@ -98,13 +101,15 @@ async function banAttacker(net: GossipNetwork): Promise<void> {
   onTestFinished(() => attacker.close());
   await cluster.until("the attacker's ban", async () => {
     await cluster.pay(victim);
-    return (await cluster.api(victim).peers()).bans.some((it) => it.target === bytesToHex(ATTACKER_KEY));
+    return (await cluster.api(victim).call(listPeers)).bans.some(
+      (it) => it.target === bytesToHex(ATTACKER_KEY),
+    );
   });
   await net.expectWorking(followers);
   // The victim forwarded nothing invalid, and no honest node was penalised.
   for (const node of followers) {
     expect([node, (await cluster.metric(node, REJECTED)) > 0]).toEqual([node, node === victim]);
-    expect((await cluster.api(node).peers()).items.filter((it) => it.score > 0)).toEqual([]);
+    expect((await cluster.api(node).call(listPeers)).items.filter((it) => it.score > 0)).toEqual([]);
   }
 }
 

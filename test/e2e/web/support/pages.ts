@@ -1,5 +1,7 @@
 /** Every page of the app, with the records of the demo. */
+
 import { randomUUID } from "node:crypto";
+import { listBlocks } from "@touchmark/api";
 import type { Actors } from "@touchmark/cli";
 import {
   Amount,
@@ -22,7 +24,7 @@ import {
   type WorkflowClient,
 } from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
-import { consentToChange, acceptAdvance, createAdvance } from "@touchmark/tasks/finance";
+import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
 import { registerLot } from "@touchmark/tasks/production";
 import { openRecall } from "@touchmark/tasks/recalls";
@@ -129,7 +131,7 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
   const amount = Amount.of(10);
   const block = async () =>
     must(
-      (await cy.api.blocks()).items.find((it) => it.transactionCount > 0),
+      (await cy.api.call(listBlocks)).items.find((it) => it.transactionCount > 0),
       "a block",
     );
   return {

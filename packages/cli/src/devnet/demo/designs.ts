@@ -1,4 +1,5 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
+import { searchDesigns } from "@touchmark/api";
 import {
   Amount,
   DAY,
@@ -8,9 +9,8 @@ import {
   parseMaterial,
   parseMeasurement,
   parseTolerances,
-  searchDesigns,
 } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { issueCertificate } from "@touchmark/tasks/certification";
 import {
   grantLicence,
@@ -51,7 +51,7 @@ function specification(lengthMm: number, mass: string) {
 
 /** A repeated demo publishes a new version, so the catalogue has no duplicates and the prices are as expected. */
 async function publishOrRevise(client: WorkflowClient, input: PublishDesignInput): Promise<PublishedDesign> {
-  const { items } = await searchDesigns(client.api, { designer: await client.me(), text: input.title });
+  const { items } = await client.api.call(searchDesigns, { designer: await client.me(), q: input.title });
   const design = items.find((it) => it.title === input.title)?.design;
   if (design === undefined) return await publishDesign(client, input);
   return await reviseDesign(client, { ...input, design, retirePrevious: true });

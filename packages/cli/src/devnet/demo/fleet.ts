@@ -1,5 +1,6 @@
 /** The fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
 
+import { getUnitMaintenance } from "@touchmark/api";
 import {
   DAY,
   Duration,
@@ -8,12 +9,11 @@ import {
   newKey,
   op,
   type PlannedMeter,
-  readMaintenance,
   SECOND,
   type Signer,
   signerOf,
 } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import {
   authoriseService,
@@ -116,7 +116,9 @@ async function expectHours(client: WorkflowClient, { unit, serial }: Part, hours
 }
 
 async function showDue({ demo, owner, engines }: Fleet, expected: readonly string[]): Promise<void> {
-  const found = await Promise.all(engines.map(({ unit }) => readMaintenance(owner.api, { unit })));
+  const found = await Promise.all(
+    engines.map(({ unit }) => owner.api.call(getUnitMaintenance, { id: unit })),
+  );
   const items = found.flatMap((it) => it.items);
   demo.out.note("");
   demo.out.list(MAINTENANCE_COLUMNS, items.map(maintenanceRow), "");

@@ -3,11 +3,11 @@
  * same order, state root and balances.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { balancesResponse } from "@touchmark/api";
 import {
   Amount,
   type Api,
   ApiError,
-  balancesResponse,
   bytesToHex,
   ClientError,
   Height,

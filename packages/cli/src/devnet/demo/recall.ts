@@ -1,15 +1,13 @@
 /** The recall demo. A supplier recalls one lot after splits and merges, and remedies the units. */
+import { completionOf, getRecallProgress, listDiversions } from "@touchmark/api";
 import {
   Amount,
-  completionOf,
   DAY,
   equalBytes,
   holds,
   type Id,
   InputError,
-  listDiversions,
   parseMeasurement,
-  readRecallProgress,
   recallFunds,
   verifyAuthenticity,
 } from "@touchmark/client";
@@ -149,7 +147,7 @@ async function divert(actors: Actors, unit: Id<"unit">): Promise<void> {
     results.map((it) => it.result),
     ["wrong code", "first use", "already used"],
   );
-  const { items } = await listDiversions(mia.api, actors.account("mia"));
+  const { items } = await mia.api.call(listDiversions, { participant: actors.account("mia") });
   const reported = items.filter((it) => equalBytes(it.unit, unit)).map((it) => [it.source, it.country]);
   expectSame("the diversions of wheel D", reported, [["code", "FR"]]);
 }
@@ -223,7 +221,7 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
     [-REFUND * REFUNDS_ESCROWED, REFUND],
   );
   out.note(`The fund still holds ${formatCents(unclaimed)}. What nobody claims returns to Sue in a day.`);
-  const progress = await readRecallProgress(sue.api, recall);
+  const progress = await sue.api.call(getRecallProgress, { id: recall });
   expectSame(
     "the progress",
     [progress.units, progress.repaired, progress.refunded, progress.pendingLinks],

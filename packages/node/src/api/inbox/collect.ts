@@ -1,6 +1,6 @@
 /** Collects a participant's inbox. The index suggests records, and the rules read the current state. */
 
-import { INBOX_ITEMS_MAX, type Inbox, type InboxItem } from "@touchmark/client";
+import { INBOX_ITEMS_MAX, type Inbox, type InboxItem } from "@touchmark/api";
 import { equalBytes, type Id, type IdKind, idToText, Nanos } from "@touchmark/core";
 import {
   accreditations,

@@ -1,5 +1,5 @@
 /** An inbox rule is a pure function from one record to the tasks that it gives a participant. */
-import type { InboxAction } from "@touchmark/client";
+import type { InboxAction } from "@touchmark/api";
 import { equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
 import type { Bidder } from "@touchmark/state";
 

@@ -1,10 +1,8 @@
-import { type BlockSummary, blockResponse, blocksResponse } from "@touchmark/client";
+import { type BlockSummary, getBlock, listBlocks, Problem, streamEvents } from "@touchmark/api";
 import { Height } from "@touchmark/core";
-import { heightParameter, integerParameter } from "../parameters.ts";
-import { Problem } from "../problems.ts";
-import { json, type Route, reply, route } from "../router.ts";
+import { cursorFromText } from "../event-feed.ts";
+import { type Route, rawRoute, route } from "../router.ts";
 import type { Service } from "../service.ts";
-import { pageLimit } from "../state-queries.ts";
 
 function summaryOf(service: Service, height: Height): BlockSummary | undefined {
   const block = service.chain.block(height);
@@ -25,58 +23,42 @@ function summaryOf(service: Service, height: Height): BlockSummary | undefined {
 }
 
 export const BLOCK_ROUTES: readonly Route[] = [
-  route({
-    method: "GET",
-    path: "/v1/blocks",
-    visibility: "public",
-    description: "Lists blocks, newest first. Pass `next` as `before` to fetch the next page.",
-    query: {
-      before: integerParameter("Only return blocks below this height.", {
-        min: 1,
-        max: Number.MAX_SAFE_INTEGER,
-        defaultValue: undefined,
-      }),
-      limit: pageLimit,
-    },
-    responses: { 200: json("A page of blocks.", blocksResponse) },
-    handle(service, { query }) {
-      const newest = Math.min(service.chain.height, (query.before ?? Number.MAX_SAFE_INTEGER) - 1);
-      const items: BlockSummary[] = [];
-      for (let at = newest; at >= 1 && items.length < query.limit; at--) {
-        const summary = summaryOf(service, Height.of(at));
-        if (summary === undefined) break;
-        items.push(summary);
-      }
-      const last = items.at(-1);
-      const hasMore = last !== undefined && last.height > 1 && items.length === query.limit;
-      return reply(blocksResponse, { items, next: hasMore ? `${last.height}` : undefined });
-    },
+  route(listBlocks, (service, { query }) => {
+    const newest = Math.min(service.chain.height, (query.before ?? Number.MAX_SAFE_INTEGER) - 1);
+    const items: BlockSummary[] = [];
+    for (let at = newest; at >= 1 && items.length < query.limit; at--) {
+      const summary = summaryOf(service, Height.of(at));
+      if (summary === undefined) break;
+      items.push(summary);
+    }
+    const last = items.at(-1);
+    const hasMore = last !== undefined && last.height > 1 && items.length === query.limit;
+    return { items, next: hasMore ? `${last.height}` : undefined };
   }),
-  route({
-    method: "GET",
-    path: "/v1/blocks/{height}",
-    visibility: "public",
-    description: "Returns a block, its finality certificate and a page of its transactions.",
-    parameters: { height: heightParameter },
-    query: {
-      from: integerParameter("Index of the first transaction to return.", {
-        min: 0,
-        max: Number.MAX_SAFE_INTEGER,
-        defaultValue: 0,
-      }),
-      limit: pageLimit,
-    },
-    responses: { 200: json("The block.", blockResponse) },
-    problems: ["HEIGHT_NOT_FOUND", "BLOCK_PRUNED"],
-    async handle(service, { path: { height }, query }) {
-      const summary = summaryOf(service, height);
-      if (summary === undefined)
-        throw new Problem(height < service.chain.first ? "BLOCK_PRUNED" : "HEIGHT_NOT_FOUND", `${height}`);
-      const end = query.from + query.limit;
-      const transactions = service.chain.block(height)?.transactions.slice(query.from, end) ?? [];
-      const finality = summary.isFinal ? await service.finality.certificate(height) : undefined;
-      const next = end < summary.transactionCount ? end : undefined;
-      return reply(blockResponse, { ...summary, transactions, next, finality });
-    },
+  route(getBlock, async (service, { path: { height }, query }) => {
+    const summary = summaryOf(service, height);
+    if (summary === undefined)
+      throw new Problem(height < service.chain.first ? "BLOCK_PRUNED" : "HEIGHT_NOT_FOUND", `${height}`);
+    const end = query.from + query.limit;
+    const transactions = service.chain.block(height)?.transactions.slice(query.from, end) ?? [];
+    const finality = summary.isFinal ? await service.finality.certificate(height) : undefined;
+    const next = end < summary.transactionCount ? end : undefined;
+    return { ...summary, transactions, next, finality };
   }),
+  rawRoute(
+    streamEvents,
+    ({ feed, authenticator }, { query, viewer, client: { address, authorization, lastEventId } }) => {
+      const text = lastEventId === undefined || lastEventId === "" ? query.from : lastEventId;
+      const cursor = text === undefined ? feed.latest : cursorFromText(text);
+      if (cursor === undefined)
+        throw new Problem("PARAMETER_INVALID", "A cursor must have the form height.index.");
+      feed.check(cursor, address);
+      const isAllowed = () => authenticator.accepts(authorization);
+      return {
+        kind: "stream",
+        head: { status: 200, headers: { "content-type": "text/event-stream" } },
+        start: (response) => feed.open(response, cursor, { address, viewer, isAllowed }),
+      };
+    },
+  ),
 ];

@@ -1,22 +1,25 @@
-/** The routes for the bytes of files. The routes for their records are generated. */
 import { pipeline } from "node:stream/promises";
 import { setTimeout } from "node:timers/promises";
 import {
-  copiesResponse,
-  type StoredFile,
-  UPLOAD_CHUNK_BYTES,
+  BYTES_TYPE,
+  getCustodyOutlook,
+  getFileContent,
+  getFileCopies,
+  listShares,
+  Problem,
+  RETRY_AFTER,
   type UploadChunk,
   type UploadResponse,
+  uploadChunk,
   uploadChunkDigest,
-  uploadChunkRequest,
-  uploadResponse,
-} from "@touchmark/client";
-import { bytesToHex, equalBytes, fromJson, type Id, idToText, isRejection, Nanos } from "@touchmark/core";
+} from "@touchmark/api";
+import type { StoredFile } from "@touchmark/client";
+import { bytesToHex, equalBytes, type Id, idToText, isRejection, Nanos } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import {
   disclosedFiles,
-  FILE_BYTES_MAX,
   fileOwner,
+  fileRequests,
   files,
   isCatalogueFile,
   resolveActor,
@@ -24,107 +27,45 @@ import {
 import { ContentMismatch, wholeOf } from "../../files/content.ts";
 import { DiskFull } from "../../files/partial-files.ts";
 import { parseRange } from "../byte-range.ts";
-import { jsonBytesMax } from "../limits.ts";
-import { hexParameter, idParameter, integerParameter } from "../parameters.ts";
-import { detailOf, Problem, RETRY_AFTER } from "../problems.ts";
-import {
-  type BodyFormats,
-  json,
-  type Reply,
-  type ResponseSpec,
-  type Route,
-  reply,
-  route,
-} from "../router.ts";
+import { type Reply, type Route, rawRoute, route } from "../router.ts";
+import { countCustody } from "../search/custody.ts";
+import { currentIndex } from "../search/index-access.ts";
 import type { Service } from "../service.ts";
 import type { Viewer } from "../viewer.ts";
 
-const KEY_BYTES = 32;
-const SIGNATURE_BYTES = 64;
-const BYTES_TYPE = "application/octet-stream";
-
-const parameters = { id: idParameter("file") } as const;
-const READ_PROBLEMS = ["RECORD_NOT_FOUND", "SIGN_IN_REQUIRED"] as const;
-
-const chunkBody: BodyFormats<Uint8Array> = {
-  description: "Up to 1 MiB of the file. An empty chunk only asks how many bytes the node has.",
-  raw: { bytesMax: UPLOAD_CHUNK_BYTES, read: (bytes) => bytes },
-  json: {
-    schema: uploadChunkRequest,
-    bytesMax: jsonBytesMax(UPLOAD_CHUNK_BYTES, 1),
-    read(document) {
-      const request = fromJson(uploadChunkRequest, document);
-      if (isRejection(request)) throw new Problem("BODY_MALFORMED", detailOf(request));
-      return request.bytes;
-    },
-  },
-};
-
-function bytesResponse(description: string): ResponseSpec {
-  return { description, type: BYTES_TYPE, schema: undefined };
-}
-
 export const FILE_ROUTES: readonly Route[] = [
-  route({
-    method: "POST",
-    path: "/v1/files/{id}/content",
-    visibility: "public",
-    description:
-      "Appends one signed chunk to the upload of a registered file (N-181). A chunk is ignored unless `offset` is the number of bytes that the node has. After the last chunk the node verifies and stores the file. If `isStored` is still false then, repeat the request with an empty chunk.",
-    parameters,
-    query: {
-      offset: integerParameter("The position of the chunk in the file.", {
-        min: 0,
-        max: FILE_BYTES_MAX,
-        defaultValue: 0,
-      }),
-      key: hexParameter("An Ed25519 key that acts for the file's owner, in hex.", KEY_BYTES, KEY_BYTES),
-      signature: hexParameter("The key's signature of the chunk, in hex.", SIGNATURE_BYTES, SIGNATURE_BYTES),
-    },
-    body: chunkBody,
-    responses: { 200: json("The progress of the upload.", uploadResponse) },
-    problems: ["UPLOAD_DENIED", "UPLOAD_MISMATCH", "FILE_NOT_FINAL", "FILE_BLOCKED", "FILE_STORE_FAILED"],
-    async handle(service, { path: { id }, query: { offset, ...signed }, body: bytes }) {
-      const file = await authorizeUpload(service, { file: id, offset, bytes }, signed);
-      rejectBlocked(service, file);
-      if (offset + bytes.length > file.size)
-        throw new Problem("BODY_TOO_LARGE", `The file's record has a size of ${file.size} bytes.`);
-      return reply(uploadResponse, await receive(service, file, offset, bytes));
-    },
+  route(uploadChunk, async (service, { path: { id }, query: { offset, ...signed }, body: bytes }) => {
+    const file = await authorizeUpload(service, { file: id, offset, bytes }, signed);
+    rejectBlocked(service, file);
+    if (offset + bytes.length > file.size)
+      throw new Problem("BODY_TOO_LARGE", `The file's record has a size of ${file.size} bytes.`);
+    return await receive(service, file, offset, bytes);
   }),
-  route({
-    method: "GET",
-    path: "/v1/files/{id}/content",
-    visibility: "filtered",
-    description:
-      "Returns the stored bytes of a file, which are ciphertext if it is encrypted. The Range header can select one range. Compare the SHA-256 with the file's record. In members mode, only the unencrypted files of versions and kits need no sign-in.",
-    parameters,
-    responses: { 200: bytesResponse("The whole file."), 206: bytesResponse("The requested range.") },
-    problems: [...READ_PROBLEMS, "FILE_BLOCKED", "FILE_UNAVAILABLE", "RANGE_INVALID", "NODE_BUSY"],
-    async handle(service, { path: { id }, viewer, client }) {
-      const file = readableFile(service, viewer, id);
-      rejectBlocked(service, file);
-      const release = service.downloadSlots.acquire(client.address);
-      try {
-        return await download(service, file, client.range, release);
-      } catch (error) {
-        release();
-        throw error;
-      }
-    },
+  rawRoute(getFileContent, async (service, { path: { id }, viewer, client }) => {
+    const file = readableFile(service, viewer, id);
+    rejectBlocked(service, file);
+    const release = service.downloadSlots.acquire(client.address);
+    try {
+      return await download(service, file, client.range, release);
+    } catch (error) {
+      release();
+      throw error;
+    }
   }),
-  route({
-    method: "GET",
-    path: "/v1/files/{id}/copies",
-    visibility: "filtered",
-    description: "Counts the validators that hold a file, by asking this node's peers.",
-    parameters,
-    responses: { 200: json("The number of copies.", copiesResponse) },
-    problems: READ_PROBLEMS,
-    async handle(service, { path: { id }, viewer }) {
-      return reply(copiesResponse, await service.files.copies(readableFile(service, viewer, id)));
-    },
+  route(
+    getFileCopies,
+    async (service, { path: { id }, viewer }) =>
+      await service.files.copies(readableFile(service, viewer, id)),
+  ),
+  route(listShares, async ({ chain: { view }, shares }, { path: { id, custodian }, viewer }) => {
+    const request = view.get(fileRequests, id);
+    if (request === undefined || !viewer.canSeeEntry(fileRequests, id, request))
+      throw new Problem("RECORD_NOT_FOUND");
+    return { items: await shares.collect(id, custodian) };
   }),
+  route(getCustodyOutlook, async (service, { query: { without } }) =>
+    countCustody(await currentIndex(service), service.chain.view, without),
+  ),
 ];
 
 /** N-183: a hidden file gets the same response as a missing one. */

@@ -1,5 +1,5 @@
 /** F-8: counts the encrypted files that would have too few key shares if a validator left. */
-import type { CustodyOutlook } from "@touchmark/client";
+import type { CustodyOutlook } from "@touchmark/api";
 import { equalBytes, type Id } from "@touchmark/core";
 import { currentValidators, type StateView, safeShareCount } from "@touchmark/state";
 import { type Sql, textIn } from "../../indexer/database.ts";

@@ -1,5 +1,7 @@
 /** Text search over the catalogue. Everything that it returns is public. */
-import type { DesignSort, FoundDesign, Page } from "@touchmark/client";
+
+import type { DesignSort, FoundDesign, Page } from "@touchmark/api";
+import { DESIGN_CURSOR, Problem } from "@touchmark/api";
 import { Amount, type Id } from "@touchmark/core";
 import { tagsIn } from "../../indexer/catalogue.ts";
 import {
@@ -13,7 +15,6 @@ import {
 } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { hasTerms, labelTerm, nameKey, titleTerm, wordsOf } from "../../indexer/terms.ts";
-import { Problem } from "../problems.ts";
 
 export interface DesignQuery {
   readonly q?: string | undefined;
@@ -30,8 +31,6 @@ export interface DesignQuery {
   readonly limit: number;
 }
 
-/** The rank, number, price and currency of the last design of a page. */
-export const DESIGN_CURSOR = /^([0-2])_(\d{1,15})_(\d{1,16})_([A-Z0-9.-]{1,12})$/;
 /** Bounds the cost of a query. */
 const TERMS_MAX = 32;
 const SUMMARY_CHARACTERS = 200;

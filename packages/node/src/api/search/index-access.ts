@@ -1,12 +1,6 @@
+import { Problem, RETRY_AFTER } from "@touchmark/api";
 import type { Sql } from "../../indexer/database.ts";
 import type { Index } from "../../indexer/indexer.ts";
-import { type ApiCode, Problem, RETRY_AFTER } from "../problems.ts";
-
-export const INDEX_PROBLEMS = [
-  "INDEX_DISABLED",
-  "INDEX_BEHIND",
-  "INDEX_UNAVAILABLE",
-] as const satisfies readonly ApiCode[];
 
 /** With the wait for metadata files, this stays below a client's default timeout. */
 const CATCH_UP_MS = 7_000;

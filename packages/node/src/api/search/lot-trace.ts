@@ -1,5 +1,5 @@
 /** Follows a lot through splits and merges to the units that were made from it. */
-import { TRACE_LOTS_MAX } from "@touchmark/client";
+import { TRACE_LOTS_MAX } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { type Sql, textIn } from "../../indexer/database.ts";
 import { storedId } from "../../indexer/ids.ts";

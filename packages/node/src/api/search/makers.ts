@@ -2,7 +2,7 @@
  * Finds makers. The index narrows and orders the candidates. Roles, certificates and reputation depend
  * on the time and on other records, so the current state decides them.
  */
-import { type FoundMachine, type FoundMaker, MAKER_MACHINES_MAX, type Page } from "@touchmark/client";
+import { type FoundMachine, type FoundMaker, MAKER_MACHINES_MAX, type Page } from "@touchmark/api";
 import { type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type Bidder,

@@ -1,5 +1,5 @@
 /** Finds the records that a name or an id prefix refers to. */
-import { NAMES_MAX, type NamesResponse } from "@touchmark/client";
+import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import type { StateView } from "@touchmark/state";
 import { numberIn, type Row, type Sql, type SqlValue, textIn } from "../../indexer/database.ts";

@@ -5,7 +5,7 @@ import {
   RECALL_STEPS_MAX,
   type RecalledUnit,
   type RecallProgress,
-} from "@touchmark/client";
+} from "@touchmark/api";
 import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { holdersOf, remedies, type StateView, type Unit, units } from "@touchmark/state";
 import { numberIn, type Sql, textIn } from "../../indexer/database.ts";
@@ -95,8 +95,6 @@ export async function findProgress(
     pendingLinks: links.length,
   };
 }
-
-export const LOCATION_CURSOR = /^\d{1,15}-\d{1,9}$/;
 
 /** A market that is not a list of country codes and `EU` cannot be checked, so nothing is outside it. */
 function isOutside(market: string, country: string): boolean {

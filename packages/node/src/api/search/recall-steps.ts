@@ -1,5 +1,5 @@
 /** Finds the operations that would extend a recall. The index suggests them, and the state filters them. */
-import { RECALL_STEPS_MAX, type RecallSteps } from "@touchmark/client";
+import { RECALL_STEPS_MAX, type RecallSteps } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import {
   isCountStale,

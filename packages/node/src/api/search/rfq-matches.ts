@@ -1,5 +1,5 @@
 /** Matches makers to an RFQ with the checks that the ledger applies to a bid. */
-import type { MakerMatch, Page } from "@touchmark/client";
+import type { MakerMatch, Page } from "@touchmark/api";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   BPS,

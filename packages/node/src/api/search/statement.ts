@@ -7,7 +7,7 @@ import {
   HOLDS_LISTED_MAX,
   type Movement,
   type MovementsPage,
-} from "@touchmark/client";
+} from "@touchmark/api";
 import { Amount, equalBytes, Height, type Id, must } from "@touchmark/core";
 import type { Receipt, StateView } from "@touchmark/state";
 import { heightsInSet, lastHeightOfSet } from "../../indexer/block-sets.ts";
@@ -17,8 +17,6 @@ import type { IndexedChain } from "../../indexer/index-writer.ts";
 import { movementsOf } from "../../indexer/movements.ts";
 import { timeOfReceipt } from "../../indexer/statement-rows.ts";
 
-/** A height, and the number of its movements that earlier pages have returned. */
-export const MOVEMENT_CURSOR = /^\d{1,15}\.\d{1,9}$/;
 /** A page ends with the block that reaches this, so that a request cannot occupy the API thread for long. */
 const RECEIPTS_READ_MAX = 2_000;
 const DAY_MS = 86_400_000;

@@ -1,0 +1,99 @@
+/** N-70: an endpoint is declared once. The node's route, the client's call and OpenAPI derive from it. */
+import { assert, type Schema } from "@touchmark/core";
+import type { Keyspace } from "@touchmark/state";
+import type { BodyFormats } from "./body.ts";
+import type { InputsOf, Parameters } from "./parameters.ts";
+import type { ApiCode } from "./problems.ts";
+
+export const JSON_TYPE = "application/json";
+export const BYTES_TYPE = "application/octet-stream";
+export const STREAM_TYPE = "text/event-stream";
+
+export interface ResponseSpec {
+  readonly description: string;
+  readonly type: typeof JSON_TYPE | typeof BYTES_TYPE | typeof STREAM_TYPE;
+  /** Absent for bytes, and for JSON of any shape. */
+  readonly schema?: Schema<unknown>;
+}
+
+export interface JsonResponse<T> extends ResponseSpec {
+  readonly type: typeof JSON_TYPE;
+  readonly schema: Schema<T>;
+}
+
+export function jsonResponse<T>(description: string, schema: Schema<T>): JsonResponse<T> {
+  return { description, type: JSON_TYPE, schema };
+}
+
+/** N-173: who may call an endpoint in members mode. In public mode, every endpoint is open. */
+export type RouteVisibility =
+  /** No sign-in is needed. */
+  | "public"
+  /** No sign-in is needed, and the node leaves out what the caller may not read. */
+  | "filtered"
+  | "members"
+  /** Sign-in is needed, and the node returns only what the caller may read. */
+  | "parties"
+  | "operator";
+
+/** The visibility of an endpoint that serves the entries of one keyspace. */
+export function visibilityOf({ visibility }: Keyspace<unknown, unknown>): RouteVisibility {
+  return typeof visibility === "string" ? visibility : "parties";
+}
+
+export interface Endpoint<P = Parameters, Q = Parameters, B = unknown, R = ResponseSpec> {
+  readonly method: "GET" | "POST";
+  /** An OpenAPI path template, with each of `parameters` in braces. */
+  readonly path: string;
+  readonly visibility: RouteVisibility;
+  readonly description: string;
+  readonly parameters?: P;
+  readonly query?: Q;
+  readonly body?: BodyFormats<B>;
+  /** The response with status 200. */
+  readonly response: R;
+  readonly otherResponses?: Readonly<Record<number, ResponseSpec>>;
+  /** The error codes besides those that every endpoint can return. */
+  readonly problems?: readonly ApiCode[];
+  /** N-100: a request counts against the lower rate limit of searches. This is implied for lists. */
+  readonly isExpensive?: boolean;
+  /**
+   * By default, a client sends its current token. Submissions use `ifRequired`, so that invalid credentials
+   * cannot block a transaction on a main chain.
+   */
+  readonly sendsToken?: "never" | "ifRequired";
+}
+
+type Declare = <
+  R extends ResponseSpec,
+  P extends Parameters = Record<never, never>,
+  Q extends Parameters = Record<never, never>,
+  B = undefined,
+>(
+  path: string,
+  definition: Omit<Endpoint<P, Q, B, R>, "method" | "path">,
+) => Endpoint<P, Q, B, R>;
+
+export const get: Declare = (path, definition) => ({ method: "GET", path, ...definition });
+export const post: Declare = (path, definition) => ({ method: "POST", path, ...definition });
+
+/** The path parameters, the query parameters and the `body` of a call, in one object. */
+export type CallInput<P extends Parameters, Q extends Parameters, B> = InputsOf<P> &
+  InputsOf<Q> &
+  (undefined extends B ? unknown : { readonly body: B });
+
+/** The path and query string of a call. */
+export function urlOf({ path, parameters = {}, query = {} }: Endpoint, input: object): string {
+  let filled = path;
+  const pairs: string[] = [];
+  for (const [name, value] of Object.entries(input)) {
+    if (value === undefined) continue;
+    const parameter = parameters[name] ?? query[name];
+    assert(parameter !== undefined, `${path} has no parameter ${name}`);
+    const text = parameter.write(value);
+    if (text === undefined) continue;
+    if (name in parameters) filled = filled.replace(`{${name}}`, encodeURIComponent(text));
+    else pairs.push(`${name}=${encodeURIComponent(text)}`);
+  }
+  return pairs.length === 0 ? filled : `${filled}?${pairs.join("&")}`;
+}

@@ -1,0 +1,118 @@
+/** What waits for a participant. The inbox has no proof, so every command checks its own records. */
+
+import { boolean, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
+import { choice, orders } from "@touchmark/state";
+import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
+import { INDEX_PROBLEMS, idText } from "../declaration/pages.ts";
+import { idParameter } from "../declaration/parameters.ts";
+
+export const INBOX_ITEMS_MAX = 500;
+
+const INBOX_ACTIONS = [
+  "order.accept",
+  "order.make",
+  "order.sourceParts",
+  "order.assemble",
+  "order.leave",
+  "order.inspect",
+  "order.attachSeals",
+  "order.activateSeals",
+  "order.unblock",
+  "order.ship",
+  "order.deliver",
+  "order.receive",
+  "order.confirm",
+  "order.approveProposal",
+  "order.giveEvidence",
+  "order.rule",
+  "order.approveRuling",
+  "rfq.bid",
+  "rfq.reveal",
+  "rfq.choose",
+  "reward.decide",
+  "invoice.pay",
+  "receivable.accept",
+  "receivable.claim",
+  "advance.fund",
+  "advance.consent",
+  "hold.post",
+  "hold.honour",
+  "job.start",
+  "job.finish",
+  "unit.accept",
+  "unit.replace",
+  "unit.recalled",
+  "unit.partRecalled",
+  "recall.extend",
+  "unit.service",
+  "unit.lifeLimit",
+  "unit.inspectDamage",
+  "unit.certifyUsage",
+  "seal.rule",
+  "core.return",
+  "core.review",
+  "core.rule",
+  "warranty.answer",
+  "warranty.review",
+  "warranty.rule",
+  "contract.accept",
+  "contract.fund",
+  "contract.report",
+  "contract.restore",
+  "contract.terminate",
+  "contract.return",
+  "contract.close",
+  "contract.rule",
+  "lot.accept",
+  "machine.accept",
+  "programme.audit",
+  "programme.certify",
+  "design.accept",
+  "contest.answer",
+  "contest.resolve",
+  "file.check",
+  "file.rule",
+  "file.rekey",
+  "channel.anchor",
+  "channel.refund",
+  "channel.close",
+  "channel.settle",
+  "channel.rule",
+  "delegation.accept",
+  "participant.verify",
+  "participant.object",
+  "proposal.vote",
+  "proposal.memberVote",
+  "contest.appeal",
+  "arbiter.reject",
+  "file.answer",
+] as const;
+export type InboxAction = (typeof INBOX_ACTIONS)[number];
+
+const inboxItem = tuple({
+  action: choice(INBOX_ACTIONS),
+  /** The id of the record to act on. */
+  record: idText(),
+  /** The record's name, serial number or design title. */
+  name: optional(text(1, 256)),
+  deadline: optional(Nanos.schema),
+  /** What happens at the deadline or, without one, until the participant acts. */
+  otherwise: text(1, 256),
+});
+export type InboxItem = ValueOf<typeof inboxItem>;
+
+export const inboxResponse = tuple({
+  items: list(inboxItem, 0, INBOX_ITEMS_MAX),
+  /** False if a limit left out items or older records. */
+  isComplete: boolean,
+});
+export type Inbox = ValueOf<typeof inboxResponse>;
+
+export const getInbox = get("/v1/inbox", {
+  visibility: visibilityOf(orders),
+  description:
+    "Lists what waits for a participant, by deadline. In members mode, a participant can read only its own inbox.",
+  query: { participant: idParameter("acct") },
+  response: jsonResponse("The participant's tasks.", inboxResponse),
+  problems: INDEX_PROBLEMS,
+});

@@ -1,0 +1,117 @@
+/**
+ * The endpoints that a passport calls. This file must not import the registry of operations and events,
+ * which would triple the size of the passport page.
+ */
+
+import { finalityCertificate, setChange } from "@touchmark/consensus";
+import {
+  binary,
+  digestSchema,
+  Epoch,
+  Height,
+  idSchema,
+  list,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { stateProof, THREAD_LINK_FIELDS, threadEventSchema } from "@touchmark/state";
+import { BYTES_TYPE, get, jsonResponse } from "../declaration/endpoint.ts";
+import { afterText, CURSOR_PATTERN, nextCursor, PAGE_MAX, pageLimit } from "../declaration/pages.ts";
+import { hexParameter, idParameter, integerParameter } from "../declaration/parameters.ts";
+
+export const SET_CHANGES_PAGE = 64;
+export const PROOF_KEY_MIN = 3;
+export const PROOF_KEY_MAX = 1_024;
+const PROOF_VALUE_MAX = 1_024 * 1_024;
+
+/** A Merkle proof of one state entry, with the finality certificate that signs the state root. */
+export const proofResponse = tuple({
+  height: Height.schema,
+  stateRoot: digestSchema,
+  key: binary(PROOF_KEY_MIN, PROOF_KEY_MAX),
+  /** Absent in a proof of non-existence. */
+  value: optional(binary(0, PROOF_VALUE_MAX)),
+  proof: stateProof,
+  finality: finalityCertificate,
+});
+export type ProofResponse = ValueOf<typeof proofResponse>;
+
+export const getProof = get("/v1/proofs/{key}", {
+  visibility: "public",
+  description:
+    "Returns a Merkle proof that a key has a value or is absent, with the certificate that signs the state root. The key is the two-byte keyspace number followed by the encoded key. In members mode, only callers that may read the entry get a proof.",
+  parameters: {
+    key: hexParameter("A store key in hex.", PROOF_KEY_MIN, PROOF_KEY_MAX),
+  },
+  response: jsonResponse("The proof.", proofResponse),
+  problems: ["SIGN_IN_REQUIRED", "ACCESS_DENIED", "PROOF_PENDING", "NODE_UNRESPONSIVE"],
+  isExpensive: true,
+});
+
+/** N-86: The certificates that lead a light client from one validator set to the next. */
+export const setChangesResponse = tuple({ items: list(setChange, 0, SET_CHANGES_PAGE) });
+export type SetChangesResponse = ValueOf<typeof setChangesResponse>;
+
+export const listSetChanges = get("/v1/validators/changes", {
+  visibility: "public",
+  description:
+    "Lists validator set changes from an epoch on, each with its certificate. A client that trusts the set of that epoch can follow them to the current set. To continue, request the epoch after the last item. An empty list means that there are no more changes.",
+  query: {
+    from: integerParameter("The first epoch to return.", { max: Epoch.max, defaultValue: 0 }),
+  },
+  response: jsonResponse("The changes in ascending order.", setChangesResponse),
+  problems: ["SET_CHANGES_PRUNED"],
+});
+
+const threadEntryFields = {
+  ...THREAD_LINK_FIELDS,
+  /** Absent if the caller may not see the event's fields. */
+  disclosed: optional(tuple({ salt: digestSchema, event: threadEventSchema })),
+} as const;
+
+/** N-160: the verifiable data of one event in a digital thread. */
+export const threadEntry = tuple(threadEntryFields);
+export type ThreadEntry = ValueOf<typeof threadEntry>;
+
+const threadItem = tuple({ cursor: text(3, 40), ...threadEntryFields });
+export type ThreadItem = ValueOf<typeof threadItem>;
+
+/** One page of a unit's digital thread. */
+export const threadResponse = tuple({
+  unit: idSchema("unit"),
+  items: list(threadItem, 0, PAGE_MAX),
+  next: nextCursor,
+});
+export type ThreadResponse = ValueOf<typeof threadResponse>;
+
+export const getThread = get("/v1/units/{id}/thread", {
+  visibility: "filtered",
+  description:
+    "Returns the digital thread of a unit: all of its events, in order. The `head` field of the unit is the running hash of these events, so a client can verify that none is missing or altered (U-1). An event that the caller may not see has no `disclosed` field.",
+  parameters: { id: idParameter("unit") },
+  query: {
+    after: afterText(CURSOR_PATTERN),
+    limit: pageLimit,
+  },
+  response: jsonResponse("A page of events.", threadResponse),
+  problems: ["RECORD_NOT_FOUND"],
+});
+
+export const getFileContent = get("/v1/files/{id}/content", {
+  visibility: "filtered",
+  description:
+    "Returns the stored bytes of a file, which are ciphertext if it is encrypted. The Range header can select one range. Compare the SHA-256 with the file's record. In members mode, only the unencrypted files of versions and kits need no sign-in.",
+  parameters: { id: idParameter("file") },
+  response: { description: "The whole file.", type: BYTES_TYPE },
+  otherResponses: { 206: { description: "The requested range.", type: BYTES_TYPE } },
+  problems: [
+    "RECORD_NOT_FOUND",
+    "SIGN_IN_REQUIRED",
+    "FILE_BLOCKED",
+    "FILE_UNAVAILABLE",
+    "RANGE_INVALID",
+    "NODE_BUSY",
+  ],
+});

@@ -1,0 +1,35 @@
+/** The endpoints that describe the API. */
+
+import { list, text, toJson, tuple } from "@touchmark/core";
+import { get, JSON_TYPE, jsonResponse, urlOf } from "../declaration/endpoint.ts";
+import { requiredText } from "../declaration/parameters.ts";
+import { mayExecuteAfter, PROBLEMS, type Problem, problemDocument } from "../declaration/problems.ts";
+
+export const getOpenApi = get("/v1/openapi.json", {
+  visibility: "public",
+  description: "Returns this OpenAPI document.",
+  response: { description: "An OpenAPI 3.1 document.", type: JSON_TYPE },
+});
+
+const problemEntry = tuple({ code: text(1, 64), title: text(1, 256), advice: text(0, 256) });
+
+export const listProblems = get("/v1/problems", {
+  visibility: "public",
+  description: "Lists every error code with its title and advice.",
+  response: jsonResponse("All error codes.", list(problemEntry, 1, 1_000)),
+});
+
+export const getProblem = get("/v1/problems/{code}", {
+  visibility: "public",
+  description: "Describes one error code. The `type` of a problem document links here.",
+  parameters: { code: requiredText("An error code in upper case.", /^[A-Z][A-Z0-9_]{0,63}$/) },
+  response: jsonResponse("The error code.", problemEntry),
+  problems: ["PROBLEM_NOT_FOUND"],
+});
+
+export function problemText({ code, status, detail }: Problem, isSubmission = false): string {
+  const { title = code, advice = "" } = PROBLEMS.get(code) ?? {};
+  const mayExecute = isSubmission ? mayExecuteAfter(code) : undefined;
+  const document = { type: urlOf(getProblem, { code }), title, status, detail, code, advice, mayExecute };
+  return JSON.stringify(toJson(problemDocument, document));
+}

@@ -1,0 +1,182 @@
+/** The state of a node and its peers. */
+
+import { VALIDATORS_MAX } from "@touchmark/consensus";
+import {
+  binary,
+  boolean,
+  Duration,
+  digestSchema,
+  Epoch,
+  Height,
+  integer,
+  list,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { ACTIVATIONS_MAX, choice, countSchema, VERSION_MAX, validators } from "@touchmark/state";
+import { get, jsonResponse } from "../declaration/endpoint.ts";
+import { choiceParameter } from "../declaration/parameters.ts";
+
+const MEMBERS_MAX = 64;
+const PEERS_MAX = 1_024;
+const BANS_MAX = 4_096;
+const ACTIVITY_INTERVALS_MAX = 100;
+
+const publicKey = binary(32);
+
+export const statusResponse = tuple({
+  chainId: text(1, 64),
+  genesis: digestSchema,
+  version: text(1, 64),
+  key: publicKey,
+  isValidator: boolean,
+  epoch: Epoch.schema,
+  /** The latest height that has a finality certificate. */
+  finalHeight: Height.schema,
+  /** The horizon of the block at `finalHeight`: the time up to which transactions are ordered. */
+  horizon: optional(Nanos.schema),
+  /** N-49: The node lacks the blocks up to this consensus time. Absent if it has every block. */
+  prunedUntil: optional(Nanos.schema),
+  /** N-115: Lowest height available to historical queries. Absent if the node keeps only the latest state. */
+  earliestStateHeight: optional(Height.schema),
+  executedHeight: Height.schema,
+  validators: integer(0, VALIDATORS_MAX),
+  peers: countSchema,
+  /** L-39: Present and true on a test chain, whose waiting periods may be as short as one second. */
+  fastPeriods: optional(boolean),
+  /** The reason the node halted, if it has. */
+  halted: optional(text(0, 1_024)),
+  /** S-7: why the node's clock cannot be used, and what to do. */
+  clockFault: optional(text(0, 2_048)),
+});
+export type StatusResponse = ValueOf<typeof statusResponse>;
+
+export const getStatus = get("/v1/status", {
+  visibility: "public",
+  description: "Returns the chain id, the current heights and the state of this node.",
+  response: jsonResponse("The node status.", statusResponse),
+  problems: ["NODE_UNRESPONSIVE"],
+});
+
+const ledgerVersion = integer(1, VERSION_MAX);
+/** `supported` is absent if the node has no answer from that validator. */
+const validatorVersion = tuple({ key: publicKey, supported: optional(ledgerVersion) });
+export type ValidatorVersion = ValueOf<typeof validatorVersion>;
+
+/** N-373. */
+export const versionsResponse = tuple({
+  /** The ledger version of the latest executed block. */
+  active: ledgerVersion,
+  scheduled: list(tuple({ version: ledgerVersion, from: Height.schema }), 0, ACTIVATIONS_MAX),
+  /** The newest version that this node can execute. */
+  supported: ledgerVersion,
+  validators: list(validatorVersion, 0, VALIDATORS_MAX),
+});
+export type LedgerVersions = ValueOf<typeof versionsResponse>;
+
+/** N-373: separate from the status, which must not wait for other nodes. */
+export const getLedgerVersions = get("/v1/ledger-versions", {
+  visibility: "public",
+  description:
+    "Returns the active and scheduled ledger versions, and the newest version that this node and each validator support.",
+  response: jsonResponse("The ledger versions.", versionsResponse),
+  problems: ["NODE_UNRESPONSIVE"],
+});
+
+const ACTIVITY_PERIODS = ["5m", "1h", "24h"] as const;
+export type ActivityPeriod = (typeof ACTIVITY_PERIODS)[number];
+
+const activityInterval = tuple({
+  start: Nanos.schema,
+  blocks: countSchema,
+  transactions: countSchema,
+  /** From the consensus timestamp until the node saw the block final. Absent without transactions. */
+  latency: optional(tuple({ mean: Duration.schema, max: Duration.schema })),
+});
+export type ActivityInterval = ValueOf<typeof activityInterval>;
+
+const activityResponse = tuple({
+  /** The length of each interval. */
+  step: Duration.schema,
+  /** Oldest first. The last interval is still in progress, and none is from before the node started. */
+  items: list(activityInterval, 0, ACTIVITY_INTERVALS_MAX),
+});
+export type ActivityResponse = ValueOf<typeof activityResponse>;
+
+export const getActivity = get("/v1/activity", {
+  visibility: "public",
+  description:
+    "Returns the recent numbers of final blocks and transactions per interval, and the latency from consensus timestamp to finality on this node. The figures start when the node starts.",
+  query: { period: choiceParameter("How far back to go.", ACTIVITY_PERIODS, "1h") },
+  response: jsonResponse("The intervals, oldest first.", activityResponse),
+});
+
+export const validatorsResponse = tuple({
+  epoch: Epoch.schema,
+  /** The current set, plus validators that are joining or leaving it. */
+  items: list(tuple({ key: publicKey, isInSet: boolean, record: validators.value }), 0, MEMBERS_MAX),
+});
+export type ValidatorsResponse = ValueOf<typeof validatorsResponse>;
+
+export const listValidators = get("/v1/validators", {
+  visibility: "public",
+  description: "Lists the validators of the current epoch, and those that are joining or leaving.",
+  response: jsonResponse("The validators.", validatorsResponse),
+});
+
+const peer = tuple({
+  key: publicKey,
+  address: text(0, 512),
+  direction: choice(["inbound", "outbound"]),
+  since: Nanos.schema,
+  bytesIn: countSchema,
+  bytesOut: countSchema,
+  framesIn: countSchema,
+  framesOut: countSchema,
+  queuedBytes: countSchema,
+  framesDropped: countSchema,
+  /** Penalty points for misbehaviour. */
+  score: integer(0, 100),
+});
+export const peersResponse = tuple({
+  items: list(peer, 0, PEERS_MAX),
+  /** N-56: `target` is a peer key or an IP address. */
+  bans: list(tuple({ target: text(1, 64), reason: text(1, 32), until: Nanos.schema }), 0, BANS_MAX),
+});
+
+export const listPeers = get("/v1/peers", {
+  visibility: "operator",
+  description: "Lists connected peers with their penalty score (0 to 100), and active bans.",
+  response: jsonResponse("The peers and bans.", peersResponse),
+  problems: ["NODE_UNRESPONSIVE"],
+});
+
+/** N-23: Offsets are in nanoseconds, and negative when a validator's clock is behind this node's. */
+const clockOffset = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+const validatorClock = tuple({
+  key: publicKey,
+  offset: clockOffset,
+  measuredAt: Nanos.schema,
+  /** The round trip of the ping that measured the offset. */
+  roundTrip: Duration.schema,
+  /** How far the validator's final height was below this node's when its latest ping arrived. */
+  blocksBehind: optional(countSchema),
+});
+export const clocksResponse = tuple({
+  uncertainty: optional(Duration.schema),
+  /** This node's time. It gives the age of each measurement. */
+  time: Nanos.schema,
+  items: list(validatorClock, 0, VALIDATORS_MAX),
+});
+export type ClocksResponse = ValueOf<typeof clocksResponse>;
+
+export const listClocks = get("/v1/clocks", {
+  visibility: "operator",
+  description:
+    "Returns how many nanoseconds each validator's clock is ahead of this node's, measured from signed ping responses, with the round trip and the number of blocks that the validator is behind. Includes the uncertainty of the local clock if chrony reports it.",
+  response: jsonResponse("The clock offsets.", clocksResponse),
+  problems: ["NODE_UNRESPONSIVE"],
+});

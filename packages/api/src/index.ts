@@ -1,0 +1,42 @@
+/** The endpoints of a node's HTTP API, with their schemas and error codes. */
+export { type BodyFormats, jsonBytesMax } from "./declaration/body.ts";
+export {
+  BYTES_TYPE,
+  type CallInput,
+  type Endpoint,
+  JSON_TYPE,
+  type JsonResponse,
+  type RouteVisibility,
+  STREAM_TYPE,
+  urlOf,
+} from "./declaration/endpoint.ts";
+export {
+  CURSOR_PATTERN,
+  NAME_CHARACTERS_MAX,
+  PAGE_MAX,
+  PAGE_QUERY,
+  type Page,
+  pageOf,
+  recordOf,
+  SEARCH_PAGE_MAX,
+} from "./declaration/pages.ts";
+export { choiceParameter, type Parameter, type Parameters, type ValuesOf } from "./declaration/parameters.ts";
+export * from "./declaration/problems.ts";
+export * from "./endpoints/blocks.ts";
+export * from "./endpoints/designs.ts";
+export * from "./endpoints/files.ts";
+export * from "./endpoints/governance.ts";
+export * from "./endpoints/identity.ts";
+export * from "./endpoints/inbox.ts";
+export * from "./endpoints/light.ts";
+export * from "./endpoints/meta.ts";
+export * from "./endpoints/node.ts";
+export * from "./endpoints/payments.ts";
+export * from "./endpoints/production.ts";
+export * from "./endpoints/proofs.ts";
+export * from "./endpoints/recalls.ts";
+export * from "./endpoints/records.ts";
+export * from "./endpoints/service.ts";
+export * from "./endpoints/trade.ts";
+export * from "./endpoints/transactions.ts";
+export { openApi } from "./openapi.ts";

@@ -1,0 +1,204 @@
+import { finalityCertificate } from "@touchmark/consensus";
+import { assert, type Schema, type Shape } from "@touchmark/core";
+import {
+  balances,
+  ENTITIES,
+  type Entity,
+  isCustomNumber,
+  isListed,
+  ledgerHeader,
+  registry,
+  reputations,
+  stateProof,
+} from "@touchmark/state";
+import type { BodyFormats } from "./declaration/body.ts";
+import { BYTES_TYPE, type Endpoint, JSON_TYPE, type ResponseSpec } from "./declaration/endpoint.ts";
+import { inlineSchemaOf, type JsonSchema, jsonSchemaOf, type ShapeNames } from "./declaration/json-schema.ts";
+import type { Parameters } from "./declaration/parameters.ts";
+import { PROBLEMS, problemDocument } from "./declaration/problems.ts";
+import { feedEvent } from "./endpoints/blocks.ts";
+import { createToken } from "./endpoints/identity.ts";
+import { proofResponse } from "./endpoints/light.ts";
+import { signedEnvelope, submitResponse, submitTransaction } from "./endpoints/transactions.ts";
+
+/** An endpoint as a node serves it. */
+interface Route extends Endpoint {
+  readonly hasCsv: boolean;
+}
+
+function responsesOf({ response, otherResponses }: Endpoint): readonly [string, ResponseSpec][] {
+  return Object.entries({ 200: response, ...otherResponses });
+}
+
+/** Converts words with any separators to PascalCase. */
+function pascalCase(text: string): string {
+  return text.replaceAll(/(?:^|[^A-Za-z0-9]+)([A-Za-z0-9]?)/g, (_, first: string) => first.toUpperCase());
+}
+
+/** N-144: For example, `GET /v1/blocks/{height}` is `getBlocksByHeight`. */
+function operationIdOf({ method, path }: Route): string {
+  return method.toLowerCase() + pascalCase(path.replace("/v1/", "").replaceAll("{", "by-"));
+}
+
+function componentNameOf({ number, noun }: Entity): string {
+  return pascalCase(isCustomNumber(number) ? `custom ${noun}` : noun);
+}
+
+/** Schemas that appear in several requests or responses. */
+const sharedSchemas = (): Readonly<Record<string, Schema<unknown>>> => ({
+  Problem: problemDocument,
+  Operation: registry.operationSchema,
+  Event: registry.eventSchema,
+  FeedEvent: feedEvent,
+  Transaction: signedEnvelope,
+  Submission: submitResponse,
+  FinalityCertificate: finalityCertificate,
+  StateProof: stateProof,
+  EntryProof: proofResponse,
+  LedgerHeader: ledgerHeader,
+  Balance: balances.value,
+  Reputation: reputations.value,
+  ...Object.fromEntries(ENTITIES.filter(isListed).map((it) => [componentNameOf(it), it.value])),
+});
+
+/** N-144: Names the shared schemas, and every other body after the first operation that uses it. */
+function componentNames(routes: readonly Route[]): ShapeNames {
+  const names = new Map<Shape, string>();
+  const add = (name: string, schema: Schema<unknown> | undefined): void => {
+    if (schema === undefined || names.has(schema.shape)) return;
+    assert(![...names.values()].includes(name), `two schemas are named ${name}`);
+    names.set(schema.shape, name);
+  };
+  for (const [name, schema] of Object.entries(sharedSchemas())) add(name, schema);
+  for (const route of routes) {
+    const operation = pascalCase(operationIdOf(route));
+    add(`${operation}Request`, route.body?.json.schema);
+    for (const [status, { schema }] of responsesOf(route))
+      add(`${operation}${status === "200" ? "" : status}Response`, schema);
+  }
+  return names;
+}
+
+/** Problems that any route can return. */
+const COMMON_PROBLEMS = [
+  "REQUEST_MALFORMED",
+  "HOST_NOT_ALLOWED",
+  "TOKEN_INVALID",
+  "API_KEY_INVALID",
+  "PARAMETER_UNKNOWN",
+  "PARAMETER_REPEATED",
+  "PARAMETER_INVALID",
+  "TOO_MANY_REQUESTS",
+  "RATE_LIMITED",
+  "DATA_DAMAGED",
+  "INTERNAL",
+];
+const ACCESS_PROBLEMS = ["SIGN_IN_REQUIRED", "ACCESS_DENIED"];
+const NO_BODY_PROBLEMS = ["BODY_UNEXPECTED"];
+const BODY_PROBLEMS = [
+  "UNSUPPORTED_MEDIA_TYPE",
+  "BODY_MALFORMED",
+  "BODY_TOO_LARGE",
+  "REQUEST_TIMEOUT",
+  "NODE_BUSY",
+];
+
+function parametersOf(location: "path" | "query", parameters: Parameters = {}): readonly JsonSchema[] {
+  return Object.entries(parameters).map(([name, { description, schema, isRequired }]) => {
+    return { name, in: location, required: isRequired, description, schema };
+  });
+}
+
+function bodyOf({ description, json }: BodyFormats<unknown>, names: ShapeNames): JsonSchema {
+  return {
+    description,
+    required: true,
+    content: {
+      [BYTES_TYPE]: {},
+      [JSON_TYPE]: { schema: jsonSchemaOf(json.schema.shape, names) },
+    },
+  };
+}
+
+function responseOf(
+  { description, type, schema }: ResponseSpec,
+  names: ShapeNames,
+  hasCsv: boolean,
+): JsonSchema {
+  if (type === BYTES_TYPE) return { description, content: { [type]: {} } };
+  const jsonSchema = schema === undefined ? { type: "object" } : jsonSchemaOf(schema.shape, names);
+  return { description, content: { [type]: { schema: jsonSchema }, ...(hasCsv && { "text/csv": {} }) } };
+}
+
+function problemResponses(
+  { problems = [], body, method, path, visibility }: Route,
+  names: ShapeNames,
+): Readonly<Record<string, JsonSchema>> {
+  const codes = [
+    ...new Set([
+      ...COMMON_PROBLEMS,
+      ...(visibility === "public" || visibility === "filtered" ? [] : ACCESS_PROBLEMS),
+      ...(body === undefined ? NO_BODY_PROBLEMS : BODY_PROBLEMS),
+      ...problems,
+    ]),
+  ];
+  const entries = codes.flatMap((code) => PROBLEMS.get(code) ?? []);
+  const isSingle = method === submitTransaction.method && path === submitTransaction.path;
+  const rejections = isSingle ? [...PROBLEMS.values()].filter(({ status }) => status === 422) : [];
+  const byStatus = Map.groupBy([...entries, ...rejections], ({ status }) => `${status}`);
+  return Object.fromEntries(
+    [...byStatus].map(([status, all]) => {
+      const description = all.map(({ code, title }) => `${code}: ${title}`).join("; ");
+      const schema = jsonSchemaOf(problemDocument.shape, names);
+      return [status, { description, content: { "application/problem+json": { schema } } }] as const;
+    }),
+  );
+}
+
+function operationOf(route: Route, names: ShapeNames): JsonSchema {
+  const successes = responsesOf(route).map(
+    ([status, it]) => [status, responseOf(it, names, route.hasCsv)] as const,
+  );
+  const operation = {
+    operationId: operationIdOf(route),
+    description: route.description,
+    parameters: [...parametersOf("path", route.parameters), ...parametersOf("query", route.query)],
+    responses: { ...Object.fromEntries(successes), ...problemResponses(route, names) },
+  };
+  return route.body === undefined ? operation : { ...operation, requestBody: bodyOf(route.body, names) };
+}
+
+/** N-74: Generates the OpenAPI document from the route table. */
+export function openApi(routes: readonly Route[]): JsonSchema {
+  const names = componentNames(routes);
+  const byPath = Map.groupBy(routes, ({ path }) => path);
+  const paths = [...byPath].map(([path, all]) => {
+    return [
+      path,
+      Object.fromEntries(all.map((it) => [it.method.toLowerCase(), operationOf(it, names)])),
+    ] as const;
+  });
+  const schemas = [...names].map(([shape, name]) => [name, inlineSchemaOf(shape, names)] as const);
+  return {
+    openapi: "3.1.0",
+    info: {
+      title: "Touchmark node",
+      version: "1",
+      description:
+        "Integers are JSON numbers, times are decimal strings of Unix nanoseconds, durations are strings such as 30d or 1h30m, bytes are hex strings, and ids are bech32m strings. Absent values are omitted.",
+    },
+    paths: Object.fromEntries(paths),
+    // The empty alternative makes credentials optional: a node in public mode needs none.
+    security: [{}, { bearer: [] }],
+    components: {
+      schemas: Object.fromEntries(schemas),
+      securitySchemes: {
+        bearer: {
+          type: "http",
+          scheme: "bearer",
+          description: `A token from POST ${createToken.path}, or an API key from the node's operator.`,
+        },
+      },
+    },
+  };
+}

@@ -1,0 +1,60 @@
+import {
+  type Endpoint,
+  getInbox,
+  type JsonResponse,
+  type PAGE_QUERY,
+  Problem,
+  recordEndpoints,
+  searchNames,
+} from "@touchmark/api";
+import { assert, must } from "@touchmark/core";
+import { ENTITIES, isLinked, type Keyspace, type LinkedEntity } from "@touchmark/state";
+import { indexedEntities } from "../../indexer/ids.ts";
+import { entityPage, lotUnitsPage } from "../entity-lists.ts";
+import { collectInbox } from "../inbox/collect.ts";
+import { type Route, route } from "../router.ts";
+import { currentIndex } from "../search/index-access.ts";
+import { findNames } from "../search/names.ts";
+import { type EntryPage, entryPage, recordAt } from "../state-queries.ts";
+
+/** Lists a keyspace whose entries every permitted caller may read. */
+export function listRoute<K, V>(
+  endpoint: Endpoint<Record<never, never>, typeof PAGE_QUERY, undefined, JsonResponse<EntryPage<K, V>>>,
+  space: Keyspace<K, V>,
+): Route {
+  assert(endpoint.visibility !== "parties", `${endpoint.path} does not filter its entries`);
+  return route(endpoint, ({ chain }, { query }) => entryPage(chain, space, query));
+}
+
+/** N-48: the list route and the single-record route of one entity kind. */
+function routesOf(entity: LinkedEntity): readonly Route[] {
+  const endpoints = recordEndpoints(entity);
+  return [
+    route(endpoints.listRecords, async (service, { query, viewer }) => {
+      if (entity.idKind === "unit" && query.of?.startsWith("lot1") === true)
+        return await lotUnitsPage(await currentIndex(service), service.chain, viewer, query);
+      return await entityPage(service.chain, viewer, entity, query);
+    }),
+    route(endpoints.getRecord, async ({ chain }, { path: { id }, query, viewer }) => {
+      const record = await recordAt(chain, entity, id, query);
+      // N-174: a hidden record gets the same response as a missing one.
+      if (record === undefined || !viewer.canSeeEntry(entity, id, record))
+        throw new Problem("RECORD_NOT_FOUND");
+      return { id, record };
+    }),
+  ];
+}
+
+export const RECORD_ROUTES: readonly Route[] = [
+  ...ENTITIES.filter(isLinked).flatMap(routesOf),
+  route(searchNames, async (service, { query: { kind, q, party }, viewer }) => {
+    const entity = must(indexedEntities().get(kind), "an indexed kind");
+    // Preferring another participant's records would show which records name it.
+    const query = { entity, text: q, party: viewer.seesEverything ? party : undefined };
+    return await findNames(await currentIndex(service), service.chain.view, viewer, query);
+  }),
+  route(getInbox, async (service, { query: { participant }, viewer }) => {
+    viewer.requireSelf(participant);
+    return await collectInbox(await currentIndex(service), service.present, participant);
+  }),
+];
