@@ -11,6 +11,9 @@ importers:
       '@biomejs/biome':
         specifier: 2.6.8
         version: 2.6.8
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:packages/api
       '@touchmark/consensus':
         specifier: workspace:*
         version: link:packages/consensus
@@ -71,6 +74,9 @@ importers:
       '@noble/hashes':
         specifier: 2.4.0
         version: 2.4.0
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../packages/api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../packages/client
@@ -130,11 +136,29 @@ importers:
         specifier: 5.1.1
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/api:
+    dependencies:
+      '@touchmark/consensus':
+        specifier: workspace:*
+        version: link:../consensus
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+
   packages/cli:
     dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
       '@touchmark/gateway':
         specifier: workspace:*
         version: link:../gateway
@@ -144,6 +168,9 @@ importers:
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -162,6 +189,9 @@ importers:
       '@scure/base':
         specifier: 2.4.0
         version: 2.4.0
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/consensus':
         specifier: workspace:*
         version: link:../consensus
@@ -232,9 +262,15 @@ importers:
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -251,12 +287,21 @@ importers:
 
   packages/integrations:
     dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -306,6 +351,9 @@ importers:
       '@multiformats/multiaddr':
         specifier: 13.0.3
         version: 13.0.3
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
@@ -374,9 +422,18 @@ importers:
       '@noble/ciphers':
         specifier: 2.5.0
         version: 2.5.0
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -418,6 +475,9 @@ importers:
       '@scure/base':
         specifier: 2.4.0
         version: 2.4.0
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
@@ -442,12 +502,21 @@ importers:
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@11.3.0)
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -476,6 +545,9 @@ importers:
 
   test:
     dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../packages/api
       '@touchmark/cli':
         specifier: workspace:*
         version: link:../packages/cli

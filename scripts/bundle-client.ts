@@ -1,9 +1,32 @@
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { rolldown } from "rolldown";
 import { licencesOf } from "./licences.ts";
 
-const ENTRY = join(import.meta.dirname, "../packages/client/src/index.ts");
+const PACKAGES = join(import.meta.dirname, "../packages");
+const ENTRY = "\0touchmark";
+
+/** The entry points of a package that run in browsers, each with its name and its file as a string literal. */
+function entriesOf(name: string): readonly (readonly [name: string, file: string])[] {
+  const manifest = readFileSync(join(PACKAGES, name, "package.json"), "utf8");
+  const exports: Readonly<Record<string, string>> = JSON.parse(manifest).exports;
+  return Object.entries(exports)
+    .filter(([, file]) => file.startsWith("./src/"))
+    .map(([entry, file]) => [
+      entry === "." ? name : basename(entry),
+      JSON.stringify(join(PACKAGES, name, file)),
+    ]);
+}
+
+/** The client's names are at the top level. Every other entry point is a namespace, such as `core` or `trade`. */
+function entrySource(): string {
+  const mains = ["core", "state", "api"].flatMap((name) => entriesOf(name).filter(([it]) => it === name));
+  return [
+    ...entriesOf("client").map(([, file]) => `export * from ${file};`),
+    ...[...mains, ...entriesOf("tasks")].map(([name, file]) => `export * as ${name} from ${file};`),
+  ].join("\n");
+}
 
 export interface Bundle {
   readonly code: string;
@@ -12,11 +35,18 @@ export interface Bundle {
   readonly licences: string;
 }
 
-/** Bundles the client for browsers, as an ES module or as a script that sets the global `touchmark`. */
+/** Bundles the SDK for browsers, as an ES module or as a script that sets the global `touchmark`. */
 export async function bundleClient(format: "esm" | "iife"): Promise<Bundle> {
   const build = await rolldown({
     input: ENTRY,
     platform: "browser",
+    plugins: [
+      {
+        name: "entry",
+        resolveId: (id) => (id === ENTRY ? id : undefined),
+        load: (id) => (id === ENTRY ? entrySource() : undefined),
+      },
+    ],
     // Treat warnings as errors. An unresolved import, such as a Node module, is only a warning by default.
     onLog: (_, log) => {
       throw new Error(log.message);
@@ -25,6 +55,6 @@ export async function bundleClient(format: "esm" | "iife"): Promise<Bundle> {
   const { output } = await build.generate({ format, name: "touchmark", minify: true, codeSplitting: false });
   await build.close();
   const [{ code, moduleIds }] = output;
-  const licences = licencesOf(moduleIds);
+  const licences = licencesOf(moduleIds.filter((it) => it !== ENTRY));
   return { code, bytes: Buffer.byteLength(code), gzipBytes: gzipSync(code).length, licences };
 }

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { certificateVerifier } from "@touchmark/client";
+import { certificateVerifier } from "@touchmark/client/light";
 import {
   isValidatorKey,
   OrderEngine,

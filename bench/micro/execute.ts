@@ -1,4 +1,4 @@
-import { certificateVerifier } from "@touchmark/client";
+import { certificateVerifier } from "@touchmark/client/light";
 import {
   addNanos,
   assert,

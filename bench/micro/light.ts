@@ -1,12 +1,6 @@
 import { proofResponse, threadResponse } from "@touchmark/api";
-import {
-  Api,
-  type Fetch,
-  LightClient,
-  type LightCrypto,
-  readThread,
-  type TrustPoint,
-} from "@touchmark/client";
+import { Api, type Fetch } from "@touchmark/client";
+import { LightClient, type LightCrypto, readThread, type TrustPoint } from "@touchmark/client/light";
 import { finalDigest } from "@touchmark/consensus";
 import {
   assert,

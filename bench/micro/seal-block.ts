@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { certificateVerifier } from "@touchmark/client";
+import { certificateVerifier } from "@touchmark/client/light";
 import {
   addNanos,
   assert,

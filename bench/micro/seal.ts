@@ -1,6 +1,6 @@
 import { sign, verify } from "node:crypto";
 import { p256 } from "@noble/curves/nist.js";
-import { certificateVerifier } from "@touchmark/client";
+import { certificateVerifier } from "@touchmark/client/light";
 import { SECRET_KEY_BYTES } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { counterDigest, verifyChipResponse, ZERO_SECRET } from "@touchmark/state";

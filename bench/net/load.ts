@@ -1,13 +1,6 @@
 import type { BatchResponse } from "@touchmark/api";
-import {
-  Api,
-  ApiError,
-  op,
-  ProofBuilder,
-  type SignedTransaction,
-  Submitter,
-  TransactionBuilder,
-} from "@touchmark/client";
+import { Api, ApiError, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
+import { ProofBuilder } from "@touchmark/client/light";
 import {
   Amount,
   Duration,

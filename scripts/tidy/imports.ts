@@ -24,7 +24,8 @@ const ALL_ENTRIES = [
 
 /**
  * The packages that each package may import (see ARCHITECTURE.md). Consensus and state never import each
- * other. The CLI and the web app reach the node only through the client.
+ * other. The CLI and the web app reach the node only through the client. A package name permits all of its
+ * entry points except `native`.
  */
 export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<string, readonly string[]>([
   ["core", []],
@@ -35,13 +36,30 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["api", ["core", "consensus", "state"]],
   ["client", ["core", "consensus", "state", "api"]],
   ["client/native", ["core", "core/native", "state", "client"]],
-  ["node", ["core", "core/native", "consensus", "state", "api", "client", "client/native"]],
+  [
+    "node",
+    [
+      "core",
+      "core/native",
+      "consensus",
+      "state",
+      "api",
+      "client/files",
+      "client/keys",
+      "client/light",
+      "client/text",
+      "client/native",
+    ],
+  ],
   ["tasks", ["core", "consensus", "state", "api", "client"]],
-  ["standards", ["api", "client", "tasks"]],
-  ["integrations", ["api", "client", "client/native", "tasks", "standards"]],
-  ["gateway", ["api", "client", "client/native", "tasks", "standards"]],
-  ["cli", ["api", "client", "client/native", "tasks", "standards", "integrations", "gateway"]],
-  ["web", ["api", "client", "tasks", "standards"]],
+  ["standards", ["core", "state", "api", "client", "tasks"]],
+  ["integrations", ["core", "state", "api", "client", "client/native", "tasks", "standards"]],
+  ["gateway", ["core", "state", "api", "client", "client/native", "tasks", "standards"]],
+  [
+    "cli",
+    ["core", "state", "api", "client", "client/native", "tasks", "standards", "integrations", "gateway"],
+  ],
+  ["web", ["core", "state", "api", "client", "tasks", "standards"]],
   // An example stands for a package outside this repository.
   ["examples", ["core", "consensus", "state"]],
   ["bench", ALL_ENTRIES],
@@ -197,8 +215,13 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
   const target = entry === "./native" ? `${name}/native` : name;
   const targets = ALLOWED_IMPORTS.get(from.name) ?? [];
   const isAllowedInTests =
-    from.isTest && (target === "core/native" || target === "simulator" || target === from.name);
-  if (targets.includes(target) || isAllowedInTests) return undefined;
+    from.isTest &&
+    (target === "core/native" ||
+      (target === "client" && from.name === "node") ||
+      target === "simulator" ||
+      target === from.name);
+  const isEntryAllowed = targets.includes([name, ...rest].join("/"));
+  if (targets.includes(target) || isEntryAllowed || isAllowedInTests) return undefined;
   const allowed = targets.length === 0 ? "no other package" : targets.join(", ");
   return `${from.name} must not import ${target}: it may import ${allowed}`;
 }

@@ -40,7 +40,9 @@ function checkDependency(from: string, name: string, version: unknown): string |
   if (text !== "workspace:*") return `${name} is a workspace package: use workspace:*`;
   const target = name.slice(SCOPE.length);
   const targets = ALLOWED_IMPORTS.get(from) ?? [];
-  return targets.includes(target) ? undefined : `${from} must not depend on ${target}`;
+  return targets.some((it) => it.split("/")[0] === target)
+    ? undefined
+    : `${from} must not depend on ${target}`;
 }
 
 function checkManifest(path: string, manifest: Readonly<Record<string, unknown>>): readonly Problem[] {

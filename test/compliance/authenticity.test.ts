@@ -1,11 +1,6 @@
 /** The client's authenticity result, on records that the real ledger rules produced. */
-import {
-  ApiError,
-  type AuthenticitySubject,
-  ClientError,
-  type ProvenReader,
-  verifyAuthenticity,
-} from "@touchmark/client";
+import { ApiError, ClientError } from "@touchmark/client";
+import { type AuthenticitySubject, type ProvenReader, verifyAuthenticity } from "@touchmark/client/light";
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { type Keyspace, publicLots, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
 import { expect, test } from "vitest";

@@ -1,4 +1,5 @@
-import { certificateVerifier, type GenesisPlan, op } from "@touchmark/client";
+import { type GenesisPlan, op } from "@touchmark/client";
+import { certificateVerifier } from "@touchmark/client/light";
 import { finalityCertificate, isValidatorKey, VALIDATORS_MAX } from "@touchmark/consensus";
 import {
   addNanos,

@@ -1,4 +1,6 @@
-import { Api, encryptionKeyPairOf, GenesisDraft, newLedgerSecret } from "@touchmark/client";
+import { Api, GenesisDraft } from "@touchmark/client";
+import { encryptionKeyPairOf } from "@touchmark/client/files";
+import { newLedgerSecret } from "@touchmark/client/keys";
 import {
   bytesToHex,
   Duration,

@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { csvColumns, csvLines, eachPage } from "@touchmark/client";
+import { eachPage } from "@touchmark/client";
+import { csvColumns, csvLines } from "@touchmark/client/text";
 import { list, Nanos, optional, Prng, text, tuple, variant } from "@touchmark/core";
 import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,6 +1,8 @@
 import type { FeedEvent } from "@touchmark/api";
-import { Api, LightClient, opFromJson, readEvents, trustGenesis } from "@touchmark/client";
+import { Api, readEvents } from "@touchmark/client";
+import { LightClient, trustGenesis } from "@touchmark/client/light";
 import { loadModules, readModulePackage } from "@touchmark/client/native";
+import { opFromJson } from "@touchmark/client/text";
 import { bytesToHex, decode, encode, isRejection, toJson } from "@touchmark/core";
 import { genesisSchema, registry } from "@touchmark/state";
 import { readTransactionDetails } from "@touchmark/tasks/views";

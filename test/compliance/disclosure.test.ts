@@ -1,10 +1,10 @@
 /** What a disclosure reveals, and what a dishonest member, channel or node can make a reader believe. */
+import { op } from "@touchmark/client";
 import {
   type DisclosureExtra,
   disclosureProofToJson,
   type Evidence,
   evidenceToJson,
-  op,
   PassportProof,
   parseDisclosureProof,
   reportOf,
@@ -12,7 +12,7 @@ import {
   verifyAuthenticity,
   verifyDisclosureProof,
   withCurrentStatus,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import {
   Amount,
   bytesToHex,

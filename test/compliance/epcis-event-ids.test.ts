@@ -1,5 +1,5 @@
 /** The ids under which captured events come back from a query. */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { EPCIS_CONTEXT, epcisEventHash, type JsonObject } from "@touchmark/standards";
 import { expect, test } from "vitest";
 import { documentOf, observation, TestRepository } from "../../packages/integrations/test/epcis/support.ts";

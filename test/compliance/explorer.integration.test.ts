@@ -1,5 +1,6 @@
 import { listTransactions } from "@touchmark/api";
-import { Api, ApiError, ClientError, LightClient } from "@touchmark/client";
+import { Api, ApiError, ClientError } from "@touchmark/client";
+import { LightClient } from "@touchmark/client/light";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { WorkflowClient } from "@touchmark/tasks";
 import { lookUp, readBlockDetails, readRecordDetails, readTransactionDetails } from "@touchmark/tasks/views";

@@ -3,14 +3,12 @@ import {
   Api,
   type Fetch,
   isSafeToSignAgain,
-  LightClient,
-  proveExpiry,
-  proveOutcome,
   readTransaction,
   Submitter,
   submitOnce,
   TransactionBuilder,
 } from "@touchmark/client";
+import { LightClient, proveExpiry, proveOutcome } from "@touchmark/client/light";
 import { addNanos, bytesToHex, Duration, Height, isRejection, must, Nanos, SECOND } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { leafOfHead, mountainPath, signTransaction } from "@touchmark/state";

@@ -1,5 +1,5 @@
 /** UNTP credentials and AAS nameplates, from real ledger records with real Merkle proofs. */
-import { exportPassport, PassportProof } from "@touchmark/client";
+import { exportPassport, PassportProof } from "@touchmark/client/light";
 import { type Id, idToText, MILLISECOND, must, utf8ToBytes } from "@touchmark/core";
 import {
   didDocument,

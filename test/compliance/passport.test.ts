@@ -1,11 +1,11 @@
 /** A passport's contents, on records that the real ledger rules produced. */
+import { ClientError } from "@touchmark/client";
 import {
   type AuthenticitySubject,
-  ClientError,
   isPublicEvent,
   type PassportSource,
   readPassport,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { DAY, encode, type Id, MINUTE, must, toId } from "@touchmark/core";
 import {
   certificates,

@@ -1,7 +1,9 @@
 /** Recalls in the authenticity result, and what a malicious node can do about them. */
 
 import type { ProofResponse } from "@touchmark/api";
-import { ClientError, keyFromSeed, LightClient, signerOf, verifyAuthenticity } from "@touchmark/client";
+import { ClientError } from "@touchmark/client";
+import { keyFromSeed, signerOf } from "@touchmark/client/keys";
+import { LightClient, verifyAuthenticity } from "@touchmark/client/light";
 import {
   bytesToHex,
   Epoch,

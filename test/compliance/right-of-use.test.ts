@@ -1,10 +1,6 @@
-import {
-  fetchRightOfUse,
-  type LightSource,
-  newLedgerSecret,
-  type RightOfUseCheck,
-  verifyRightOfUse,
-} from "@touchmark/client";
+import { newLedgerSecret } from "@touchmark/client/keys";
+import type { LightSource } from "@touchmark/client/light";
+import { fetchRightOfUse, type RightOfUseCheck, verifyRightOfUse } from "@touchmark/client/light";
 import { Epoch, encode, equalBytes, Height, Nanos, toId } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, participants, rightsOfUse, StateStore, storeKey } from "@touchmark/state";

@@ -1,14 +1,6 @@
-import {
-  Amount,
-  type AsyncSigner,
-  DAY,
-  Duration,
-  newWebCryptoKey,
-  op,
-  Submitter,
-  webCryptoSigner,
-} from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { op, Submitter } from "@touchmark/client";
+import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
+import { Amount, DAY, Duration, must } from "@touchmark/core";
 import { memoryStore, type StepToSign, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import {
   activeSessions,

@@ -1,4 +1,4 @@
-import { readUsage } from "@touchmark/client";
+import { readUsage } from "@touchmark/client/light";
 import { HOUR, toJson } from "@touchmark/core";
 import { type Keyspace, publicUnits } from "@touchmark/state";
 import { confirmRemoval, parseReadings, signedReadingSchema, signReading } from "@touchmark/tasks/service";

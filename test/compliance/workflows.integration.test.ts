@@ -1,4 +1,5 @@
-import { Api, ApiError, ClientError, type Id, InputError, op, TransactionError } from "@touchmark/client";
+import { Api, ApiError, ClientError, InputError, op, TransactionError } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { Amount, idToText } from "@touchmark/core";
 import { holds } from "@touchmark/state";
 import { memoryStore, resolveParticipant, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";

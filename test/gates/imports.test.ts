@@ -6,7 +6,8 @@ const MANIFESTS = {
   "packages/core/package.json": '{ "exports": { ".": "./src/index.ts", "./native": "./native/index.ts" } }',
   "packages/consensus/package.json": '{ "exports": { ".": "./src/index.ts" } }',
   "packages/state/package.json": '{ "exports": { ".": "./src/index.ts" } }',
-  "packages/client/package.json": '{ "exports": { ".": "./src/index.ts" } }',
+  "packages/client/package.json":
+    '{ "exports": { ".": "./src/index.ts", "./light": "./src/light/index.ts" } }',
   "packages/node/package.json": '{ "exports": { ".": "./src/index.ts" } }',
   "packages/cli/package.json": '{ "exports": { ".": "./src/index.ts" } }',
 };
@@ -27,7 +28,8 @@ describe("imports between packages", () => {
     ["packages/client/src/a.ts", "@touchmark/state"],
     ["packages/client/src/a.ts", "@touchmark/consensus"],
     ["packages/node/src/a.ts", "@touchmark/core/native"],
-    ["packages/node/src/a.ts", "@touchmark/client"],
+    ["packages/node/src/a.ts", "@touchmark/client/light"],
+    ["packages/cli/src/a.ts", "@touchmark/client/light"],
     ["packages/cli/src/a.ts", "@touchmark/client"],
     ["packages/core/native/a.ts", "../src/index.ts"],
     ["packages/core/native/a.ts", "sodium-native"],
@@ -46,6 +48,7 @@ describe("imports between packages", () => {
   test.each([
     ["packages/state/src/a.ts", "@touchmark/consensus", "state must not import consensus"],
     ["packages/consensus/src/a.ts", "@touchmark/state", "consensus must not import state"],
+    ["packages/node/src/a.ts", "@touchmark/client", "node must not import client:"],
     ["packages/cli/src/a.ts", "@touchmark/node", "cli must not import node"],
     ["packages/web/src/a.tsx", "@touchmark/node", "web must not import node"],
     ["packages/core/src/a.ts", "@touchmark/state", "core must not import state"],

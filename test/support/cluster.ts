@@ -1,5 +1,5 @@
 import type { BlockResponse } from "@touchmark/api";
-import { Api, type Op, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
+import { Api, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
 import {
   Amount,
   bytesToHex,
@@ -11,6 +11,7 @@ import {
   type Signer,
   toDigest,
 } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { expect } from "vitest";
 import { TestNetwork } from "./network.ts";
 import { claimPorts } from "./ports.ts";

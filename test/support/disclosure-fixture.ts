@@ -1,7 +1,8 @@
 /** A channel that makes sealed units, and its main chain. Both answer as a node would, with real proofs. */
 
 import type { ProofResponse, ThreadItem } from "@touchmark/api";
-import type { ExcerptNode } from "@touchmark/client";
+import { op } from "@touchmark/client";
+import type { ExcerptNode } from "@touchmark/client/light";
 import {
   type DisclosureRequest,
   disclosureProofOf,
@@ -9,10 +10,9 @@ import {
   evidenceToJson,
   LightClient,
   NodePassportSource,
-  op,
   prepareDisclosure,
   readDisclosure,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { isValidatorKey, type SetChange } from "@touchmark/consensus";
 import {
   bytesToKey,

@@ -6,7 +6,7 @@
  *     supply.deliverDeposit(supply.deposit("acme", 500));
  *     supply.chain.balance("acme"); // 500
  */
-import { buildGenesis, type GenesisPlan, type Op, type OpOf, op } from "@touchmark/client";
+import { buildGenesis, type GenesisPlan, type OpOf, op } from "@touchmark/client";
 import {
   Amount,
   addNanos,
@@ -20,6 +20,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import type { Op } from "@touchmark/state";
 import {
   type Action,
   ANCHOR_CHANGES_MAX,

@@ -1,16 +1,15 @@
 /** One chain in memory: the real engine, Merkle tree and finality certificates, without consensus or a network. */
 
 import { type ProofResponse, SET_CHANGES_PAGE, type SetChangesResponse } from "@touchmark/api";
+import { op } from "@touchmark/client";
+import { keyFromSeed } from "@touchmark/client/keys";
+import type { LightSource } from "@touchmark/client/light";
 import {
   certificateVerifier,
-  keyFromSeed,
   LightClient,
   type LightOptions,
-  type LightSource,
-  type Op,
-  op,
   type TrustPoint,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { type FinalityCertificate, isValidatorKey, type SetChange } from "@touchmark/consensus";
 import {
   addNanos,
@@ -35,6 +34,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeSigner, nativeVerifier } from "@touchmark/core/native";
+import type { Op } from "@touchmark/state";
 import {
   type Action,
   type AppliedBlock,

@@ -2,15 +2,9 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  type BuiltGenesis,
-  buildGenesis,
-  type EncryptionKeyPair,
-  encryptionKeyPairOf,
-  genesisParameter,
-  ledgerSecretToText,
-  newLedgerSecret,
-} from "@touchmark/client";
+import { type BuiltGenesis, buildGenesis, genesisParameter } from "@touchmark/client";
+import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
+import { newLedgerSecret } from "@touchmark/client/keys";
 import { addEncryptionKey, encryptionKeyPathOf, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import {
@@ -24,7 +18,7 @@ import {
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { createHome, parsePeerFlag } from "@touchmark/node";
-import { STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
+import { ledgerSecretToText, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 
 /** L-55: load tests and benchmarks send far more than the default budget allows. */

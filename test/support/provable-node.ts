@@ -3,21 +3,23 @@
 import type { FeedEvent } from "@touchmark/api";
 import {
   Api,
-  type Op,
   type Outbox,
   type OutboxEntry,
   op,
-  readVerifiedEvents,
   type SignedTransaction,
   Submitter,
   TransactionBuilder,
+} from "@touchmark/client";
+import {
+  readVerifiedEvents,
   type TrustPoint,
   trustGenesis,
   type VerifiedFeedOptions,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Amount, DAY, decode, isRejection, MILLISECOND, must, SECOND, toJson } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import type { Op } from "@touchmark/state";
 import { balances, genesisSchema, validUntilOf } from "@touchmark/state";
 import { onTestFinished, vi } from "vitest";
 import { certify } from "../../packages/client/test/light/signed-chain.ts";

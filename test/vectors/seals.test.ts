@@ -1,4 +1,4 @@
-import { certificateVerifier } from "@touchmark/client";
+import { certificateVerifier } from "@touchmark/client/light";
 import { binary, decode, encode, isRejection, p256SignatureFromDer, variant } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { chipResponseSchema, verifyChipResponse, ZERO_SECRET } from "@touchmark/state";

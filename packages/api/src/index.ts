@@ -39,4 +39,5 @@ export * from "./endpoints/records.ts";
 export * from "./endpoints/service.ts";
 export * from "./endpoints/trade.ts";
 export * from "./endpoints/transactions.ts";
+export { type ContractStep, firstClaim, nextContractStep } from "./next-steps.ts";
 export { openApi } from "./openapi.ts";

@@ -1,17 +1,8 @@
 import { join } from "node:path";
-import {
-  buildGenesis,
-  ClientError,
-  DAY,
-  Duration,
-  InputError,
-  keyFromSeed,
-  Nanos,
-  newLedgerSecret,
-  signerOf,
-  toDigest,
-  trustGenesis,
-} from "@touchmark/client";
+import { buildGenesis, ClientError, InputError } from "@touchmark/client";
+import { keyFromSeed, newLedgerSecret, signerOf } from "@touchmark/client/keys";
+import { trustGenesis } from "@touchmark/client/light";
+import { DAY, Duration, Nanos, toDigest } from "@touchmark/core";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { rethrowInChannel, withChannelFlag } from "../src/session/channel-hints.ts";

@@ -1,6 +1,6 @@
 import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { operationTexts } from "@touchmark/client";
+import { operationTexts } from "@touchmark/client/text";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { group } from "../src/terminal/groups.ts";

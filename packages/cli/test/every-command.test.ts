@@ -1,4 +1,6 @@
-import { ENTITIES, type Id, idToText, isListed, operationTexts, toId } from "@touchmark/client";
+import { operationTexts } from "@touchmark/client/text";
+import { type Id, idToText, toId } from "@touchmark/core";
+import { ENTITIES, isListed } from "@touchmark/state";
 import type { Command } from "commander";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";

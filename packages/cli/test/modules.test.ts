@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { bytesToHex } from "@touchmark/client";
 import { readModulePackage } from "@touchmark/client/native";
+import { bytesToHex } from "@touchmark/core";
 import { Command } from "commander";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { NOTES_MODULE, writeModulePackage } from "../../../test/support/custom-module.ts";

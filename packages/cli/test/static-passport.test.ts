@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
-import { fromJson, isRejection, trustPoint } from "@touchmark/client";
+import { trustPoint } from "@touchmark/client/light";
+import { fromJson, isRejection } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { staticPassportHtml } from "../src/units/static-passport.ts";
 

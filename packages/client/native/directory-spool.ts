@@ -1,6 +1,6 @@
 import { open, readdir, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import type { Spool } from "@touchmark/client";
+import type { Spool } from "@touchmark/client/files";
 import { createDirectory, errnoOf, syncParentDirectory } from "./files.ts";
 import { pathSource } from "./path-source.ts";
 

@@ -9,7 +9,7 @@ import {
   identityToText,
   newEncryptionKeyPair,
   recipientToText,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
 import { errnoOf, KeyFileError, syncParentDirectory } from "./files.ts";
 
 const OWNER_ONLY = 0o600;

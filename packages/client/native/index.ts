@@ -5,7 +5,12 @@ export { adminSocketPath, readLine, sendAdminRequest } from "./admin-socket.ts";
 export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";
 export { directorySpool } from "./directory-spool.ts";
-export * from "./encryption-key-file.ts";
+export {
+  addEncryptionKey,
+  currentEncryptionKey,
+  encryptionKeyPathOf,
+  readEncryptionKeys,
+} from "./encryption-key-file.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { readKeyFile, readPublicKey, writeKeyFile } from "./key-file.ts";
 export { NATIVE_CRYPTO } from "./light-crypto.ts";

@@ -10,7 +10,7 @@ import {
   type KeyFileCrypto,
   parseKeyFile,
   publicKeyOfFile,
-} from "@touchmark/client";
+} from "@touchmark/client/keys";
 import type { SecretKey } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { createJsonFile, errnoOf, KeyFileError, syncParentDirectory } from "./files.ts";

@@ -1,4 +1,4 @@
-import type { LightCrypto } from "@touchmark/client";
+import type { LightCrypto } from "@touchmark/client/light";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 
 /** For light clients in Node. Every proven read verifies a quorum of signatures, which is slow in JavaScript. */

@@ -1,6 +1,7 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { ClientError, type FileSource } from "@touchmark/client";
+import { ClientError } from "@touchmark/client";
+import type { FileSource } from "@touchmark/client/files";
 
 const READ_BYTES = 256 * 1_024;
 

@@ -13,7 +13,7 @@ import {
   requireListed,
   saveModule,
 } from "../native/index.ts";
-import { operationTexts } from "../src/index.ts";
+import { operationTexts } from "../src/text/operation-text.ts";
 
 const load = (code: string) => loadModules([readModulePackage(writeModulePackage(code))]);
 const hasNotes = () => operationTexts().some((it) => it.name === "note.post");

@@ -2,7 +2,8 @@ import { createServer, type Server, type ServerResponse } from "node:http";
 import type { FeedEvent } from "@touchmark/api";
 import { Prng } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
-import { Api, readEvents } from "../src/index.ts";
+import { Api } from "../src/http/api.ts";
+import { readEvents } from "../src/http/events.ts";
 
 const servers: Server[] = [];
 

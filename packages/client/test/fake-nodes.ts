@@ -9,7 +9,7 @@ import {
   type Txid,
   toJson,
 } from "@touchmark/core";
-import { readTransaction } from "../src/index.ts";
+import { readTransaction } from "../src/submission/transaction.ts";
 
 /** Faults that a fake node can inject into a request. */
 const FAULTS = [

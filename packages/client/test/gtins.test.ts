@@ -11,8 +11,8 @@ import {
   viewOf,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { parseGtin, parseGtinReference, serialAfter } from "../src/gtin-text.ts";
 import { findLotByGtin, findUnitByGtin, type GtinSource } from "../src/light/gtins.ts";
+import { parseGtin, parseGtinReference, serialAfter } from "../src/text/gtin-text.ts";
 
 const bytesOf = (byte: number) => new Uint8Array(20).fill(byte);
 const [brand, other] = [toId("acct", bytesOf(1)), toId("acct", bytesOf(2))];

@@ -1,6 +1,6 @@
 import { createServer, type Server, type ServerResponse } from "node:http";
 import { afterEach, expect, test } from "vitest";
-import { Api } from "../src/index.ts";
+import { Api } from "../src/http/api.ts";
 import { statusJson } from "./fake-nodes.ts";
 
 const servers: Server[] = [];

@@ -1,5 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { formatMeasurement, measurementIn, parseMeasurement, storageUnitOf } from "../src/measurements.ts";
+import {
+  formatMeasurement,
+  measurementIn,
+  parseMeasurement,
+  storageUnitOf,
+} from "../src/text/measurements.ts";
 
 const convert = (text: string, unit: string): number => measurementIn(parseMeasurement(text), unit);
 

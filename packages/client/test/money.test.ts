@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatMoney, parseMoney } from "../src/money.ts";
+import { formatMoney, parseMoney } from "../src/text/money.ts";
 
 const EUR = { code: "EUR", decimals: 2 };
 const JPY = { code: "JPY", decimals: 0 };

@@ -5,7 +5,7 @@ import { Height, portableHasher, portableVerifier, toId } from "@touchmark/core"
 import { bindingDigest, challengeDigest, counterDigest } from "@touchmark/state";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { ChipFile } from "../native/index.ts";
-import { bindSeal, proveSeal, provisionSeal } from "../src/index.ts";
+import { bindSeal, proveSeal, provisionSeal } from "../src/seals/seals.ts";
 
 const CHAIN = "story-0011223344556677";
 const chain = { chainId: CHAIN, hasher: portableHasher };

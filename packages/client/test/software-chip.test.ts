@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { admitChipRecord, newChipRecord, parseChipRecord } from "../src/software-chip.ts";
+import { admitChipRecord, newChipRecord, parseChipRecord } from "../src/seals/software-chip.ts";
 
 const TYPE = { profile: "counter", algorithm: "p256" } as const;
 const chip = { ...newChipRecord(TYPE), counter: 3 };

@@ -1,18 +1,11 @@
-import { Duration, ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
+import { Amount, Duration, ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
-import {
-  Amount,
-  Api,
-  keyFromSeed,
-  type Outbox,
-  type OutboxEntry,
-  op,
-  Submitter,
-  signerOf,
-  submitOnce,
-  TransactionBuilder,
-} from "../src/index.ts";
-import type { Fetch } from "../src/light-api.ts";
+import { Api } from "../src/http/api.ts";
+import type { Fetch } from "../src/http/light-api.ts";
+import { keyFromSeed, signerOf } from "../src/keys/keys.ts";
+import { Submitter } from "../src/submission/submit.ts";
+import { type Outbox, type OutboxEntry, submitOnce } from "../src/submission/submit-once.ts";
+import { op, TransactionBuilder } from "../src/submission/transaction.ts";
 import { FakeLedger, FakeNode } from "./fake-nodes.ts";
 
 const nodes: FakeNode[] = [];

@@ -1,19 +1,21 @@
-import { Duration, ID_BYTES, Nanos, Prng, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
-import { afterEach, expect, test } from "vitest";
-import { sampleSize } from "../../../test/support/sample-size.ts";
 import {
   Amount,
-  Api,
   bytesToHex,
-  keyFromSeed,
-  type Outcome,
-  op,
-  type SignedTransaction,
+  Duration,
+  ID_BYTES,
+  Nanos,
+  Prng,
+  portableHasher,
   type Signer,
-  Submitter,
-  signerOf,
-  TransactionBuilder,
-} from "../src/index.ts";
+  toId,
+  utf8ToBytes,
+} from "@touchmark/core";
+import { afterEach, expect, test } from "vitest";
+import { sampleSize } from "../../../test/support/sample-size.ts";
+import { Api } from "../src/http/api.ts";
+import { keyFromSeed, signerOf } from "../src/keys/keys.ts";
+import { type Outcome, Submitter } from "../src/submission/submit.ts";
+import { op, type SignedTransaction, TransactionBuilder } from "../src/submission/transaction.ts";
 import { FakeLedger, FakeNode } from "./fake-nodes.ts";
 
 const nodes: FakeNode[] = [];

@@ -1,6 +1,7 @@
-import { DAY, HOUR, ID_BYTES, idToText, MINUTE, toId } from "@touchmark/core";
+import { DAY, Duration, HOUR, ID_BYTES, idToText, MINUTE, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { Duration, durationInWords, operationTexts, opFromTexts, timeFromText } from "../src/index.ts";
+import { operationTexts, opFromTexts } from "../src/text/operation-text.ts";
+import { durationInWords, timeFromText } from "../src/text/time-text.ts";
 
 const NOW_MS = 1_790_000_000_000;
 const NOW = 1_790_000_000_000_000_000n;

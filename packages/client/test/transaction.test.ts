@@ -1,4 +1,5 @@
 import {
+  Amount,
   encode,
   fromJson,
   isRegistrableKey,
@@ -10,19 +11,15 @@ import {
 } from "@touchmark/core";
 import { genesisSchema, initialStateOf } from "@touchmark/state";
 import { expect, test } from "vitest";
+import { buildGenesis } from "../src/genesis/genesis-builder.ts";
+import { keyFromSeed, newKey, signerOf } from "../src/keys/keys.ts";
 import {
-  Amount,
-  buildGenesis,
   describeTransaction,
-  keyFromSeed,
-  newKey,
   op,
-  operationTexts,
-  opFromTexts,
   readTransaction,
-  signerOf,
   TransactionBuilder,
-} from "../src/index.ts";
+} from "../src/submission/transaction.ts";
+import { operationTexts, opFromTexts } from "../src/text/operation-text.ts";
 
 const ACCOUNT = toId("acct", new Uint8Array(20).fill(3));
 const signer = signerOf(keyFromSeed(new Uint8Array(32).fill(1)));

@@ -1,18 +1,13 @@
 import { portableHasher, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import {
-  type Api,
-  ApiError,
-  bytesSource,
-  ClientError,
-  downloadFile,
-  newKey,
-  type RetryTimer,
-  readAllBytes,
-  signerOf,
-  uploadFile,
-  waitForCopies,
-} from "../src/index.ts";
+import { ApiError, ClientError } from "../src/errors.ts";
+import { waitForCopies } from "../src/files/copies.ts";
+import { downloadFile } from "../src/files/download.ts";
+import { bytesSource, readAllBytes } from "../src/files/file-source.ts";
+import { uploadFile } from "../src/files/upload.ts";
+import type { Api } from "../src/http/api.ts";
+import type { RetryTimer } from "../src/http/backoff.ts";
+import { newKey, signerOf } from "../src/keys/keys.ts";
 
 const BYTES = Uint8Array.from({ length: 10 }, (_, i) => i + 1);
 const FILE = { id: toId("file", new Uint8Array(20)), digest: portableHasher.sha256(BYTES), size: 10 };

@@ -1,7 +1,8 @@
 /** What an operator can do with a buffer, whether or not its gateway is running. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Id, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { DATABASE_FILE, Database } from "./buffer/database.ts";
 import { describeEvent } from "./buffer/event.ts";
 import { listMalformed, type MalformedEntry } from "./buffer/malformed.ts";

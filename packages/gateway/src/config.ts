@@ -1,6 +1,7 @@
 /** Reads `gateway.yaml`. See docs/guide/integrations/gateway.md. */
 import { dirname, join } from "node:path";
-import { ConfigSection, SIZE_FORMAT, sizeFromText } from "@touchmark/client";
+import { ConfigSection } from "@touchmark/client";
+import { SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
 import type { Input } from "./common/input.ts";
 import { INPUT_TYPES } from "./input-types.ts";
 import { readConditionRule, reportedConditions } from "./rules/conditions.ts";

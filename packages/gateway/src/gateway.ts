@@ -1,8 +1,10 @@
 /** Runs the inputs and the recorder, which share nothing but the buffer. Neither waits for the other's connection. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type AsyncSigner, backoffMs, formatSize, InputError, shortId, systemTimer } from "@touchmark/client";
+import { backoffMs, InputError, systemTimer } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { directorySpool } from "@touchmark/client/native";
+import { formatSize, shortId } from "@touchmark/client/text";
 import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { Database, lockBuffer } from "./buffer/database.ts";
 import { openOutbox, removeOutbox } from "./buffer/outbox.ts";

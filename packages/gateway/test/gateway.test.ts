@@ -1,14 +1,8 @@
 /** The gateway while no node is reachable. */
-import {
-  Api,
-  bytesToHex,
-  fromJson,
-  InputError,
-  isRejection,
-  newKey,
-  signerOf,
-  trustPoint,
-} from "@touchmark/client";
+import { Api, InputError } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { trustPoint } from "@touchmark/client/light";
+import { bytesToHex, fromJson, isRejection } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { discardEvents, readBufferStatus, retryEvents } from "../src/buffer-admin.ts";
 import type { Input } from "../src/common/input.ts";

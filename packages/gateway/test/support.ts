@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { idToText, Nanos, SECOND, toId } from "@touchmark/client";
+import { idToText, Nanos, SECOND, toId } from "@touchmark/core";
 import { onTestFinished } from "vitest";
 import { Database } from "../src/buffer/database.ts";
 import { Queue } from "../src/buffer/queue.ts";

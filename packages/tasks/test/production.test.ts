@@ -1,4 +1,4 @@
-import { parseNamedMeasurement } from "@touchmark/client";
+import { parseNamedMeasurement } from "@touchmark/client/text";
 import { Quantity, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { compareWithTolerances } from "../src/production/inspections.ts";

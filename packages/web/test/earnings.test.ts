@@ -1,5 +1,5 @@
 import type { DailyEarning } from "@touchmark/api";
-import { Amount, toId } from "@touchmark/client";
+import { Amount, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import {
   DAY_MS,

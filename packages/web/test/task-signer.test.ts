@@ -1,4 +1,7 @@
-import { Amount, type AsyncSigner, keyFromSeed, Nanos, type Op, op, signerOf, toId } from "@touchmark/client";
+import { op } from "@touchmark/client";
+import { type AsyncSigner, keyFromSeed, signerOf } from "@touchmark/client/keys";
+import { Amount, Nanos, toId } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { operationNamed, type SessionState } from "@touchmark/tasks/identity";
 import { expect, test } from "vitest";
 import { type Review, TaskSigner } from "../src/account/task-signer.ts";

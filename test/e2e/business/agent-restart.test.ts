@@ -1,5 +1,6 @@
 import { publishProduct } from "@touchmark/cli";
-import { Amount, idToText, rfqs } from "@touchmark/client";
+import { Amount, idToText } from "@touchmark/core";
+import { rfqs } from "@touchmark/state";
 import { cancelRfq, placeOrder, receiveOrder } from "@touchmark/tasks/trade";
 import { expect, onTestFinished, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";

@@ -1,9 +1,9 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
 import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
 import { publishProduct } from "@touchmark/cli";
-import { Amount, Api, ApiError, DAY, Duration, type Id, idToText, orders, SECOND } from "@touchmark/client";
-import { must } from "@touchmark/core";
-import { numberOfKey, rfqs } from "@touchmark/state";
+import { Api, ApiError } from "@touchmark/client";
+import { Amount, DAY, Duration, type Id, idToText, must, SECOND } from "@touchmark/core";
+import { numberOfKey, orders, rfqs } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { repriceDesign } from "@touchmark/tasks/designs";

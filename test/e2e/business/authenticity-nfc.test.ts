@@ -4,21 +4,18 @@ import { createServer } from "node:http";
 import {
   buildTransaction,
   findTappedSeal,
-  type Id,
   newTapSalt,
-  type Op,
   op,
-  publicSeals,
   requestPeerAttestation,
   Submitter,
-  seals as sealRecords,
   systemTimer,
   type TapRequest,
   type TapResponse,
   tapDigest,
   tapResponse,
-  toJson,
 } from "@touchmark/client";
+import { type Id, toJson } from "@touchmark/core";
+import { type Op, publicSeals, seals as sealRecords } from "@touchmark/state";
 import { checkTap, submitTap } from "@touchmark/tasks";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";

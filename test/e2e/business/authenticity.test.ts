@@ -2,21 +2,18 @@
 
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { Api, type Fetch, proveSeal } from "@touchmark/client";
 import {
-  Api,
   exportPassport,
-  type Fetch,
   LightClient,
   NodePassportSource,
   PassportProof,
-  proveSeal,
   readPassport,
   readThread,
-  toJson,
   verifyAuthenticity,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { ChipFile } from "@touchmark/client/native";
-import { type IdKind, idFromText, isRejection, must } from "@touchmark/core";
+import { type IdKind, idFromText, isRejection, must, toJson } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { registry } from "@touchmark/state";
 import { resolveParticipant, WorkflowClient } from "@touchmark/tasks";

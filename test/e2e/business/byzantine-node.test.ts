@@ -6,11 +6,11 @@ import {
   ApiError,
   ClientError,
   type Fetch,
-  LightClient,
   type Outcome,
   Submitter,
   submitOnce,
 } from "@touchmark/client";
+import { LightClient } from "@touchmark/client/light";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";

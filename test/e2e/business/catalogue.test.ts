@@ -2,7 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Api, bytesSource, type Fetch } from "@touchmark/client";
+import { Api, type Fetch } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
 import { directorySpool } from "@touchmark/client/native";
 import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";

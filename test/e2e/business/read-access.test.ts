@@ -1,4 +1,4 @@
-import { describeEntry } from "@touchmark/client";
+import { describeEntry } from "@touchmark/client/text";
 import { Amount, bytesToHex, type Digest, encode, hexToBytes, must, toDigest, toId } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import {

@@ -5,23 +5,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Actors, equipMaker, giveMoney } from "@touchmark/cli";
-import {
-  Amount,
-  bytesSource,
-  DAY,
-  Duration,
-  idToText,
-  jobs,
-  lots,
-  orderOutcomes,
-  orders,
-  parseMaterial,
-  parseMeasurement,
-  readModel,
-  rfqs,
-  SECOND,
-} from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { bytesSource, parseMaterial, readModel } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, DAY, Duration, idToText, must, SECOND } from "@touchmark/core";
+import { jobs, lots, orderOutcomes, orders, rfqs } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";

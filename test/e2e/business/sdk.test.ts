@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { stripTypeScriptTypes } from "node:module";
 import { join } from "node:path";
 import { format } from "node:util";
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { bundleClient } from "../../../scripts/bundle-client.ts";
 import { launchChromium } from "../../support/chromium.ts";
@@ -51,14 +51,15 @@ test("the examples in the client guide run and print the expected output", async
 const SCRIPT = `
 (async () => {
   const { url, genesis, seed, to } = await (await fetch("/task")).json();
-  const { Api, LightClient, Submitter, TransactionBuilder, trustGenesis, participants, op, Amount } = touchmark;
+  const { Api, LightClient, Submitter, TransactionBuilder, trustGenesis, op } = touchmark;
+  const { core: { Amount, idFromText }, state: { participants } } = touchmark;
   const api = new Api({ url });
   const trusted = trustGenesis(genesis);
   const signer = touchmark.signerOf(touchmark.keyFromSeed(Uint8Array.from(seed)));
-  const payment = op("pay.transfer", { to: touchmark.idFromText("acct", to), currency: "EUR", amount: Amount.of(7) });
+  const payment = op("pay.transfer", { to: idFromText("acct", to), currency: "EUR", amount: Amount.of(7) });
   const transaction = new TransactionBuilder({ chainId: trusted.chainId, signer }).build(payment);
   const { kind } = await new Submitter({ apis: [api] }).submit(transaction);
-  const { value } = await new LightClient(api, trusted).read(participants, touchmark.idFromText("acct", to));
+  const { value } = await new LightClient(api, trusted).read(participants, idFromText("acct", to));
   return { kind, name: value.name };
 })().catch((error) => ({ error: String(error.stack) })).then((result) =>
   fetch("/result", { method: "POST", body: JSON.stringify(result) }));

@@ -4,7 +4,8 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
 import { giveMoney } from "@touchmark/cli";
-import { Api, op, trustGenesis } from "@touchmark/client";
+import { Api, op } from "@touchmark/client";
+import { trustGenesis } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { balances, channels } from "@touchmark/state";

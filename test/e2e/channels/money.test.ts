@@ -4,20 +4,10 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXIT, nodeHome } from "@touchmark/cli";
-import {
-  Amount,
-  balances,
-  Duration,
-  HOUR,
-  idToText,
-  Nanos,
-  newKey,
-  op,
-  SECOND,
-  signerOf,
-} from "@touchmark/client";
-import { ZERO_DIGEST } from "@touchmark/core";
-import { channelIdOf, channelJoinDigest } from "@touchmark/state";
+import { op } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { Amount, Duration, HOUR, idToText, Nanos, SECOND, ZERO_DIGEST } from "@touchmark/core";
+import { balances, channelIdOf, channelJoinDigest } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { pidOfNode } from "../../support/node-pid.ts";
 import { claimPorts } from "../../support/ports.ts";

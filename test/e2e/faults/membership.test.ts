@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 import { listValidators } from "@touchmark/api";
-import { op, ProofBuilder } from "@touchmark/client";
+import { op } from "@touchmark/client";
+import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { Cluster, NODES } from "../../support/cluster.ts";

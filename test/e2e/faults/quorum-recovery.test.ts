@@ -1,7 +1,8 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
-import { LightClient, memoryTrustStore, type SignedTransaction, trustGenesis } from "@touchmark/client";
+import type { SignedTransaction } from "@touchmark/client";
+import { LightClient, memoryTrustStore, trustGenesis } from "@touchmark/client/light";
 import { runNode } from "@touchmark/node";
 import { afterEach, expect, test, vi } from "vitest";
 import { Cluster, PARTIES } from "../../support/cluster.ts";

@@ -4,23 +4,20 @@ import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { sharesResponse } from "@touchmark/api";
+import { Api, type Fetch, op } from "@touchmark/client";
 import {
-  Api,
   bytesSource,
   combineShares,
   decryptBytes,
   decryptShare,
-  type Fetch,
   newEncryptionKeyPair,
-  type Op,
-  op,
   readAllBytes,
   receiveShare,
   respondWith,
-  signerOf,
   splitKey,
-  trustGenesis,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { signerOf } from "@touchmark/client/keys";
+import { trustGenesis } from "@touchmark/client/light";
 import {
   currentEncryptionKey,
   directorySpool,
@@ -28,6 +25,7 @@ import {
   readKeyFile,
 } from "@touchmark/client/native";
 import { equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { balances, fileCustody, fileRequests, files, keys, licences, standards } from "@touchmark/state";
 import { memoryStore, resolve, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";

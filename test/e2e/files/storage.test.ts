@@ -3,16 +3,15 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listPeers, UPLOAD_CHUNK_BYTES } from "@touchmark/api";
+import { Api, op } from "@touchmark/client";
 import {
-  Api,
   bytesSource,
   downloadFile,
-  op,
   readAllBytes,
   type StoredFile,
   uploadFile,
   waitForCopies,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
 import { bytesToHex, equalBytes, must } from "@touchmark/core";
 import { files } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,11 +1,9 @@
 /** What a machine's key can read on a node in members mode. */
 import { join } from "node:path";
+import { idFromText, idToText, isRejection } from "@touchmark/core";
 import {
   designVersions,
   files,
-  idFromText,
-  idToText,
-  isRejection,
   jobs,
   licences,
   lots,
@@ -13,7 +11,7 @@ import {
   orders,
   storeKey,
   units,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import { Factory } from "./support/gateway.ts";

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { MILLISECOND } from "@touchmark/client";
+import { MILLISECOND } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import type { Factory } from "./support/gateway.ts";

@@ -1,15 +1,9 @@
 import { createHash } from "node:crypto";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  bytesToHex,
-  idToText,
-  NodePassportSource,
-  readPassport,
-  readVerifiedEvents,
-  registry,
-  toJson,
-} from "@touchmark/client";
+import { NodePassportSource, readPassport, readVerifiedEvents } from "@touchmark/client/light";
+import { bytesToHex, idToText, toJson } from "@touchmark/core";
+import { registry } from "@touchmark/state";
 import { resolveUnit, type WorkflowClient } from "@touchmark/tasks";
 import { readInspections } from "@touchmark/tasks/production";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { MILLISECOND } from "@touchmark/client";
+import { MILLISECOND } from "@touchmark/core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { MILL_USER, type Mill, startMill } from "../../../packages/gateway/test/opc-ua/mill-server.ts";
 import { claimPorts } from "../../support/ports.ts";

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Actors } from "@touchmark/cli";
-import { idToText, units } from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { idToText, must } from "@touchmark/core";
+import { units } from "@touchmark/state";
 import { resolveUnit } from "@touchmark/tasks";
 import { openRecall } from "@touchmark/tasks/recalls";
 import { decodeJwt, jwtVerify } from "jose";

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Amount } from "@touchmark/client";
+import { Amount } from "@touchmark/core";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";

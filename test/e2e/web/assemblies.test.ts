@@ -1,5 +1,5 @@
 import { makeStock, publishProduct } from "@touchmark/cli";
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { test } from "vitest";
 import { openTab, visit } from "./support/browser.ts";
 import { button, press } from "./support/controls.ts";

@@ -1,8 +1,8 @@
 /** The web app in a channel with one member, whose main chain is in members mode. */
 import { join } from "node:path";
 import { DevnetChannel } from "@touchmark/cli";
-import { Amount, bytesSource, bytesToHex, idToText, toId } from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { bytesSource } from "@touchmark/client/files";
+import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob, registerMachine } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";

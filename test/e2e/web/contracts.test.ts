@@ -1,5 +1,5 @@
 import { makeStock, publishProduct } from "@touchmark/cli";
-import { verifyRightOfUse } from "@touchmark/client";
+import { verifyRightOfUse } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { actAs, visit } from "./support/browser.ts";

@@ -1,6 +1,7 @@
 /** The service that gives the web app a devnet's keys and chips. */
 import { get } from "node:http";
-import { bytesToHex, machines } from "@touchmark/client";
+import { bytesToHex } from "@touchmark/core";
+import { machines } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { expect, test } from "vitest";
 import { clientOf, webDevnet } from "./support/devnet.ts";

@@ -1,4 +1,5 @@
-import { Amount, bytesToHex, idToText, op } from "@touchmark/client";
+import { op } from "@touchmark/client";
+import { Amount, bytesToHex, idToText } from "@touchmark/core";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { alterResponses, goTo, settled, visit } from "./support/browser.ts";

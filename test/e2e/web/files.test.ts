@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { idFromText, idToText } from "@touchmark/client";
-import { isRejection } from "@touchmark/core";
+import { idFromText, idToText, isRejection } from "@touchmark/core";
 import { fetchFile } from "@touchmark/tasks/files";
 import { expect, test } from "vitest";
 import { actAs, alterResponses, settled, visit } from "./support/browser.ts";

@@ -1,4 +1,5 @@
-import { Amount, balances, bytesToHex, Duration, HOUR, idToText, storeKey } from "@touchmark/client";
+import { Amount, bytesToHex, Duration, HOUR, idToText } from "@touchmark/core";
+import { balances, storeKey } from "@touchmark/state";
 import { holdMoney, voidHold } from "@touchmark/tasks/payments";
 import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,5 +1,7 @@
 import { randomUUID } from "node:crypto";
-import { Amount, bytesSource, idToText, newKey, signerOf } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { Amount, idToText } from "@touchmark/core";
 import { proposeSpending, requestValidator, voteOnProposal } from "@touchmark/tasks/governance";
 import { keyRequestToJson } from "@touchmark/tasks/identity";
 import type { Page } from "playwright-core";

@@ -1,7 +1,7 @@
 import { chmodSync } from "node:fs";
-import { bytesToHex, newKey, parseKeyFile, signerOf } from "@touchmark/client";
+import { newKey, parseKeyFile, signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
-import { must } from "@touchmark/core";
+import { bytesToHex, must } from "@touchmark/core";
 import { WorkflowClient } from "@touchmark/tasks";
 import {
   activeSessions,

@@ -1,7 +1,8 @@
 /** Every page in these tests also fails on an alert, a blocked script or a request to another host (see `watchForProblems`). */
 import { randomUUID } from "node:crypto";
-import { Amount, bytesSource, type FileSource, idToText, newKey, signerOf } from "@touchmark/client";
-import { portableHasher } from "@touchmark/core";
+import { bytesSource, type FileSource } from "@touchmark/client/files";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { Amount, idToText, portableHasher } from "@touchmark/core";
 import { versionFiles, WorkflowClient } from "@touchmark/tasks";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { storeFile } from "@touchmark/tasks/files";

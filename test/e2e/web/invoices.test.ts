@@ -1,7 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { idFromText, idToText } from "@touchmark/client";
-import { isRejection } from "@touchmark/core";
+import { idFromText, idToText, isRejection } from "@touchmark/core";
 import { acceptOrder, confirmOrder } from "@touchmark/tasks/trade";
 import { expect, test } from "vitest";
 import { textsAt } from "../../../packages/standards/test/ubl/schematron.ts";

@@ -1,6 +1,5 @@
 import { makeStock, publishProduct } from "@touchmark/cli";
-import { DAY, Duration, idToText } from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { DAY, Duration, idToText, must } from "@touchmark/core";
 import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { expect, test } from "vitest";
 import { goTo, openTab, visit } from "./support/browser.ts";

@@ -1,6 +1,6 @@
 import { makeStock, publishProduct } from "@touchmark/cli";
-import { bytesToHex, idToText, newKey, signerOf, toJson } from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { bytesToHex, idToText, must, toJson } from "@touchmark/core";
 import { signedReadingSchema, signReading } from "@touchmark/tasks/service";
 import { expect, test } from "vitest";
 import { actAs, goTo, openTab, visit } from "./support/browser.ts";

@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { resolveVersion } from "@touchmark/tasks";
 import { readDesignPage } from "@touchmark/tasks/designs";
 import { expect, test } from "vitest";

@@ -1,7 +1,7 @@
 /** A phone opens the URL of an NFC tag, whose verifier is a real integration server. */
 import { randomBytes } from "node:crypto";
 import { dirname, join } from "node:path";
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";

@@ -3,16 +3,10 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
 import { makeStock, publishProduct } from "@touchmark/cli";
-import {
-  bytesToHex,
-  exportPassport,
-  gtinUnits,
-  idToText,
-  newChipRecord,
-  publicSeals,
-  storeKey,
-} from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { newChipRecord } from "@touchmark/client";
+import { exportPassport } from "@touchmark/client/light";
+import { bytesToHex, idToText, must } from "@touchmark/core";
+import { gtinUnits, publicSeals, storeKey } from "@touchmark/state";
 import { checkSeal } from "@touchmark/tasks";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";

@@ -1,16 +1,9 @@
 /** The maker's workshop, and an order from its first job to the buyer's chip check. */
 import { join } from "node:path";
-import {
-  bytesToHex,
-  encryptKeyFile,
-  idToText,
-  newKey,
-  parseMaterial,
-  parseTolerances,
-  signerOf,
-} from "@touchmark/client";
+import { parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { openChips } from "@touchmark/client/native";
-import { must } from "@touchmark/core";
+import { bytesToHex, idToText, must } from "@touchmark/core";
 import { checkSeal, chipOf } from "@touchmark/tasks";
 import { changeMachine, readOrderProduction, registerMachine } from "@touchmark/tasks/production";
 import { shipOrder } from "@touchmark/tasks/trade";

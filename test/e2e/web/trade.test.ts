@@ -1,4 +1,5 @@
-import { idToText, orders } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { orders } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { actAs, goTo, visit } from "./support/browser.ts";
 import { amountsIn, button, downloaded, press, submitForm, upload } from "./support/controls.ts";

@@ -1,6 +1,7 @@
 /** A malicious relayer, which also holds the keys of the Byzantine validators of the channel "supply". */
-import { type Op, op } from "@touchmark/client";
+import { op } from "@touchmark/client";
 import { Amount, addNanos, DAY, Duration, equalBytes, Nanos } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import {
   channelAnchors,
   channelOutboxes,

@@ -2,8 +2,9 @@
  * Checks every block against its own accounts, which it keeps from the operations that succeeded. It knows which
  * transfers and blocks really exist, and uses no code of the channels module.
  */
-import type { Op, OpOf } from "@touchmark/client";
+import type { OpOf } from "@touchmark/client";
 import { bytesToHex, equalBytes } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import {
   type AppliedBlock,
   balances,

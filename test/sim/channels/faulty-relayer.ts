@@ -1,8 +1,10 @@
 /** The real relayer, behind a network that loses, delays, reorders and repeats its requests. */
 
 import type { ProofResponse } from "@touchmark/api";
-import { ClientError, LightClient, type Op } from "@touchmark/client";
+import { ClientError } from "@touchmark/client";
+import { LightClient } from "@touchmark/client/light";
 import { bytesToKey } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { type RelayChain, Relayer } from "@touchmark/tasks/channels";
 import type { TestChannel } from "../../support/linked-chains.ts";
 import { type MemoryChain, NATIVE_CRYPTO } from "../../support/memory-chain.ts";

@@ -1,5 +1,5 @@
 /** Bugs that the simulation must find. Each disables one check of the real module. */
-import { certificateVerifier } from "@touchmark/client";
+import { certificateVerifier } from "@touchmark/client/light";
 import { type Fields, must, Nanos, type TupleOf } from "@touchmark/core";
 import {
   type Context,

@@ -1,6 +1,7 @@
 /** The chains of one simulation run, and the faults that they currently have. */
-import { type GenesisPlan, genesisParameter, type Op } from "@touchmark/client";
+import { type GenesisPlan, genesisParameter } from "@touchmark/client";
 import { HOUR, MINUTE, Prng } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { ledgerHead, SINGLETON_KEY } from "@touchmark/state";
 import {
   type ChannelOptions,

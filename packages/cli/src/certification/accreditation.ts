@@ -1,13 +1,7 @@
-import {
-  accreditations,
-  equalBytes,
-  type Id,
-  InputError,
-  idToText,
-  OFFICES,
-  shortId,
-  standards,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { accreditations, OFFICES, standards } from "@touchmark/state";
 import { findRelated, onlyChoice, resolve, resolveStandard } from "@touchmark/tasks";
 import {
   type AccreditationKey,

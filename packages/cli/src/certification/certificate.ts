@@ -1,12 +1,6 @@
-import {
-  type CertificateSubject,
-  certificates,
-  designVersions,
-  idToText,
-  kits,
-  parseNamedMeasurement,
-  shortId,
-} from "@touchmark/client";
+import { parseNamedMeasurement, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type CertificateSubject, certificates, designVersions, kits } from "@touchmark/state";
 import { resolve, resolveAnyLot } from "@touchmark/tasks";
 import { issueCertificate, revokeCertificate } from "@touchmark/tasks/certification";
 import { textDocument } from "@touchmark/tasks/files";

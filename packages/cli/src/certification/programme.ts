@@ -1,14 +1,8 @@
 /** The commands for programmes and their audits. */
 
-import {
-  audits,
-  type Id,
-  idToText,
-  type Programme,
-  parseMeasurement,
-  programmes,
-  shortId,
-} from "@touchmark/client";
+import { parseMeasurement, shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { audits, type Programme, programmes } from "@touchmark/state";
 import { resolve, resolveStandard } from "@touchmark/tasks";
 import {
   amendProgramme,

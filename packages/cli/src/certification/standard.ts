@@ -1,4 +1,4 @@
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { resolveStandard } from "@touchmark/tasks";
 import { publishStandard, withdrawStandard } from "@touchmark/tasks/certification";
 import type { Command } from "commander";

@@ -1,29 +1,19 @@
 import { bestPriceResponse, getBestPrice, pageOf, recordOf } from "@touchmark/api";
+import { eachPage } from "@touchmark/client";
+import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry } from "@touchmark/client/text";
+import { idFromText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
 import {
-  describeEntry,
   designOffers,
   ENTITIES,
   type Entity,
-  eachPage,
-  idFromText,
   isCurrencyCode,
   isListed,
-  isRejection,
-  type Json,
-  type LightClient,
   type ListedEntity,
-  lotGtin,
-  parseEntryKey,
-  parseSubject,
-  projectionKeyOf,
   publicSeals,
   publicUnits,
-  type Shape,
-  shapeOfEntry,
   storeKey,
-  toJson,
-  verifyAuthenticity,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import type { Command } from "commander";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";

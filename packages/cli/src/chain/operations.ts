@@ -1,19 +1,8 @@
 import { createHash } from "node:crypto";
-import {
-  bytesToHex,
-  fingerprintOf,
-  HOUR,
-  hexToBytes,
-  isRejection,
-  type Op,
-  type OperationText,
-  operationTexts,
-  opFromTexts,
-  SECOND,
-  type SignedTransaction,
-  submitOnce,
-  type Wait,
-} from "@touchmark/client";
+import { fingerprintOf, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
+import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
+import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
 import { fullId } from "../session/ids.ts";

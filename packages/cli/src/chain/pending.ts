@@ -1,11 +1,5 @@
-import {
-  bytesToHex,
-  ClientError,
-  describeTransaction,
-  isRejection,
-  type Outcome,
-  readTransaction,
-} from "@touchmark/client";
+import { ClientError, describeTransaction, type Outcome, readTransaction } from "@touchmark/client";
+import { bytesToHex, isRejection } from "@touchmark/core";
 import { isStepKey } from "@touchmark/tasks";
 import type { Command } from "commander";
 import { Journal } from "../session/journal.ts";

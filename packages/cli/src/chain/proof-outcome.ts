@@ -2,7 +2,9 @@
  * N-162: reports the outcome of `seal.prove`. The transaction also succeeds if the response reveals a
  * clone or tampering, so the authenticity result decides the exit code.
  */
-import { type ChipChallenge, type Id, type OnceOutcome, verifyAuthenticity } from "@touchmark/client";
+import type { OnceOutcome } from "@touchmark/client";
+import { type ChipChallenge, verifyAuthenticity } from "@touchmark/client/light";
+import type { Id } from "@touchmark/core";
 import { isChipRefusal } from "@touchmark/tasks";
 import { outcomeRow, printOutcome } from "../session/outcomes.ts";
 import type { Session } from "../session/session.ts";

@@ -1,11 +1,11 @@
+import { ClientError } from "@touchmark/client";
 import {
-  ClientError,
   fetchProof,
   isDisclosureProof,
-  parseEntryKey,
   verifyDisclosureProof,
   verifyProofFile,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { parseEntryKey } from "@touchmark/client/text";
 import type { Command } from "commander";
 import { printDisclosure } from "../channels/disclosure-output.ts";
 import type { SessionOf } from "../session/session.ts";

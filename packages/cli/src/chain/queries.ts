@@ -16,26 +16,21 @@ import {
   validatorsResponse,
   versionsResponse,
 } from "@touchmark/api";
+import { eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
+import { type LightClient, readVerifiedEvents } from "@touchmark/client/light";
+import { KeyFileError } from "@touchmark/client/native";
+import { formatDecimal } from "@touchmark/client/text";
 import {
   bytesToHex,
-  currencies,
-  eachPage,
-  type FeedOptions,
-  formatDecimal,
   Height,
   hexToBytes,
   type Id,
   idFromText,
   idToText,
   isRejection,
-  type LightClient,
-  parseCursor,
-  participants,
-  readEvents,
-  readVerifiedEvents,
   toJson,
-} from "@touchmark/client";
-import { KeyFileError } from "@touchmark/client/native";
+} from "@touchmark/core";
+import { currencies, participants } from "@touchmark/state";
 import { describeCredit } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
 import { participantFields } from "../identity/participant-output.ts";

@@ -1,20 +1,14 @@
 import { signedEnvelope, type TransactionResponse, transactionResponse } from "@touchmark/api";
 import {
-  bytesToHex,
   describeTransaction,
-  encode,
-  hexToBytes,
-  isRejection,
-  type Op,
-  opFromJson,
-  proveOutcome,
-  proveReceipt,
   readTransaction,
   refusalTitle,
   type SignedTransaction,
-  toJson,
-  toTxid,
 } from "@touchmark/client";
+import { proveOutcome, proveReceipt } from "@touchmark/client/light";
+import { opFromJson } from "@touchmark/client/text";
+import { bytesToHex, encode, hexToBytes, isRejection, toJson, toTxid } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import type { Command } from "commander";
 import type { Session, SessionOf } from "../session/session.ts";
 import { withSigningFlags, withSubmitFlags } from "../session/transaction-flags.ts";

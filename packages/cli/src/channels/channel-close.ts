@@ -1,6 +1,8 @@
 /** `channel close` and `channel settle`. */
 
-import { type Channel, channels, equalBytes, type Id, idToText, timeToText } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Channel, channels } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import {
   type PoolDivision,

@@ -1,6 +1,7 @@
 /** `channel disclose` and `channel disclosure show`. */
 
-import { DISCLOSURE_EXTRAS, type DisclosureExtra, idToText } from "@touchmark/client";
+import { DISCLOSURE_EXTRAS, type DisclosureExtra } from "@touchmark/client/light";
+import { idToText } from "@touchmark/core";
 import { disclose, exportDisclosure, resolveDisclosureSubject } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { onMainChain } from "../session/find-channel.ts";

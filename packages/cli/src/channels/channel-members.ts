@@ -1,14 +1,8 @@
 /** `channel add` and `channel remove`. */
 
 import { join } from "node:path";
-import {
-  bytesToHex,
-  fromJson,
-  idToText,
-  isRejection,
-  type Json,
-  ledgerSecretFromText,
-} from "@touchmark/client";
+import { bytesToHex, fromJson, idToText, isRejection, type Json } from "@touchmark/core";
+import { ledgerSecretFromText } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import {
   addChannelMember,

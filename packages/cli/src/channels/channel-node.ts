@@ -3,20 +3,16 @@ import { randomInt } from "node:crypto";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createServer, isIP } from "node:net";
 import { join } from "node:path";
-import {
-  bytesToHex,
-  type EncryptionKeyPair,
-  ledgerSecretToText,
-  newKey,
-  type Signer,
-  signerOf,
-} from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { newKey, signerOf } from "@touchmark/client/keys";
 import { currentEncryptionKey, encryptionKeyPathOf, readEncryptionKeys } from "@touchmark/client/native";
-import {
-  type ChannelAccess,
-  type ChannelGenesis,
-  type ChannelPeers,
-  type ChannelRequestInput,
+import { bytesToHex, type Signer } from "@touchmark/core";
+import { ledgerSecretToText } from "@touchmark/state";
+import type {
+  ChannelAccess,
+  ChannelGenesis,
+  ChannelPeers,
+  ChannelRequestInput,
 } from "@touchmark/tasks/channels";
 import { runNodeCommand } from "../session/node-command.ts";
 import type { Session } from "../session/session.ts";

@@ -1,20 +1,18 @@
 /** Formats a channel's summary. */
 
+import { durationInWords, formatMoney, timeToText } from "@touchmark/client/text";
 import {
   bytesToHex,
-  type ChannelPayouts,
   Duration,
-  durationInWords,
   equalBytes,
-  formatMoney,
   HOUR,
   type Id,
   idToText,
   MINUTE,
   type Nanos,
   SECOND,
-  timeToText,
-} from "@touchmark/client";
+} from "@touchmark/core";
+import type { ChannelPayouts } from "@touchmark/state";
 import {
   anchorInterval,
   type ChainSummary,

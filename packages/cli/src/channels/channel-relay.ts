@@ -1,6 +1,7 @@
 /** Runs a channel's relayer. */
 
-import { Duration, MILLISECOND, MINUTE, timeToText } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
 import {
   CHAIN_NAMES,
   type ChainName,

@@ -2,16 +2,10 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  Api,
-  type Channel,
-  ClientError,
-  equalBytes,
-  InputError,
-  idToText,
-  type Json,
-} from "@touchmark/client";
+import { Api, ClientError, InputError } from "@touchmark/client";
 import { readPublicKey } from "@touchmark/client/native";
+import { equalBytes, idToText, type Json } from "@touchmark/core";
+import type { Channel } from "@touchmark/state";
 import { participantName, storageName } from "@touchmark/tasks";
 import {
   type ChannelGenesis,

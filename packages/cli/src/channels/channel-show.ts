@@ -1,6 +1,7 @@
 /** `channel list` and `channel show`. */
 
-import { bytesToKey, channels, quorumOf } from "@touchmark/client";
+import { bytesToKey } from "@touchmark/core";
+import { channels, quorumOf } from "@touchmark/state";
 import { participantName, WorkflowClient } from "@touchmark/tasks";
 import { channelRole, listChannels, readChannelSummary } from "@touchmark/tasks/channels";
 import type { Command } from "commander";

@@ -1,6 +1,8 @@
 /** `channel deposit` and `channel withdraw`. */
 
-import { bytesToHex, channels, formatMoney, timeToText } from "@touchmark/client";
+import { formatMoney, timeToText } from "@touchmark/client/text";
+import { bytesToHex } from "@touchmark/core";
+import { channels } from "@touchmark/state";
 import { type ChannelTransfer, depositToChannel, withdrawFromChannel } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { rethrowInChannel } from "../session/channel-hints.ts";

@@ -2,20 +2,20 @@
 import { existsSync } from "node:fs";
 import {
   type DisclosureReport,
-  disclosures,
-  idToText,
   isDisclosureProof,
   NodePassportSource,
   type ReportSection,
   readDisclosure,
   refreshTrust,
   reportOf,
-  timeToText,
   type VerifiedDisclosure,
   verifyDisclosureProof,
   withCurrentStatus,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
+import { timeToText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { disclosures } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { withInvocation } from "../session/invocation.ts";
 import type { Session } from "../session/session.ts";

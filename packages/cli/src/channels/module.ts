@@ -2,8 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { bytesToHex } from "@touchmark/client";
 import { type ModulePackage, readModulePackage, requireListed, saveModule } from "@touchmark/client/native";
+import { bytesToHex } from "@touchmark/core";
 import type { Command } from "commander";
 import { modulesOfGenesis, nodeModulesDirectory, saveChannelModules } from "../session/modules.ts";
 import type { Session, SessionOf } from "../session/session.ts";

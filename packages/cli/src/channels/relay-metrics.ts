@@ -1,6 +1,6 @@
 /** The relayer's Prometheus gauges. */
 import { createServer } from "node:http";
-import { MILLISECOND } from "@touchmark/client";
+import { MILLISECOND } from "@touchmark/core";
 import {
   CHAIN_NAMES,
   type ChainName,

@@ -1,6 +1,7 @@
-import { type ContractTerms, formatDecimal, formatMoney } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
-import { type NumberedStatement } from "@touchmark/tasks/contracts";
+import { formatDecimal, formatMoney } from "@touchmark/client/text";
+import type { ContractTerms } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
+import type { NumberedStatement } from "@touchmark/tasks/contracts";
 import type { Row } from "../terminal/output.ts";
 
 export function statementColumns({ meter }: ContractTerms): readonly string[] {

@@ -1,19 +1,8 @@
-import {
-  CONTRACT_PERIODS_MAX,
-  type ContractStep,
-  contractStatements,
-  contracts,
-  type Id,
-  idFromText,
-  idToText,
-  isRejection,
-  MILLISECOND,
-  Nanos,
-  RIGHT_CHALLENGE_BYTES_MAX,
-  shortId,
-  toJson,
-  verifyRightOfUse,
-} from "@touchmark/client";
+import type { ContractStep } from "@touchmark/api";
+import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
+import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state";
 import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
 import {
   CLOSING_TEXTS,

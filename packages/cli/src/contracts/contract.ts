@@ -1,4 +1,6 @@
-import { type Amount, CONTRACT_PERIODS_MAX, idToText, METERS, type Meter, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Amount, idToText } from "@touchmark/core";
+import { CONTRACT_PERIODS_MAX, METERS, type Meter } from "@touchmark/state";
 import { formatDeadline } from "@touchmark/tasks";
 import {
   acceptContract,

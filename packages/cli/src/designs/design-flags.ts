@@ -1,6 +1,6 @@
 /** The flags that `design create` and `design revise` share. */
 
-import { formatShare, parseMaterial, parseShare, parseTolerances } from "@touchmark/client";
+import { formatShare, parseMaterial, parseShare, parseTolerances } from "@touchmark/client/files";
 import { resolveVersion } from "@touchmark/tasks";
 import { type DesignOptions, REMIX_BPS_DEFAULT } from "@touchmark/tasks/designs";
 import { resolvePart } from "@touchmark/tasks/trade";

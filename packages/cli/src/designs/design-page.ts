@@ -1,18 +1,8 @@
 /** Formats a version's catalogue page. */
-import {
-  bytesToHex,
-  type DesignMetadata,
-  designOffers,
-  designVersions,
-  formatRange,
-  formatShare,
-  formatSize,
-  type Id,
-  idToText,
-  shortId,
-  standards,
-  toJson,
-} from "@touchmark/client";
+import { type DesignMetadata, formatRange, formatShare } from "@touchmark/client/files";
+import { formatSize, shortId } from "@touchmark/client/text";
+import { bytesToHex, type Id, idToText, toJson } from "@touchmark/core";
+import { designOffers, designVersions, standards } from "@touchmark/state";
 import { formatDeadline, participantName, type WorkflowClient } from "@touchmark/tasks";
 import { type DesignPage, describeContest } from "@touchmark/tasks/designs";
 import type { Row } from "../terminal/output.ts";

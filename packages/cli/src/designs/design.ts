@@ -1,4 +1,6 @@
-import { type Id, idToText, shortId, type Version } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import type { Version } from "@touchmark/state";
 import { pendingDesignOffer, quotedTitle, resolveOwnVersion, resolveVersion } from "@touchmark/tasks";
 import {
   acceptDesign,

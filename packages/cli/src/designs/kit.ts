@@ -1,4 +1,7 @@
-import { digestOfSource, idToText, type Job, jobs, type Kit, kits, shortId } from "@touchmark/client";
+import { digestOfSource } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Job, jobs, type Kit, kits } from "@touchmark/state";
 import { quotedTitle, resolve } from "@touchmark/tasks";
 import { publishKit, repriceKit, retireKit } from "@touchmark/tasks/designs";
 import type { Command } from "commander";

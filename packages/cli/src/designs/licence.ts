@@ -1,4 +1,6 @@
-import { type Id, idToText, type Licence, licences, machines, orders, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { type Licence, licences, machines, orders } from "@touchmark/state";
 import { participantName, quotedTitle, resolve, resolveOwnVersion, resolveVersion } from "@touchmark/tasks";
 import { grantLicence, mayRevoke, revokeLicence, takeLicence } from "@touchmark/tasks/designs";
 import type { Command } from "commander";

@@ -1,18 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  Api,
-  bytesSource,
-  type FileInput,
-  type Id,
-  newKey,
-  type SecretKey,
-  type Signer,
-  signerOf,
-  type TrustPoint,
-  trustGenesis,
-} from "@touchmark/client";
+import { Api } from "@touchmark/client";
+import { bytesSource, type FileInput } from "@touchmark/client/files";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { type TrustPoint, trustGenesis } from "@touchmark/client/light";
 import { NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import type { Id, SecretKey, Signer } from "@touchmark/core";
 import { memoryStore, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { Journal } from "../session/journal.ts";
 import { parseId } from "../terminal/flags.ts";

@@ -1,4 +1,5 @@
-import { type Id, systemTimer } from "@touchmark/client";
+import { systemTimer } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { Relayer } from "@touchmark/tasks/channels";
 import type { Actors } from "./actors.ts";
 

@@ -1,20 +1,11 @@
 /** The devnet's private channel. Its directory has the same layout as a devnet's. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import {
-  chainSpace,
-  channelJoinDigest,
-  channels,
-  DAY,
-  Duration,
-  genesisParameter,
-  type Id,
-  newKey,
-  type Role,
-  SINGLETON_KEY,
-  signerOf,
-} from "@touchmark/client";
+import { genesisParameter } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
+import { DAY, Duration, type Id } from "@touchmark/core";
+import { chainSpace, channelJoinDigest, channels, type Role, SINGLETON_KEY } from "@touchmark/state";
 import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
 import { Channels } from "../session/channels.ts";
 import { DEVNET_FILE } from "../session/key-store.ts";

@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type Id, idToText, shortId, systemTimer } from "@touchmark/client";
+import { systemTimer } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import { type Command, Option } from "commander";
 import { runNodeBinary } from "../node/node.ts";
 import { withInvocation } from "../session/invocation.ts";

@@ -1,27 +1,16 @@
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  buildGenesis,
-  bytesToHex,
-  type GenesisPlan,
-  genesisParameter,
-  idToText,
-  ledgerSecretToText,
-  Nanos,
-  newEncryptionKeyPair,
-  newKey,
-  newLedgerSecret,
-  type Role,
-  type SecretKey,
-  type Signer,
-  signerOf,
-} from "@touchmark/client";
+import { buildGenesis, type GenesisPlan, genesisParameter } from "@touchmark/client";
+import { newEncryptionKeyPair } from "@touchmark/client/files";
+import { newKey, newLedgerSecret, signerOf } from "@touchmark/client/keys";
 import {
   addEncryptionKey,
   createDirectory,
   encryptionKeyPathOf,
   writeKeyFile,
 } from "@touchmark/client/native";
+import { bytesToHex, idToText, Nanos, type SecretKey, type Signer } from "@touchmark/core";
+import { ledgerSecretToText, type Role } from "@touchmark/state";
 import { DEVNET_FILE } from "../session/key-store.ts";
 import { runNodeCommand } from "../session/node-command.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

@@ -1,15 +1,10 @@
 /** The devnet's standard, machines, material and chips. Each step executes once, so all can be repeated. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  DAY,
-  DEFAULT_CHIP_TYPE,
-  Duration,
-  type Id,
-  parseMeasurement,
-  type SealChip,
-} from "@touchmark/client";
+import { DEFAULT_CHIP_TYPE, type SealChip } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
+import { parseMeasurement } from "@touchmark/client/text";
+import { DAY, Duration, type Id } from "@touchmark/core";
 import {
   applyForProgramme,
   certifyProgramme,

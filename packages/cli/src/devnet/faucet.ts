@@ -1,5 +1,6 @@
-import { Amount, currencies, type Id } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { Amount, type Id } from "@touchmark/core";
+import { currencies } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { hashFile } from "@touchmark/tasks/files";
 import { attestReserves, mintMoney } from "@touchmark/tasks/payments";
 import { type Actors, sampleFile } from "./actors.ts";

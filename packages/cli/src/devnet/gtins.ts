@@ -1,6 +1,7 @@
 /** The devnet's GS1 identifiers. GS1 reserves the prefixes that start with 952 for examples. */
 
-import { GS1_TEXT_LENGTH_MAX, type Id, publicUnits } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
+import { GS1_TEXT_LENGTH_MAX, publicUnits } from "@touchmark/state";
 import { assignLotGtin, assignUnitGtins, confirmCompanyPrefix } from "@touchmark/tasks/units";
 import type { Actors } from "./actors.ts";
 

@@ -1,17 +1,11 @@
 /** The devnet service's routes for machine keys and software chips. They use the same files as the CLI. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  bytesToHex,
-  decryptKeyFile,
-  equalBytes,
-  hexToBytes,
-  isKeyFileEncrypted,
-  keys,
-  parseKeyFile,
-  type SealChip,
-} from "@touchmark/client";
+import type { SealChip } from "@touchmark/client";
+import { decryptKeyFile, isKeyFileEncrypted, parseKeyFile } from "@touchmark/client/keys";
 import { openChips } from "@touchmark/client/native";
+import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
+import { keys } from "@touchmark/state";
 import type { Actors } from "./actors.ts";
 import { chipDirectoryOf, chipNamed } from "./equipment.ts";
 

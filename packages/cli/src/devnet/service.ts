@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { Amount, bytesToHex, idToText } from "@touchmark/client";
+import { Amount, bytesToHex, idToText } from "@touchmark/core";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { parseId } from "../terminal/flags.ts";
 import type { Actors } from "./actors.ts";

@@ -1,7 +1,7 @@
 /** Gives a new devnet's participants their money, machines, material and seals. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount } from "@touchmark/client";
+import { Amount } from "@touchmark/core";
 import { issueSeals } from "@touchmark/tasks/units";
 import { writeDurably } from "../terminal/files.ts";
 import type { Actors } from "./actors.ts";

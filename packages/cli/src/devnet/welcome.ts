@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Id, passportUrl } from "@touchmark/client";
+import { passportUrl } from "@touchmark/client/light";
+import type { Id } from "@touchmark/core";
 import { Networks } from "../session/networks.ts";
 import type { Session } from "../session/session.ts";
 import { objectOf } from "../terminal/output.ts";

@@ -1,14 +1,9 @@
 /** Commands with which an owner controls a file, and a licence holder or arbiter settles a challenge. */
 
-import {
-  bytesSource,
-  type FileInput,
-  fileRequests,
-  type Id,
-  idToText,
-  shortId,
-  standards,
-} from "@touchmark/client";
+import { bytesSource, type FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { fileRequests, standards } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import {
   challengeFile,

@@ -1,19 +1,9 @@
 /** Commands that show a file and its access log. */
 
-import {
-  ApiError,
-  bytesToHex,
-  contentDigestOf,
-  type Digest,
-  fileDigests,
-  files,
-  formatSize,
-  type Id,
-  idToText,
-  shortId,
-  timeToText,
-  toJson,
-} from "@touchmark/client";
+import { ApiError } from "@touchmark/client";
+import { formatSize, shortId, timeToText } from "@touchmark/client/text";
+import { bytesToHex, type Digest, type Id, idToText, toJson } from "@touchmark/core";
+import { contentDigestOf, fileDigests, files } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import { fileAccessLog, readFileDetails } from "@touchmark/tasks/files";
 import type { Command } from "commander";

@@ -2,15 +2,11 @@
 
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
-import {
-  bytesToHex,
-  contentDigestOf,
-  type EncryptionKeyPair,
-  formatSize,
-  idToText,
-  shortId,
-} from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { addEncryptionKey, saveStream } from "@touchmark/client/native";
+import { formatSize, shortId } from "@touchmark/client/text";
+import { bytesToHex, idToText } from "@touchmark/core";
+import { contentDigestOf } from "@touchmark/state";
 import { defaultFileName, fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";

@@ -1,6 +1,6 @@
 /** `finance invoice export` and `order export`, which write EN 16931 invoices in UBL. */
 
-import { equalBytes, type Id, invoices, orders } from "@touchmark/client";
+import { equalBytes, type Id } from "@touchmark/core";
 import {
   type Charge,
   parseParties,
@@ -8,6 +8,7 @@ import {
   readOrderCharge,
   ublInvoice,
 } from "@touchmark/standards";
+import { invoices, orders } from "@touchmark/state";
 import { resolvePreferred } from "@touchmark/tasks";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";

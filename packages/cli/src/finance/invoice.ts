@@ -1,4 +1,6 @@
-import { type Id, idToText, invoices, receivables, shortId, toJson } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { invoices, receivables } from "@touchmark/state";
 import { formatDeadline, participantName, resolvePreferred } from "@touchmark/tasks";
 import { type InvoicePage, isOwed, readInvoicePage } from "@touchmark/tasks/finance";
 import type { Command } from "commander";

@@ -1,6 +1,6 @@
 /** Commands for the sides of a case whose arbiter is drawn. */
 
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { describeDraw, rejectArbiter, requireDraw, resolveCase } from "@touchmark/tasks/governance";
 import type { Command } from "commander";
 import { defineCommand, onRead, onWrite } from "../session/invocation.ts";

@@ -1,6 +1,7 @@
 /** The subcommands of `governance proposal create`, one for each kind of action (G-5). */
 
-import { Height, STORAGE_LIMIT_MIB_MAX, VERSION_MAX } from "@touchmark/client";
+import { Height } from "@touchmark/core";
+import { STORAGE_LIMIT_MIB_MAX, VERSION_MAX } from "@touchmark/state";
 import {
   activationHeight,
   type ProposalInput,

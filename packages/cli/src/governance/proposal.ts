@@ -1,15 +1,9 @@
 /** Governance commands. */
 
-import {
-  bytesToHex,
-  type Id,
-  idToText,
-  type Proposal,
-  proposals,
-  shortId,
-  signerOf,
-  timeToText,
-} from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
+import { shortId, timeToText } from "@touchmark/client/text";
+import { bytesToHex, type Id, idToText } from "@touchmark/core";
+import { type Proposal, proposals } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import { describeCustodyImpact } from "@touchmark/tasks/files";
 import {

@@ -1,4 +1,5 @@
-import { credentials, idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { credentials } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { issueCredential, revokeCredential } from "@touchmark/tasks/identity";
 import type { Command } from "commander";

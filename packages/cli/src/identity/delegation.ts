@@ -1,4 +1,5 @@
-import { idToText, shortId, timeToText } from "@touchmark/client";
+import { shortId, timeToText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { participantName } from "@touchmark/tasks";
 import {
   acceptDelegation,

@@ -1,6 +1,8 @@
 /** Replacing and recovering a participant's key. */
 
-import { bytesToHex, idToText, type Nanos, participants, shortId, timeToText } from "@touchmark/client";
+import { shortId, timeToText } from "@touchmark/client/text";
+import { bytesToHex, idToText, type Nanos } from "@touchmark/core";
+import { participants } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import {
   objectToKeyChange,

@@ -1,4 +1,6 @@
-import { bytesToHex, type Id, idToText, type Nanos, type Participant, timeToText } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { bytesToHex, type Id, idToText, type Nanos } from "@touchmark/core";
+import type { Participant } from "@touchmark/state";
 import type { Row } from "../terminal/output.ts";
 
 function untilText(until: Nanos | undefined): string {

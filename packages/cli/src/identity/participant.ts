@@ -1,6 +1,8 @@
 /** N-233: joining a network, and a registrar's commands. */
 
-import { type Digest, idToText, portableHasher, shortId, TRADING_ROLES, timeToText } from "@touchmark/client";
+import { shortId, timeToText } from "@touchmark/client/text";
+import { type Digest, idToText, portableHasher } from "@touchmark/core";
+import { TRADING_ROLES } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import {
   approveRegistration,

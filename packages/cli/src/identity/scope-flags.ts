@@ -1,6 +1,6 @@
 /** The flags that sessions and delegations share. */
-import { fromBech32m, isRejection } from "@touchmark/client";
-import { type ScopeInput } from "@touchmark/tasks/identity";
+import { fromBech32m, isRejection } from "@touchmark/core";
+import type { ScopeInput } from "@touchmark/tasks/identity";
 import type { Command } from "commander";
 import { type Invocation, parsePeriod } from "../session/invocation.ts";
 import { usageError } from "../terminal/errors.ts";

@@ -1,4 +1,6 @@
-import { hexToBytes, type Id, idToText, keys, sessions, timeToText } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { hexToBytes, type Id, idToText } from "@touchmark/core";
+import { keys, sessions } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { grantSession, revokeSession } from "@touchmark/tasks/identity";
 import type { Command } from "commander";

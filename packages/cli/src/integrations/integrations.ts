@@ -1,7 +1,7 @@
 /** Runs the integration server and manages its API keys. */
 
 import { once } from "node:events";
-import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client";
+import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
 import type { Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
 import { Journal } from "../session/journal.ts";

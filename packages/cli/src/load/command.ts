@@ -1,4 +1,5 @@
-import { bytesToHex, Duration, type Id, MILLISECOND, MINUTE, OPS_MAX } from "@touchmark/client";
+import { bytesToHex, Duration, type Id, MILLISECOND, MINUTE } from "@touchmark/core";
+import { OPS_MAX } from "@touchmark/state";
 import type { Command } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
 import type { Session, SessionOf } from "../session/session.ts";

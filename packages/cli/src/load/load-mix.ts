@@ -2,18 +2,10 @@
  * The requests of a load test. An *action* is a kind of request, and the *mix* says how often each is sent.
  * The *preflight* is a trial of every action before the test.
  */
-import {
-  Amount,
-  type Api,
-  ApiError,
-  type Id,
-  Nanos,
-  type Op,
-  op,
-  type SecretKey,
-  TransactionBuilder,
-} from "@touchmark/client";
+import { type Api, ApiError, op, TransactionBuilder } from "@touchmark/client";
 import { nativeSigner } from "@touchmark/client/native";
+import { Amount, type Id, Nanos, type SecretKey } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { RequestResult } from "./load-run.ts";
 

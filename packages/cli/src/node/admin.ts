@@ -1,4 +1,4 @@
-import { DAY, Duration, SECOND } from "@touchmark/client";
+import { DAY, Duration, SECOND } from "@touchmark/core";
 import { Argument, type Command } from "commander";
 import { callAdmin } from "../session/admin-call.ts";
 import type { SessionOf } from "../session/session.ts";

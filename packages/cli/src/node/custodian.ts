@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { recipientToText } from "@touchmark/client";
+import { recipientToText } from "@touchmark/client/files";
 import { addEncryptionKey, encryptionKeyPathOf } from "@touchmark/client/native";
 import type { Command } from "commander";
 import type { SessionOf } from "../session/session.ts";

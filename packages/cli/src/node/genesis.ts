@@ -1,21 +1,17 @@
 import { existsSync, readFileSync } from "node:fs";
+import { GenesisDraft, genesisParameter } from "@touchmark/client";
+import { newLedgerSecret, signerOf } from "@touchmark/client/keys";
+import { timeFromText } from "@touchmark/client/text";
 import {
   bytesToHex,
   closestMatch,
-  GenesisDraft,
-  genesisParameter,
   hexToBytes,
   idToText,
   isRejection,
-  ledgerSecretToText,
-  newLedgerSecret,
   portableHasher,
-  ROLES,
-  type Role,
-  signerOf,
-  timeFromText,
   toDigest,
-} from "@touchmark/client";
+} from "@touchmark/core";
+import { ledgerSecretToText, ROLES, type Role } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { type Command, Option } from "commander";
 import type { Session, SessionOf } from "../session/session.ts";

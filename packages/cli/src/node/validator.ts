@@ -1,15 +1,9 @@
 import { listValidators } from "@touchmark/api";
-import {
-  bytesToHex,
-  equalBytes,
-  type Id,
-  idToText,
-  op,
-  ProofBuilder,
-  type Signer,
-  signerOf,
-  validators,
-} from "@touchmark/client";
+import { op } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
+import { ProofBuilder } from "@touchmark/client/light";
+import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
+import { validators } from "@touchmark/state";
 import { claimChannelValidator } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { resolveActor, type SubmitFlags, signAndSubmit } from "../chain/operations.ts";

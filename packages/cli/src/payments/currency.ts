@@ -1,4 +1,5 @@
-import { bytesToHex, holds } from "@touchmark/client";
+import { bytesToHex } from "@touchmark/core";
+import { holds } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import {
   attestReserves,

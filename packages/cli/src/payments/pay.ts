@@ -1,4 +1,5 @@
-import { bytesToHex, fileDigests, holds, idToText } from "@touchmark/client";
+import { bytesToHex, idToText } from "@touchmark/core";
+import { fileDigests, holds } from "@touchmark/state";
 import { formatDeadline, getIfReadable, participantName, resolve } from "@touchmark/tasks";
 import {
   holdMoney,

@@ -1,8 +1,10 @@
 /** Runs a maker unattended. */
 
-import { Duration, HOUR, MILLISECOND, machines, type Signer, shortIdText } from "@touchmark/client";
+import { shortIdText } from "@touchmark/client/text";
+import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
+import { machines } from "@touchmark/state";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
-import { type MachineKeys } from "@touchmark/tasks/production";
+import type { MachineKeys } from "@touchmark/tasks/production";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import { Journal } from "../session/journal.ts";

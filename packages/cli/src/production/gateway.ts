@@ -1,7 +1,11 @@
 /** Runs the machine gateway, and manages its buffer. */
 
-import { type AsyncSigner, ClientError, formatSize, idToText, jobs, timeToText } from "@touchmark/client";
+import { ClientError } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { formatSize, timeToText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import type { BufferStatus, GatewayConfig, GatewayResult } from "@touchmark/gateway";
+import { jobs } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, withInvocation } from "../session/invocation.ts";

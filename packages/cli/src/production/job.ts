@@ -1,10 +1,8 @@
+import { InputError } from "@touchmark/client";
+import { parseNamedMeasurement, shortId } from "@touchmark/client/text";
+import { type Digest, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
-  type Digest,
   designVersions,
-  equalBytes,
-  type Id,
-  InputError,
-  idToText,
   JOB_UNITS_MAX,
   type Job,
   jobs,
@@ -14,9 +12,7 @@ import {
   machines,
   type Order,
   orders,
-  parseNamedMeasurement,
-  shortId,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import { onlyChoice, resolve, versionTitle } from "@touchmark/tasks";
 import { documentDigest } from "@touchmark/tasks/files";
 import {

@@ -1,15 +1,6 @@
-import {
-  equalBytes,
-  formatMeasurement,
-  type Id,
-  idToText,
-  type Lot,
-  lots,
-  parseMeasurement,
-  programmes,
-  shortId,
-  timeFromText,
-} from "@touchmark/client";
+import { formatMeasurement, parseMeasurement, shortId, timeFromText } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Lot, lots, programmes } from "@touchmark/state";
 import { type Found, findMine, resolve, resolveAnyLot } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import {

@@ -1,16 +1,8 @@
-import {
-  type Id,
-  idToText,
-  keys,
-  MACHINE_CONDITIONS_MAX,
-  type Machine,
-  machineConditions,
-  machines,
-  newKey,
-  recipientFromText,
-  recipientToText,
-  shortId,
-} from "@touchmark/client";
+import { recipientFromText, recipientToText } from "@touchmark/client/files";
+import { newKey } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { keys, MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
 import { issueCertificate } from "@touchmark/tasks/certification";
 import {
   acceptMachine,

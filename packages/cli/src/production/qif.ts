@@ -1,14 +1,8 @@
 /** `production job inspect --qif`, and the flags that give a design the tolerances of a QIF file. */
-import {
-  bytesToHex,
-  type Characteristic,
-  type Id,
-  InputError,
-  idToText,
-  jobs,
-  publicJobs,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import type { QifImport } from "@touchmark/standards";
+import { type Characteristic, jobs, publicJobs } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { formatFailures, verdictOf } from "@touchmark/tasks/production";
 import { type Command, Option } from "commander";

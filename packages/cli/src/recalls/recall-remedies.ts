@@ -1,6 +1,7 @@
 /** The commands that offer and accept a remedy for a recalled unit. */
 
-import { idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { hashFile } from "@touchmark/tasks/files";
 import {
   acceptRemedy,

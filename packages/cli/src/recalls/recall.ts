@@ -1,21 +1,17 @@
 /** The commands for the issuer of a recall, and for anyone who follows or extends one. */
 
 import { completionOf, getRecallProgress, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { shortId, timeFromText } from "@touchmark/client/text";
+import { type Id, idToText, type Nanos, toJson } from "@touchmark/core";
 import {
   certificates,
-  type Id,
-  idToText,
   jobs,
   machines,
-  type Nanos,
   RECALL_UNITS_MAX,
   type RecallSource,
   recallFunds,
   recalls,
-  shortId,
-  timeFromText,
-  toJson,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import { participantName, resolve, resolveAnyLot, resolveVersion } from "@touchmark/tasks";
 import { hashFile } from "@touchmark/tasks/files";
 import {

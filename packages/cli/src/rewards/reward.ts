@@ -1,15 +1,6 @@
-import {
-  type Amount,
-  idToText,
-  parseMoney,
-  REWARD_ACTIVITIES,
-  type Reward,
-  type RewardActivity,
-  rewardClaims,
-  rewards,
-  shortId,
-  toJson,
-} from "@touchmark/client";
+import { parseMoney, shortId } from "@touchmark/client/text";
+import { type Amount, idToText, toJson } from "@touchmark/core";
+import { REWARD_ACTIVITIES, type Reward, type RewardActivity, rewardClaims, rewards } from "@touchmark/state";
 import { formatDeadline, participantName, resolveVersion } from "@touchmark/tasks";
 import {
   approveRewardClaims,

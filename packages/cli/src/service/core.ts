@@ -1,6 +1,8 @@
 /** The commands for core deposits. Each takes a deposit's id, or the serial number of its unit. */
 
-import { coreDeposits, idToText, shortId, toJson } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { idToText, toJson } from "@touchmark/core";
+import { coreDeposits } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import {
   disputeCore,

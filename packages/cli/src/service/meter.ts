@@ -1,19 +1,7 @@
-import {
-  bytesToHex,
-  FAULT_TEXT,
-  formatTotals,
-  hexToBytes,
-  type Id,
-  idToText,
-  MILLISECOND,
-  Nanos,
-  shortId,
-  signerOf,
-  TIME_FORMAT,
-  timeFromText,
-  toJson,
-  type Usage,
-} from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
+import { FAULT_TEXT, type Usage } from "@touchmark/client/light";
+import { formatTotals, shortId, TIME_FORMAT, timeFromText } from "@touchmark/client/text";
+import { bytesToHex, hexToBytes, type Id, idToText, MILLISECOND, Nanos, toJson } from "@touchmark/core";
 import { participantName } from "@touchmark/tasks";
 import {
   bindMeter,

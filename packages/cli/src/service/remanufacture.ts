@@ -1,14 +1,8 @@
 /** The commands for remanufacturing licences, remanufacture, reconditioning, repair and recycling. */
 
-import {
-  type Id,
-  idToText,
-  type Nanos,
-  parseNamedMeasurement,
-  recycledShareText,
-  shortId,
-  timeToText,
-} from "@touchmark/client";
+import { recycledShareText } from "@touchmark/client/light";
+import { parseNamedMeasurement, shortId, timeToText } from "@touchmark/client/text";
+import { type Id, idToText, type Nanos } from "@touchmark/core";
 import { quotedTitle, resolveOwnVersion, type WorkflowClient } from "@touchmark/tasks";
 import {
   grantRemanufacture,

@@ -1,19 +1,16 @@
 import type { MaintenanceItem } from "@touchmark/api";
+import { getFleetMaintenance, getUnitMaintenance } from "@touchmark/api";
+import { formatTotals, shortId, timeToText } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import {
-  formatTotals,
-  type Id,
-  idToText,
   METER_TOTAL_MAX,
   METERS,
   type PlannedMeter,
   publicUnits,
-  readMaintenance,
   SERVICE_WORK,
   type ServiceWork,
   servicePlans,
-  shortId,
-  timeToText,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import { participantName, resolveVersion } from "@touchmark/tasks";
 import {
   authoriseService,
@@ -301,9 +298,11 @@ function addReadCommands(noun: Command, sessionOf: SessionOf): void {
     examples: ["service due --as mia", "service due PUMP-1"],
   }).addOption(makerOption());
   onRead(withCsv(due), sessionOf, async (cli, name: string | undefined, flags: UnitFlags) => {
-    const subject =
-      name === undefined ? { owner: await cli.client.me() } : { unit: (await findUnit(cli, name, flags)).id };
-    const { items, isComplete } = await readMaintenance(cli.client.api, subject);
+    const { api } = cli.client;
+    const { items, isComplete } =
+      name === undefined
+        ? await api.call(getFleetMaintenance, { owner: await cli.client.me() })
+        : await api.call(getUnitMaintenance, { id: (await findUnit(cli, name, flags)).id });
     cli.out.list(
       MAINTENANCE_COLUMNS,
       items.map(maintenanceRow),

@@ -1,6 +1,8 @@
 /** Flags and output that the commands for core deposits and warranty claims share. */
 
-import { type Digest, type Id, publicUnits, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import type { Digest, Id } from "@touchmark/core";
+import { publicUnits } from "@touchmark/state";
 import { caseDocument } from "@touchmark/tasks/service";
 import { type Command, Option } from "commander";
 import type { Invocation } from "../session/invocation.ts";

@@ -1,6 +1,8 @@
 /** The commands for warranty claims. Each takes a claim's id, or the serial number of its unit. */
 
-import { idToText, shortId, toJson, warrantyClaims } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { idToText, toJson } from "@touchmark/core";
+import { warrantyClaims } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import {
   answerWarrantyClaim,

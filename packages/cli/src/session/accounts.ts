@@ -1,16 +1,10 @@
 /** Reads accounts and balances, with proofs if a genesis is known. */
 
 import type { BalancesResponse } from "@touchmark/api";
-import {
-  type Api,
-  accountUsage,
-  balances,
-  bytesToHex,
-  type Height,
-  type Id,
-  keys,
-  type LightClient,
-} from "@touchmark/client";
+import type { Api } from "@touchmark/client";
+import type { LightClient } from "@touchmark/client/light";
+import { bytesToHex, type Height, type Id } from "@touchmark/core";
+import { accountUsage, balances, keys } from "@touchmark/state";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import type { Session } from "./session.ts";
 

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { closestMatch, type Json } from "@touchmark/client";
+import { closestMatch, type Json } from "@touchmark/core";
 import { usageError } from "../terminal/errors.ts";
 import { writeDurably } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";

@@ -1,4 +1,5 @@
-import { type Channel, equalBytes, type Id } from "@touchmark/client";
+import { equalBytes, type Id } from "@touchmark/core";
+import type { Channel } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import {
   type ChannelGenesis,

@@ -1,5 +1,7 @@
 /** Names and id prefixes for the generated commands, which know only the kind of an id. */
-import { entityOfKind, InputError, idFromText, idToText, isRejection } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { entityOfKind } from "@touchmark/client/text";
+import { idFromText, idToText, isRejection } from "@touchmark/core";
 import { resolve } from "@touchmark/tasks";
 import { usageError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";

@@ -1,26 +1,15 @@
 /** The shared behaviour of task commands, which parse their flags, call a workflow and print its result. */
 
 import { join } from "node:path";
-import {
-  type Amount,
-  type CurrencyFormat,
-  DAY,
-  Duration,
-  formatDecimal,
-  formatMoney,
-  hexToBytes,
-  type Id,
-  parseMoney,
-  SECOND,
-  type Signer,
-  signerOf,
-  TransactionError,
-} from "@touchmark/client";
+import { TransactionError } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
 import { directorySpool, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
+import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
+import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
 import {
-  type TaskReport,
   resolveParticipant,
   type Summary,
+  type TaskReport,
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/tasks";

@@ -10,8 +10,9 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { bytesToHex, hexToBytes, type Json, type Outbox, type OutboxEntry } from "@touchmark/client";
+import type { Outbox, OutboxEntry } from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
+import { bytesToHex, hexToBytes, type Json } from "@touchmark/core";
 import { RUN_REQUEST_KEY, type WorkflowOptions } from "@touchmark/tasks";
 import { hasCode, usageError } from "../terminal/errors.ts";
 import { writeDurably } from "../terminal/files.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { bytesToHex, type EncryptionKeyPair, type SecretKey } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
 import {
   createDirectory,
   currentEncryptionKey,
@@ -11,6 +11,7 @@ import {
   readPublicKey,
   writeKeyFile,
 } from "@touchmark/client/native";
+import { bytesToHex, type SecretKey } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { writeDurably } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";

@@ -1,7 +1,6 @@
 /** N-473: where the CLI keeps a channel's custom modules. Its node has a copy of its own. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type CustomModuleEntry, fromJson, genesisSchema, isRejection, type Json } from "@touchmark/client";
 import {
   loadModules,
   ModuleError,
@@ -12,6 +11,8 @@ import {
   requireListed,
   saveModule,
 } from "@touchmark/client/native";
+import { fromJson, isRejection, type Json } from "@touchmark/core";
+import { type CustomModuleEntry, genesisSchema } from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { Session } from "./session.ts";
 

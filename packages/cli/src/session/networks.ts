@@ -1,14 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  closestMatch,
-  fromJson,
-  isRejection,
-  type Json,
-  toJson,
-  type Witnesses,
-  witnesses as witnessesSchema,
-} from "@touchmark/client";
+import { type Witnesses, witnesses as witnessesSchema } from "@touchmark/client/light";
+import { closestMatch, fromJson, isRejection, type Json, toJson } from "@touchmark/core";
 import { usageError } from "../terminal/errors.ts";
 import { writeDurably } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";

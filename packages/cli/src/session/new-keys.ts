@@ -1,5 +1,6 @@
 /** The keys that task commands create. A key is stored before anything that names it is signed. */
-import { newKey, type Signer } from "@touchmark/client";
+import { newKey } from "@touchmark/client/keys";
+import type { Signer } from "@touchmark/core";
 import type { Invocation } from "./invocation.ts";
 
 export const PLAIN_KEYS_FLAG = ["--insecure-plain-keys", "Store the new key unencrypted"] as const;

@@ -1,7 +1,7 @@
 /** N-476: the checks that a custom module passes before a genesis lists it. */
 
-import { CUSTOM_MODULES_MAX, isCustomNumber, MANIFESTS, registry } from "@touchmark/client";
 import { loadModules, ModuleError, type ModulePackage, readModulePackage } from "@touchmark/client/native";
+import { CUSTOM_MODULES_MAX, isCustomNumber, MANIFESTS, registry } from "@touchmark/state";
 import { Command } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { group } from "../terminal/groups.ts";

@@ -1,13 +1,12 @@
 /** Prints the outcome of a transaction, with advice that cannot lead to a double payment. */
 import {
-  bytesToHex,
   failureDetails,
-  isRejection,
   isSafeToSignAgain,
   type Outcome,
   readTransaction,
   TransactionError,
 } from "@touchmark/client";
+import { bytesToHex, isRejection } from "@touchmark/core";
 import { StepReceipt } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";

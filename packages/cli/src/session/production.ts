@@ -1,21 +1,13 @@
 /** Flags and lookups that the commands for machines, material, jobs, units and seals share. */
 
-import {
-  equalBytes,
-  type FileInput,
-  findUnitByGtin,
-  type Id,
-  InputError,
-  idToText,
-  type Machine,
-  machines,
-  type Order,
-  orders,
-  type PublicUnit,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { findUnitByGtin } from "@touchmark/client/light";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Machine, machines, type Order, orders, type PublicUnit } from "@touchmark/state";
 import { type Found, resolve, resolveStandard, resolveUnit } from "@touchmark/tasks";
-import { type DocumentResult } from "@touchmark/tasks/files";
-import { type TransferOffer } from "@touchmark/tasks/payments";
+import type { DocumentResult } from "@touchmark/tasks/files";
+import type { TransferOffer } from "@touchmark/tasks/payments";
 import { type Command, Option } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput } from "../terminal/files.ts";

@@ -1,19 +1,13 @@
 /** Rewrites a record's JSON form for reading, with names, decimal money and units. */
 import {
-  Amount,
   entityOfKind,
   formatMeasurement,
-  idFromText,
   isAccessError,
-  isRejection,
-  type Json,
-  Quantity,
-  type Shape,
   shortId,
-  toId,
   type Units,
   unitsOf,
-} from "@touchmark/client";
+} from "@touchmark/client/text";
+import { Amount, idFromText, isRejection, type Json, Quantity, type Shape, toId } from "@touchmark/core";
 import {
   isNamedKind,
   isTitledKind,

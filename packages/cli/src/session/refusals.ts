@@ -2,14 +2,12 @@
 import {
   ApiError,
   ClientError,
-  channelLink,
   type FailureDetails,
   InputError,
-  idFromText,
-  isRejection,
-  SINGLETON_KEY,
   type TransactionError,
 } from "@touchmark/client";
+import { idFromText, isRejection } from "@touchmark/core";
+import { channelLink, SINGLETON_KEY } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { formatTime } from "../terminal/output.ts";

@@ -1,4 +1,5 @@
-import { closestMatch, ROLES, type Role } from "@touchmark/client";
+import { closestMatch } from "@touchmark/core";
+import { ROLES, type Role } from "@touchmark/state";
 import { usageError } from "../terminal/errors.ts";
 
 export function parseRole(text: string): Role {

@@ -1,22 +1,18 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { type Api, Submitter, TransactionBuilder } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
 import {
-  type Api,
   type Checkpoint,
-  HOUR,
   LightClient,
-  MILLISECOND,
-  type Op,
   readAnchoredSet,
   refreshTrust,
-  SECOND,
-  Submitter,
-  signerOf,
-  TransactionBuilder,
   type TrustPoint,
   trustGenesis,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
+import { HOUR, MILLISECOND, SECOND } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { usageError } from "../terminal/errors.ts";

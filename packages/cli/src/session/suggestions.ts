@@ -1,6 +1,7 @@
 /** Prints the tasks that the SDK suggests as commands. */
 
-import { InputError, type Suggestion, shortIdText, TransactionError } from "@touchmark/client";
+import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
+import { shortIdText } from "@touchmark/client/text";
 import { type AnyField, suggestedEntries } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { CliError } from "../terminal/errors.ts";

@@ -1,6 +1,6 @@
 /** Renders a task as a command. */
 
-import { bytesSource } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
 import type { AnyField, AnyTask, Entries, Entry } from "@touchmark/tasks";
 import { performTask } from "@touchmark/tasks";
 import { Argument, type Command, Option } from "commander";

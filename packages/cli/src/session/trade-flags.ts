@@ -1,18 +1,9 @@
 /** The flags that orders, offers and RFQs share. */
 
 import { existsSync } from "node:fs";
-import {
-  type CurrencyFormat,
-  type Duration,
-  designVersions,
-  equalBytes,
-  type Id,
-  idToText,
-  kits,
-  licences,
-  machines,
-  ORDER_UNITS_MAX,
-} from "@touchmark/client";
+import type { CurrencyFormat } from "@touchmark/client/text";
+import { type Duration, equalBytes, type Id, idToText } from "@touchmark/core";
+import { designVersions, kits, licences, machines, ORDER_UNITS_MAX } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { type HashedFile, hashFile } from "@touchmark/tasks/files";
 import {

@@ -1,7 +1,7 @@
 /** N-157: keeps what the CLI has verified about each chain in the home directory. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { jsonTrustStore, type TrustStore } from "@touchmark/client";
+import { jsonTrustStore, type TrustStore } from "@touchmark/client/light";
 import { writeDurably } from "../terminal/files.ts";
 
 const READ_ONLY_CODES: readonly unknown[] = ["EACCES", "EROFS", "EPERM"];

@@ -1,4 +1,4 @@
-import { bytesToHex, idToText } from "@touchmark/client";
+import { bytesToHex, idToText } from "@touchmark/core";
 import type { Command } from "commander";
 import type { SessionOf } from "../session/session.ts";
 import { withExample } from "../terminal/flags.ts";

@@ -1,4 +1,5 @@
-import { bytesToHex, hexToBytes, keyFromSeed, newKey, SEED_BYTES, type SecretKey } from "@touchmark/client";
+import { keyFromSeed, newKey, SEED_BYTES } from "@touchmark/client/keys";
+import { bytesToHex, hexToBytes, type SecretKey } from "@touchmark/core";
 import type { Command } from "commander";
 import type { Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";

@@ -1,17 +1,14 @@
+import { Api } from "@touchmark/client";
 import {
-  Api,
-  bytesToHex,
-  hexToBytes,
   LightClient,
-  Nanos,
-  timeToText,
-  toJson,
   trustGenesis,
   trustState,
   WITNESSES_MAX,
   type Witnesses,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
+import { timeToText } from "@touchmark/client/text";
+import { bytesToHex, hexToBytes, Nanos, toJson } from "@touchmark/core";
 import type { Command } from "commander";
 import type { GlobalOptions, Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";

@@ -12,8 +12,9 @@ import {
   writeSync,
 } from "node:fs";
 import { basename, dirname } from "node:path";
-import type { FileInput, Json } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
 import { createDirectory, pathSource } from "@touchmark/client/native";
+import type { Json } from "@touchmark/core";
 import { hasCode, usageError } from "./errors.ts";
 import type { Io } from "./io.ts";
 

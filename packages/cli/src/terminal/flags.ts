@@ -7,7 +7,7 @@ import {
   type IdKind,
   idFromText,
   isRejection,
-} from "@touchmark/client";
+} from "@touchmark/core";
 import { type Command, Option } from "commander";
 import { usageError } from "./errors.ts";
 

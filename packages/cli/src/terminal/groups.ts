@@ -1,10 +1,53 @@
 /** Commands that only group other commands, such as `production lot`. */
-import { derived, MANIFESTS } from "@touchmark/client";
+import { derived, MANIFESTS } from "@touchmark/state";
 import type { Command } from "commander";
 import { TOP_LEVEL_SUMMARIES } from "./top-level.ts";
 
 /** The group of each of the ledger's nouns. */
-const NOUN_GROUPS: readonly string[] = ["certification accreditation", "certification audit", "certification certificate", "certification programme", "certification standard", "channel", "channel disclosure", "design", "design kit", "design licence", "file", "finance advance", "finance invoice", "finance receivable", "finance reward", "governance arbiter", "governance proposal", "node custodian", "node validator", "order", "participant", "participant credential", "participant delegation", "participant session", "pay", "pay currency", "production job", "production lot", "production machine", "service", "service core", "service meter", "service recall", "service warranty", "trade bid", "trade contract", "trade offer", "trade rfq", "unit", "unit code", "unit gtin", "unit seal"];
+const NOUN_GROUPS: readonly string[] = [
+  "certification accreditation",
+  "certification audit",
+  "certification certificate",
+  "certification programme",
+  "certification standard",
+  "channel",
+  "channel disclosure",
+  "design",
+  "design kit",
+  "design licence",
+  "file",
+  "finance advance",
+  "finance invoice",
+  "finance receivable",
+  "finance reward",
+  "governance arbiter",
+  "governance proposal",
+  "node custodian",
+  "node validator",
+  "order",
+  "participant",
+  "participant credential",
+  "participant delegation",
+  "participant session",
+  "pay",
+  "pay currency",
+  "production job",
+  "production lot",
+  "production machine",
+  "service",
+  "service core",
+  "service meter",
+  "service recall",
+  "service warranty",
+  "trade bid",
+  "trade contract",
+  "trade offer",
+  "trade rfq",
+  "unit",
+  "unit code",
+  "unit gtin",
+  "unit seal",
+];
 
 /** The summaries of the groups that are not named after a noun of the ledger. */
 const SUMMARIES: Readonly<Record<string, string>> = {

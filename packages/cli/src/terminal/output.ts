@@ -1,14 +1,5 @@
-import {
-  csvLines,
-  exactTimeText,
-  type Id,
-  type IdKind,
-  idToText,
-  type Json,
-  type Nanos,
-  shortId,
-  timeToText,
-} from "@touchmark/client";
+import { csvLines, exactTimeText, shortId, timeToText } from "@touchmark/client/text";
+import { type Id, type IdKind, idToText, type Json, type Nanos } from "@touchmark/core";
 import type { Io } from "./io.ts";
 
 export type JsonObject = { readonly [name: string]: Json };

@@ -1,4 +1,6 @@
-import { equalBytes, idToText, offers, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, idToText } from "@touchmark/core";
+import { offers } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
 import { publishOffer, withdrawOffer } from "@touchmark/tasks/trade";
 import type { Command } from "commander";

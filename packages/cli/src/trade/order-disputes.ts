@@ -1,4 +1,6 @@
-import { type Id, idToText, type Order, publicUnits, type Ruling, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { type Order, publicUnits, type Ruling } from "@touchmark/state";
 import {
   approveOrderChange,
   disputeOrder,

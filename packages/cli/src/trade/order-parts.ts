@@ -1,6 +1,7 @@
 /** The parts of an order: its sub-orders, and installing what they deliver. */
 
-import { type Id, idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import { participantName } from "@touchmark/tasks";
 import { assembleOrder, findOrder, type OrderPart, unorderedParts } from "@touchmark/tasks/trade";
 import type { Command } from "commander";

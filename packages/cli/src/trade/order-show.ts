@@ -1,14 +1,7 @@
-import {
-  type Id,
-  InputError,
-  idToText,
-  type Order,
-  orderOutcomes,
-  orders,
-  orderTotal,
-  shortId,
-  toJson,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
 import { formatDeadline, moneyLine, participantName, resolve, type Summary } from "@touchmark/tasks";
 import {
   describeDueDate,

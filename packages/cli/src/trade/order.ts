@@ -1,4 +1,6 @@
-import { type Id, idToText, offers, orderOutcomes, orders, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { offers, orderOutcomes, orders } from "@touchmark/state";
 import { participantName, resolve, type WorkflowClient } from "@touchmark/tasks";
 import {
   acceptOrder,

@@ -1,4 +1,6 @@
-import { type Bid, bids, type Id, idToText, type Rfq, rfqs, shortId, toJson } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { type Bid, bids, type Rfq, rfqs } from "@touchmark/state";
 import { formatDeadline, participantName } from "@touchmark/tasks";
 import { describeGoods, findRfq, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
 import type { Command } from "commander";

@@ -1,14 +1,6 @@
-import {
-  type CurrencyFormat,
-  type Eligibility,
-  equalBytes,
-  type Id,
-  idToText,
-  parseMoney,
-  type Rfq,
-  shortId,
-  standards,
-} from "@touchmark/client";
+import { type CurrencyFormat, parseMoney, shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Eligibility, type Rfq, standards } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import {
   type BiddingInput,

@@ -1,15 +1,8 @@
 /** Prints the authenticity result, which comes first wherever a unit or seal is shown. */
-import {
-  ApiError,
-  type Authenticity,
-  ClientError,
-  FAULT_TEXT,
-  type Id,
-  idToText,
-  isTap,
-  shortId,
-  unitGtin,
-} from "@touchmark/client";
+import { ApiError, ClientError } from "@touchmark/client";
+import { type Authenticity, FAULT_TEXT, isTap, unitGtin } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import { participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import { readUnitUsage } from "@touchmark/tasks/service";

@@ -1,7 +1,7 @@
 /** Commands for software chips, which are files that simulate the secure chip in a seal. */
 
-import { bytesToHex } from "@touchmark/client";
 import { ChipFile } from "@touchmark/client/native";
+import { bytesToHex } from "@touchmark/core";
 import { type Command, Option } from "commander";
 import type { SessionOf } from "../session/session.ts";
 import { withExample } from "../terminal/flags.ts";

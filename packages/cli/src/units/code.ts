@@ -1,7 +1,9 @@
 /** N-317: the commands for scratch-off codes, intended markets and the diversion report. */
 
 import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { idToText, publicUnits, timeToText } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { publicUnits } from "@touchmark/state";
 import { assignMarket, checkCode, issueCodes } from "@touchmark/tasks/units";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead, onWrite } from "../session/invocation.ts";

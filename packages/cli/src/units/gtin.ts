@@ -1,19 +1,8 @@
-import {
-  companyPrefixes,
-  equalBytes,
-  findCompanyPrefix,
-  type Id,
-  InputError,
-  idToText,
-  isCompanyPrefix,
-  jobs,
-  lots,
-  normalizeGtin,
-  parseGtin,
-  serialAfter,
-  shortId,
-  units,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { findCompanyPrefix } from "@touchmark/client/light";
+import { parseGtin, serialAfter, shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { companyPrefixes, isCompanyPrefix, jobs, lots, normalizeGtin, units } from "@touchmark/state";
 import { findRelated, participantName, resolve, resolveAnyLot } from "@touchmark/tasks";
 import {
   assignLotGtin,

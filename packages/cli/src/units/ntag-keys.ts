@@ -1,7 +1,7 @@
 /** N-611: commands for the keys and settings of NTAG 424 DNA tags, and for software tags. They need no node. */
 
 import { writeFileSync } from "node:fs";
-import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/client";
+import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/core";
 import type { SoftwareTag, TagOptions, TagSettings } from "@touchmark/standards";
 import type { Command } from "commander";
 import { defineCommand } from "../session/invocation.ts";

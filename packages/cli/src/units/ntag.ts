@@ -1,6 +1,8 @@
 /** N-614: commands that register and attach NFC tags, and that submit their taps. */
 
-import { findTappedSeal, idToText, verifyAuthenticity } from "@touchmark/client";
+import { findTappedSeal } from "@touchmark/client";
+import { verifyAuthenticity } from "@touchmark/client/light";
+import { idToText } from "@touchmark/core";
 import { checkTap } from "@touchmark/tasks";
 import { activateByTap, attachTag, receiveByTap, registerTag, type SealTap } from "@touchmark/tasks/units";
 import type { Command } from "commander";

@@ -1,17 +1,10 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  ClientError,
-  DEFAULT_CHIP_TYPE,
-  equalBytes,
-  type Id,
-  InputError,
-  idToText,
-  type SealChip,
-  sealUids,
-  shortId,
-} from "@touchmark/client";
+import { ClientError, DEFAULT_CHIP_TYPE, InputError, type SealChip } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { sealUids } from "@touchmark/state";
 import { checkSeal, chipOf, onlyChoice, resolveSeal, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import {

@@ -3,7 +3,8 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { STATIC_CONFIG_ID, type StaticPassportConfig, staticPassportConfig, toJson } from "@touchmark/client";
+import { STATIC_CONFIG_ID, type StaticPassportConfig, staticPassportConfig } from "@touchmark/client/light";
+import { toJson } from "@touchmark/core";
 import { usageError } from "../terminal/errors.ts";
 
 /** The web package is next to the CLI package, in a clone and in an installation. */

@@ -1,28 +1,22 @@
 import { threadEntry } from "@touchmark/api";
+import type { Api } from "@touchmark/client";
 import {
-  type Api,
-  designVersions,
-  formatMeasurement,
-  formatTotals,
-  fromJson,
-  type Id,
-  idFromText,
-  idToText,
-  isRejection,
-  type Json,
   type LightClient,
-  meterTotals,
   type ProvenThread,
+  readThread,
+  type TrustPoint,
+  verifyAuthenticity,
+} from "@touchmark/client/light";
+import { formatMeasurement, formatTotals, shortId } from "@touchmark/client/text";
+import { fromJson, type Id, idFromText, idToText, isRejection, type Json, toJson } from "@touchmark/core";
+import {
+  designVersions,
+  meterTotals,
   publicJobs,
   publicLots,
   publicMachines,
   publicUnits,
-  readThread,
-  shortId,
-  type TrustPoint,
-  toJson,
-  verifyAuthenticity,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import { participantName, versionTitle, WorkflowClient } from "@touchmark/tasks";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "./authenticity-output.ts";

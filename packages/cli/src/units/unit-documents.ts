@@ -1,20 +1,18 @@
 /** The commands that write a unit's label and the static passport. They need no key. */
 
+import { ClientError, LightApi } from "@touchmark/client";
 import {
-  ClientError,
-  disclosures,
   disclosureUrl,
-  idToText,
-  LightApi,
   labelOf,
   labelSvg,
-  Nanos,
   NodePassportSource,
   type Product,
   readPassport,
   STATIC_NODES_MAX,
-  timeToText,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { timeToText } from "@touchmark/client/text";
+import { idToText, Nanos } from "@touchmark/core";
+import { disclosures } from "@touchmark/state";
 import { disclosureIdIn } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";

@@ -1,15 +1,11 @@
 /** N-603, N-606: the commands that export a unit's passport in standard formats, and verify an export. */
 
 import { readFileSync, statSync } from "node:fs";
-import {
-  exportPassport,
-  type Id,
-  InputError,
-  idToText,
-  NodePassportSource,
-  timeToText,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { exportPassport, NodePassportSource } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
+import { timeToText } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import type { CredentialContents, ProvenPassport } from "@touchmark/standards";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";

@@ -1,19 +1,10 @@
 /** N-123: the commands that check a unit. They need no key, because a passport is public. */
 
-import {
-  ApiError,
-  type AuthenticitySubject,
-  type Id,
-  idToText,
-  type PublicUnit,
-  parseSubject,
-  publicUnits,
-  shortId,
-  toJson,
-  type Unit,
-  units,
-  verifyAuthenticity,
-} from "@touchmark/client";
+import { ApiError } from "@touchmark/client";
+import { type AuthenticitySubject, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { type PublicUnit, publicUnits, type Unit, units } from "@touchmark/state";
 import { participantName, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import { readUnitUsage } from "@touchmark/tasks/service";

@@ -1,15 +1,10 @@
-import {
-  type FieldsOf,
-  formatMeasurement,
-  type Id,
-  idToText,
-  parseNamedMeasurement,
-  publicUnits,
-  shortId,
-} from "@touchmark/client";
+import type { FieldsOf } from "@touchmark/client";
+import { formatMeasurement, parseNamedMeasurement, shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { publicUnits } from "@touchmark/state";
 import { textDocument } from "@touchmark/tasks/files";
 import { formatTolerance, inspectUnits } from "@touchmark/tasks/production";
-import { type Acknowledgement } from "@touchmark/tasks/recalls";
+import type { Acknowledgement } from "@touchmark/tasks/recalls";
 import {
   acceptUnit,
   addUnitNote,

@@ -13,17 +13,9 @@ import {
   searchMakers,
   traceLot,
 } from "@touchmark/api";
-import {
-  type Id,
-  idFromText,
-  idToText,
-  isRejection,
-  lots,
-  publicLots,
-  rfqs,
-  shortId,
-  standards,
-} from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
+import { lots, publicLots, rfqs, standards } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";

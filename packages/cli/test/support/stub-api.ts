@@ -2,17 +2,10 @@ import { createHash } from "node:crypto";
 import { appendFileSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { join } from "node:path";
-import {
-  bytesToHex,
-  describeTransaction,
-  idToText,
-  isRejection,
-  keyFromSeed,
-  readTransaction,
-  SUPPORTED_VERSION,
-  signerOf,
-  toId,
-} from "@touchmark/client";
+import { describeTransaction, readTransaction } from "@touchmark/client";
+import { keyFromSeed, signerOf } from "@touchmark/client/keys";
+import { bytesToHex, idToText, isRejection, toId } from "@touchmark/core";
+import { SUPPORTED_VERSION } from "@touchmark/state";
 
 const ZERO = "00".repeat(32);
 const HORIZON = "1800000000000000000";

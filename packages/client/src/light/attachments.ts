@@ -2,7 +2,7 @@
 import { concatBytes, equalBytes, idToText, portableHasher } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
-import { chunksOf, type LightApi } from "../light-api.ts";
+import { chunksOf, type LightApi } from "../http/light-api.ts";
 
 const DOWNLOAD_TIMEOUT_MS = 30_000;
 

@@ -16,8 +16,8 @@ import {
   recalledParts,
   sealSlots,
 } from "@touchmark/state";
-import { BusyRetries, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError } from "../errors.ts";
+import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import type { LightClient, Proven } from "./light-client.ts";
 import { type CheckedUnit, isUnrepaired, type OpenRecall, RecallFinder, type UnitRecall } from "./recalls.ts";
 

@@ -26,7 +26,7 @@ import {
   storeKey,
 } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
-import { LightApi } from "../light-api.ts";
+import { LightApi } from "../http/light-api.ts";
 import { fetchSetChanges, followSetChanges, type LightSource } from "./set-changes.ts";
 import type { EpochSet, TrustPoint, Witnesses } from "./trust-point.ts";
 import { type LightCrypto, TrustedSet } from "./trusted-set.ts";

@@ -10,8 +10,8 @@ import {
   txidsDigest,
 } from "@touchmark/state";
 import { ApiError } from "../errors.ts";
-import type { Api } from "../http.ts";
-import type { CallOptions } from "../light-api.ts";
+import type { Api } from "../http/api.ts";
+import type { CallOptions } from "../http/light-api.ts";
 import { verifyHeaders, verifyReceipts } from "./headers.ts";
 import type { LightClient } from "./light-client.ts";
 

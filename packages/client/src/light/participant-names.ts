@@ -1,6 +1,6 @@
 import { equalBytes, type Hasher, type Id } from "@touchmark/core";
 import { type Keyspace, nameKey, participantNames, participants } from "@touchmark/state";
-import { shortId } from "../short-id.ts";
+import { shortId } from "../text/short-id.ts";
 
 /** Words of printable ASCII characters, with single spaces between them. */
 const PLAIN_NAME = /^[!-~]+(?: [!-~]+)*$/;

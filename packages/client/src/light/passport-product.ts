@@ -55,14 +55,14 @@ import {
   type UnitGtin,
   type Version,
 } from "@touchmark/state";
+import { ClientError } from "../errors.ts";
 import {
   type DesignImage,
   type DesignMetadata,
   METADATA_BYTES_MAX,
   parseMetadata,
-} from "../catalogue/metadata.ts";
-import { ClientError } from "../errors.ts";
-import { formatTotals } from "../measurements.ts";
+} from "../files/catalogue/metadata.ts";
+import { formatTotals } from "../text/measurements.ts";
 import type { ProvenThread } from "./digital-thread.ts";
 import { unitGtin } from "./gtins.ts";
 import { type LaterLife, readLaterLife } from "./later-life.ts";

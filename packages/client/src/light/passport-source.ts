@@ -1,9 +1,9 @@
 /** The proven data behind a passport. It comes from a node, or from a proof file (passport-proof.ts). */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { type Attachment, type Keyspace, type LedgerHeader, publicUnits, storeKey } from "@touchmark/state";
-import { BusyRetries, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError } from "../errors.ts";
-import type { LightApi } from "../light-api.ts";
+import { BusyRetries, type RetryTimer, systemTimer } from "../http/backoff.ts";
+import type { LightApi } from "../http/light-api.ts";
 import { readAttachment } from "./attachments.ts";
 import { type ProvenThread, readThread } from "./digital-thread.ts";
 import type { LightClient, Proven } from "./light-client.ts";

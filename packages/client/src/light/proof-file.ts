@@ -18,8 +18,8 @@ import {
 } from "@touchmark/core";
 import { type LedgerHeader, ledgerHead } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import { describeEntry, type EntryDescription } from "../state-entries.ts";
-import { timeToText } from "../time-text.ts";
+import { describeEntry, type EntryDescription } from "../text/state-entries.ts";
+import { timeToText } from "../text/time-text.ts";
 import { HEAD_KEY, type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
 import { FILE_CHANGES_MAX, fetchSetChanges, followSetChanges, offlineError } from "./set-changes.ts";
 import type { TrustPoint } from "./trust-point.ts";

@@ -27,8 +27,8 @@ import {
   unitId,
 } from "@touchmark/state";
 import { ClientError, InputError } from "../errors.ts";
-import type { AsyncSigner } from "../keys.ts";
-import { timeToText } from "../time-text.ts";
+import type { AsyncSigner } from "../keys/keys.ts";
+import { timeToText } from "../text/time-text.ts";
 import { type LightSource, PORTABLE_CRYPTO } from "./light-client.ts";
 import { fetchProof, verifyProofFile } from "./proof-file.ts";
 import type { TrustPoint } from "./trust-point.ts";

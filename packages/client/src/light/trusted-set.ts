@@ -39,7 +39,7 @@ import {
 } from "@touchmark/core";
 import { type ProofCode, type StateProof, toStateRoot, verifyProof } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import { timeToText } from "../time-text.ts";
+import { timeToText } from "../text/time-text.ts";
 import {
   type Checkpoint,
   type EpochSet,
@@ -67,7 +67,7 @@ export type LightCode =
   | "FINALITY_MISMATCH";
 
 /** A node's unverified claim that a key has this value, or has none. */
-export interface EntryClaim {
+interface EntryClaim {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
   readonly height: Height;

@@ -1,7 +1,7 @@
 /** A unit's printable label. The passport and `touchmark unit label` both make it here. */
 import { type Id, idToText } from "@touchmark/core";
 import { encode } from "uqr";
-import { shortId } from "../short-id.ts";
+import { shortId } from "../text/short-id.ts";
 import type { PassportDesign, Product } from "./passport-product.ts";
 
 export interface UnitLabel {

@@ -3,10 +3,10 @@
 import type { EventsProofResponse, FeedEvent, ProvenEvent } from "@touchmark/api";
 import { toTxid } from "@touchmark/core";
 import { type LedgerHeader, receiptDigest } from "@touchmark/state";
-import { backoffMs, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError } from "../errors.ts";
-import { type FeedOptions, parseCursor } from "../events.ts";
-import type { Api } from "../http.ts";
+import type { Api } from "../http/api.ts";
+import { backoffMs, systemTimer } from "../http/backoff.ts";
+import { type FeedOptions, parseCursor } from "../http/events.ts";
 import { verifyHeaders, verifyReceipts } from "./headers.ts";
 import { LightClient, type LightOptions } from "./light-client.ts";
 import { digestOfEvent, valueOfEvent } from "./proven-event.ts";

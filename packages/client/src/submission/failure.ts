@@ -3,7 +3,7 @@
 import { bytesToHex } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
 import { ApiError, ClientError, type Suggestion } from "../errors.ts";
-import type { Api } from "../http.ts";
+import type { Api } from "../http/api.ts";
 import type { Outcome } from "./submit.ts";
 
 export interface FailureDetails {

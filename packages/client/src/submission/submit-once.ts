@@ -2,8 +2,8 @@
 import { bytesToHex, concatBytes, encode, isRejection, portableHasher } from "@touchmark/core";
 import { type Op, registry } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
-import { readTransaction, type SignedTransaction } from "../transaction.ts";
 import { isSafeToSignAgain, type Outcome, type SubmitOptions, type Submitter } from "./submit.ts";
+import { readTransaction, type SignedTransaction } from "./transaction.ts";
 
 export interface OutboxEntry {
   /** Identifies the request that the transaction was signed for. */

@@ -9,13 +9,13 @@
 import type { TransactionStatus } from "@touchmark/api";
 import { bytesToHex, type Height, must, type Txid } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
-import { backoffMs, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError, isTrustError } from "../errors.ts";
-import type { Api, Wait } from "../http.ts";
+import type { Api, Wait } from "../http/api.ts";
+import { backoffMs, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import { LightClient, type LightOptions } from "../light/light-client.ts";
 import { proveOutcome } from "../light/outcomes.ts";
 import { type TrustPoint, withSharedStore } from "../light/trust-point.ts";
-import { type Defect, defectOf, type SignedTransaction } from "../transaction.ts";
+import { type Defect, defectOf, type SignedTransaction } from "./transaction.ts";
 
 export interface Outcome {
   /**

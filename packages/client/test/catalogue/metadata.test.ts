@@ -1,6 +1,11 @@
 import { isRejection, toDigest, utf8ToBytes } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { type DesignMetadata, encodeMetadata, METADATA_BYTES_MAX, parseMetadata } from "../../src/index.ts";
+import {
+  type DesignMetadata,
+  encodeMetadata,
+  METADATA_BYTES_MAX,
+  parseMetadata,
+} from "../../src/files/catalogue/metadata.ts";
 
 const HUB: DesignMetadata = {
   title: "Wheel hub",

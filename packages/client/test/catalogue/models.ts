@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { crc32, deflateRawSync } from "node:zlib";
-import { readModel } from "../../src/index.ts";
+import { readModel } from "../../src/files/catalogue/read-model.ts";
 
 const SAMPLES = join(import.meta.dirname, "..", "..", "..", "..", "..", "shared", "outside", "models");
 

@@ -1,6 +1,8 @@
 import { crc32, inflateSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { bytesSource, readMesh, renderThumbnail } from "../../src/index.ts";
+import { readMesh } from "../../src/files/catalogue/read-model.ts";
+import { renderThumbnail } from "../../src/files/catalogue/thumbnail.ts";
+import { bytesSource } from "../../src/files/file-source.ts";
 import { asciiStl, BOX_OBJECT, BOX_TRIANGLES, binaryStl, modelXml, threeMf } from "./models.ts";
 
 const BOX = Float32Array.from(BOX_TRIANGLES.flat(2));

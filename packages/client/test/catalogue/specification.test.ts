@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
-import { characteristicOf, parseMaterial, parseShare, parseTolerances } from "../../src/index.ts";
+import {
+  characteristicOf,
+  parseMaterial,
+  parseShare,
+  parseTolerances,
+} from "../../src/files/catalogue/specification.ts";
 
 const DIMENSIONS = { width: 40.02, depth: 20, height: 1.005 };
 

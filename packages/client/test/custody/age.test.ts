@@ -1,11 +1,7 @@
 import { expect, test } from "vitest";
-import {
-  bytesSource,
-  decryptStream,
-  encryptStream,
-  newEncryptionKeyPair,
-  readAllBytes,
-} from "../../src/index.ts";
+import { decryptStream, encryptStream } from "../../src/files/custody/age.ts";
+import { newEncryptionKeyPair } from "../../src/files/custody/encryption-keys.ts";
+import { bytesSource, readAllBytes } from "../../src/files/file-source.ts";
 
 const key = newEncryptionKeyPair();
 const streamOf = (bytes: Uint8Array) => bytesSource(bytes).stream(0);

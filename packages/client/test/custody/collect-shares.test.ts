@@ -1,16 +1,11 @@
 import type { SharesResponse } from "@touchmark/api";
 import { type Id, must, toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { collectShares } from "../../src/custody/collect-shares.ts";
-import {
-  ApiError,
-  ClientError,
-  decryptShare,
-  newEncryptionKeyPair,
-  type RetryTimer,
-  respondWith,
-  splitKey,
-} from "../../src/index.ts";
+import { ApiError, ClientError } from "../../src/errors.ts";
+import { collectShares } from "../../src/files/custody/collect-shares.ts";
+import { newEncryptionKeyPair } from "../../src/files/custody/encryption-keys.ts";
+import { decryptShare, respondWith, splitKey } from "../../src/files/custody/shares.ts";
+import type { RetryTimer } from "../../src/http/backoff.ts";
 
 type Behaviour = "honest" | "wrong" | "offline" | "silent" | "behind";
 

@@ -1,26 +1,26 @@
 import { ID_BYTES, must, toDigest, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { decryptBytes, encryptBytes } from "../../src/files/custody/age.ts";
 import {
-  combineShares,
-  decryptBytes,
-  decryptOwnerCopy,
-  decryptShare,
-  defaultThreshold,
-  encryptBytes,
   encryptionKeyPairOf,
-  encryptOwnerCopy,
   identityFromText,
   identityToText,
   newEncryptionKeyPair,
-  newKey,
-  receiveShare,
   recipientFromText,
   recipientToText,
+} from "../../src/files/custody/encryption-keys.ts";
+import {
+  combineShares,
+  decryptOwnerCopy,
+  decryptShare,
+  defaultThreshold,
+  encryptOwnerCopy,
+  receiveShare,
   respondWith,
   type ShareBinding,
-  signerOf,
   splitKey,
-} from "../../src/index.ts";
+} from "../../src/files/custody/shares.ts";
+import { newKey, signerOf } from "../../src/keys/keys.ts";
 
 const account = (fill: number) => toId("acct", new Uint8Array(ID_BYTES).fill(fill));
 const digest = (fill: number) => toDigest(new Uint8Array(32).fill(fill));

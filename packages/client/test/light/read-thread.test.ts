@@ -3,13 +3,10 @@ import { Epoch, encode, Height, toId, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, type PublicUnit, publicUnits, StateStore, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
-import {
-  LightClient,
-  type LightSource,
-  newLedgerSecret,
-  readThread,
-  type ThreadSource,
-} from "../../src/index.ts";
+import { newLedgerSecret } from "../../src/keys/keys.ts";
+import { readThread, type ThreadSource } from "../../src/light/digital-thread.ts";
+import { LightClient } from "../../src/light/light-client.ts";
+import type { LightSource } from "../../src/light/set-changes.ts";
 import { CHAIN, certify, headEntry, keysOf, validatorsOf } from "./signed-chain.ts";
 import { noted as notedAt, threadOf } from "./thread-items.ts";
 

@@ -21,7 +21,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { ledgerHead, SINGLETON_KEY, type StoredEntry, storeKey } from "@touchmark/state";
-import { keyFromSeed, signerOf } from "../../src/index.ts";
+import { keyFromSeed, signerOf } from "../../src/keys/keys.ts";
 
 export const CHAIN = { chainId: "mint-0123456789abcdef", hasher: nativeHasher };
 

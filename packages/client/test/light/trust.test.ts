@@ -9,17 +9,11 @@ import { DAY, Duration, Epoch, Height, MILLISECOND, must, Nanos, utf8ToBytes, Vi
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { currencies, MemoryStore, StateStore, storeKey, ZERO_SECRET } from "@touchmark/state";
 import { expect, test } from "vitest";
-import {
-  ClientError,
-  fetchProof,
-  jsonTrustStore,
-  LightClient,
-  type LightSource,
-  memoryTrustStore,
-  refreshTrust,
-  type TrustPoint,
-  verifyProofFile,
-} from "../../src/index.ts";
+import { ClientError } from "../../src/errors.ts";
+import { LightClient, refreshTrust } from "../../src/light/light-client.ts";
+import { fetchProof, verifyProofFile } from "../../src/light/proof-file.ts";
+import type { LightSource } from "../../src/light/set-changes.ts";
+import { jsonTrustStore, memoryTrustStore, type TrustPoint } from "../../src/light/trust-point.ts";
 import {
   CHAIN,
   certify,

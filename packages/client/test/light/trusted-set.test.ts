@@ -2,7 +2,8 @@ import { Epoch, Height, isRejection, portableHasher, portableVerifier, utf8ToByt
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, StateStore } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { newLedgerSecret, TrustedSet } from "../../src/index.ts";
+import { newLedgerSecret } from "../../src/keys/keys.ts";
+import { TrustedSet } from "../../src/light/trusted-set.ts";
 import { CHAIN, certify, changeOf, keysOf, validatorsOf } from "./signed-chain.ts";
 
 const FIRST = validatorsOf(1, 2, 3, 4);

@@ -1,7 +1,7 @@
 import { idToText, toId } from "@touchmark/core";
 import { encode } from "uqr";
 import { expect, test } from "vitest";
-import { labelSvg, passportUrl } from "../../src/index.ts";
+import { labelSvg, passportUrl } from "../../src/light/unit-label.ts";
 
 const UNIT = toId("unit", new Uint8Array(20).fill(7));
 const LABEL = { url: passportUrl("https://node.example", UNIT), title: "Hub", serial: "HUB-1", maker: "mia" };

@@ -1,7 +1,7 @@
 import type { ThreadEntry } from "@touchmark/api";
 import { Height, must, Nanos, toId, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { verifyThread } from "../../src/index.ts";
+import { verifyThread } from "../../src/light/digital-thread.ts";
 import { CHAIN } from "./signed-chain.ts";
 import { noted, threadOf } from "./thread-items.ts";
 

@@ -6,14 +6,13 @@ import {
   idToText,
   integer,
   list,
-  METER_TOTAL_MAX,
-  METERS,
   optional,
   text,
   tuple,
   type ValueOf,
   variant,
-} from "@touchmark/client";
+} from "@touchmark/core";
+import { METER_TOTAL_MAX, METERS } from "@touchmark/state";
 
 /** The ledger's limits, in bytes of UTF-8. */
 export const STEP_NAME_BYTES_MAX = 32;

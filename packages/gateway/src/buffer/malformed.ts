@@ -1,5 +1,5 @@
 /** Input that could not be parsed, kept for the operator. */
-import { Nanos } from "@touchmark/client";
+import { Nanos } from "@touchmark/core";
 import type { Malformed } from "../common/input.ts";
 import { now } from "../common/time.ts";
 import type { Database } from "./database.ts";

@@ -1,4 +1,5 @@
-import { equalBytes, type Outbox } from "@touchmark/client";
+import type { Outbox } from "@touchmark/client";
+import { equalBytes } from "@touchmark/core";
 import type { Database } from "./database.ts";
 
 /** Holds signed transactions before they are sent. */

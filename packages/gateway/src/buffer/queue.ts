@@ -1,5 +1,5 @@
 /** The queue of events, and the memory of finished ones that detects repeated input. */
-import { type Id, Nanos, toId } from "@touchmark/client";
+import { type Id, Nanos, toId } from "@touchmark/core";
 import type { Database, Row } from "./database.ts";
 import { type EventBody, eventBody } from "./event.ts";
 import { removeOutbox } from "./outbox.ts";

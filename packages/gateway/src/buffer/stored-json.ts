@@ -1,5 +1,5 @@
 /** Values that the buffer stores as JSON text. */
-import { fromJson, isRejection, type Schema, toJson } from "@touchmark/client";
+import { fromJson, isRejection, type Schema, toJson } from "@touchmark/core";
 
 export function toStored<T>(schema: Schema<T>, value: T): string {
   return JSON.stringify(toJson(schema, value));

@@ -1,5 +1,5 @@
 /** The observations of a period, which become one file in the JSON Lines format. */
-import type { Nanos } from "@touchmark/client";
+import type { Nanos } from "@touchmark/core";
 import type { Value } from "../common/input.ts";
 import { formatTimestamp } from "../common/time.ts";
 import type { Database } from "./database.ts";

@@ -1,5 +1,7 @@
 /** The interface between the gateway and a source of machine data. Each directory in `inputs` implements it. */
-import type { ConfigSection, Digest, Id, Job, Nanos } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import type { Digest, Id, Nanos } from "@touchmark/core";
+import type { Job } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 
 export type Value = string | number | boolean;

@@ -1,4 +1,4 @@
-import { DAY, MILLISECOND, Nanos, SECOND } from "@touchmark/client";
+import { DAY, MILLISECOND, Nanos, SECOND } from "@touchmark/core";
 
 const TIMESTAMP = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:\.(\d{1,12}))?(Z|[+-]\d\d:\d\d)?$/;
 const NANOSECOND_DIGITS = 9;

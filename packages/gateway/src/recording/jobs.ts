@@ -1,15 +1,8 @@
 /** Chooses the job to which a machine's activity belongs. */
-import {
-  equalBytes,
-  type Id,
-  InputError,
-  idFromText,
-  idToText,
-  isRejection,
-  jobs,
-  SECOND,
-  shortId,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idFromText, idToText, isRejection, SECOND } from "@touchmark/core";
+import { jobs } from "@touchmark/state";
 import { findRelated, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";

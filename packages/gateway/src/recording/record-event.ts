@@ -1,17 +1,10 @@
 /** Builds and submits the transactions of one event. */
-import {
-  type AsyncSigner,
-  bytesSource,
-  type Digest,
-  designVersions,
-  fileDigests,
-  type Id,
-  InputError,
-  idToText,
-  type Op,
-  op,
-  shortId,
-} from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
+import { type Digest, type Id, idToText } from "@touchmark/core";
+import { designVersions, fileDigests, type Op } from "@touchmark/state";
 import { getIfReadable, type Run, type WorkflowClient } from "@touchmark/tasks";
 import { storeFile } from "@touchmark/tasks/files";
 import { parseMeter, signReading } from "@touchmark/tasks/service";

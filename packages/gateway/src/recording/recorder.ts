@@ -1,12 +1,7 @@
 /** Takes events from the buffer, one at a time and in order, and records them on the ledger. */
-import {
-  type AsyncSigner,
-  ClientError,
-  type Id,
-  InputError,
-  idToText,
-  TransactionError,
-} from "@touchmark/client";
+import { ClientError, InputError, TransactionError } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { type Id, idToText } from "@touchmark/core";
 import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { actingMachine } from "@touchmark/tasks/production";
 import type { Database } from "../buffer/database.ts";

@@ -1,13 +1,7 @@
 /** Readings of a unit's meters, at most one per interval. */
-import {
-  type ConfigSection,
-  idToText,
-  METER_TOTAL_MAX,
-  METERS,
-  Nanos,
-  optional,
-  tuple,
-} from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { idToText, Nanos, optional, tuple } from "@touchmark/core";
+import { METER_TOTAL_MAX, METERS } from "@touchmark/state";
 import { meterValues } from "../buffer/event.ts";
 import type { Observation } from "../common/input.ts";
 import { isClockError, now } from "../common/time.ts";

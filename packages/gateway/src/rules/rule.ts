@@ -1,5 +1,6 @@
 /** A rule turns the items of one input into events. Its state is in the buffer, and changes with each batch. */
-import type { ConfigSection, Schema } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import type { Schema } from "@touchmark/core";
 import type { Database } from "../buffer/database.ts";
 import type { Queue } from "../buffer/queue.ts";
 import { fromStored, toStored } from "../buffer/stored-json.ts";

@@ -1,7 +1,7 @@
 /** Finds the steps in an input, and collects their telemetry. */
+import type { ConfigSection } from "@touchmark/client";
 import {
   boolean,
-  type ConfigSection,
   DAY,
   type Digest,
   Duration,
@@ -15,7 +15,7 @@ import {
   text,
   tuple,
   type ValueOf,
-} from "@touchmark/client";
+} from "@touchmark/core";
 import { JOB_TEXT_BYTES_MAX, STEP_NAME_BYTES_MAX, truncate } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import { type Sample, TELEMETRY_BYTES_MAX, Telemetry } from "../buffer/telemetry.ts";

@@ -1,5 +1,6 @@
 /** The minimum and maximum of a unit's condition, such as its temperature, in each interval. */
-import { type ConfigSection, idToText, integer, Nanos, tuple } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { idToText, integer, Nanos, tuple } from "@touchmark/core";
 import { MEASURED_BYTES_MAX, MEASURED_IN_BYTES_MAX, measure } from "../buffer/event.ts";
 import { Telemetry } from "../buffer/telemetry.ts";
 import type { Observation } from "../common/input.ts";

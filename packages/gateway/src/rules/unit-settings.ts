@@ -1,14 +1,6 @@
 /** The keys that the rules for a unit have in common. */
-import {
-  type ConfigSection,
-  DAY,
-  Duration,
-  HOUR,
-  type Id,
-  idFromText,
-  isRejection,
-  SECOND,
-} from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { DAY, Duration, HOUR, type Id, idFromText, isRejection, SECOND } from "@touchmark/core";
 
 export interface UnitSettings {
   readonly unit: Id<"unit">;

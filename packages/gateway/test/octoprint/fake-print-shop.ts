@@ -1,5 +1,6 @@
 /** OctoPrint, the ledger and the gateway's buffer in memory. The gateway can be made to crash at any call. */
-import { Amount, DAY, InputError, Nanos, portableHasher, toId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { Amount, DAY, Nanos, portableHasher, toId } from "@touchmark/core";
 import { vi } from "vitest";
 import type { Batch, Item, MachineJob } from "../../src/common/input.ts";
 import { now } from "../../src/common/time.ts";

@@ -1,4 +1,4 @@
-import { Nanos } from "@touchmark/client";
+import { Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { catchUp, type History, NoHistoryError } from "../../src/inputs/opc-ua/catch-up.ts";
 import { mergeByTime } from "../../src/inputs/opc-ua/merge-by-time.ts";

@@ -2,7 +2,8 @@
 import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { ConfigSection, idToText, MILLISECOND, toId } from "@touchmark/client";
+import { ConfigSection } from "@touchmark/client";
+import { idToText, MILLISECOND, toId } from "@touchmark/core";
 import { DataType, MessageSecurityMode, type ServerSession, StatusCodes, VariantArrayType } from "node-opcua";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { hasOutsideData, outsideData } from "../../../../test/support/outside-data.ts";

@@ -1,6 +1,6 @@
 /** The file that holds a captured document, with everything that is needed to restore its events. */
 import { createHash } from "node:crypto";
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import {
   epcisEventHash,
   epcisEventsOf,

@@ -1,5 +1,7 @@
 /** The durable queue of capture jobs, and the organisation's files that may hold captures. */
-import { FILE_CHARGE_BYTES_MIN, formatSize, type Id, toId } from "@touchmark/client";
+import { formatSize } from "@touchmark/client/text";
+import { type Id, toId } from "@touchmark/core";
+import { FILE_CHARGE_BYTES_MIN } from "@touchmark/state";
 import type { ApiKey } from "../server/api-keys.ts";
 import type { Database, Row } from "../server/database.ts";
 import { HttpError } from "../server/http-error.ts";

@@ -1,6 +1,6 @@
 /** The routes that accept partners' documents and report on their capture jobs. */
 import { STATUS_CODES } from "node:http";
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { EPCIS_CONTEXT, isJsonObject, timeAt } from "@touchmark/standards";
 import type { ApiKey } from "../server/api-keys.ts";
 import { HttpError } from "../server/http-error.ts";

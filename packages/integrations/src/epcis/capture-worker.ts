@@ -2,18 +2,10 @@
  * Stores captured documents as files, and adds their events in the order in which the ledger
  * registered those files. A rebuilt database therefore gives each event id to the same partner as before.
  */
-import {
-  bytesSource,
-  bytesToHex,
-  contentDigestOf,
-  type FileRecord,
-  files,
-  InputError,
-  idToText,
-  MILLISECOND,
-  systemTimer,
-  TransactionError,
-} from "@touchmark/client";
+import { InputError, systemTimer, TransactionError } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import { bytesToHex, idToText, MILLISECOND } from "@touchmark/core";
+import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
 import { fetchFile, storeFile } from "@touchmark/tasks/files";
 import { reasonOf } from "../server/background.ts";
 import { HttpError } from "../server/http-error.ts";

@@ -1,5 +1,6 @@
 /** What all EPCIS routes share: the GS1 headers, problem types, JSON bodies and discovery. */
-import { inputErrorFrom, type Json } from "@touchmark/client";
+import { inputErrorFrom } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import type { ApiKey } from "../server/api-keys.ts";
 import { reasonOf } from "../server/background.ts";
 import { HttpError } from "../server/http-error.ts";

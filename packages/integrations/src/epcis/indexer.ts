@@ -1,7 +1,9 @@
 /** Turns the server's log of ledger events into stored EPCIS events. */
 import { setImmediate } from "node:timers/promises";
-import { equalBytes, type Id, InputError, isTraceEvent } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { equalBytes, type Id } from "@touchmark/core";
 import { measuredLotsOf, type SearchTerm, searchTermsOf, toEpcisEvent } from "@touchmark/standards";
+import { isTraceEvent } from "@touchmark/state";
 import type { LoggedEvent } from "../server/event-log.ts";
 import type { ServerContext } from "../server/integration.ts";
 import type { CaptureJobs } from "./capture-jobs.ts";

@@ -1,7 +1,8 @@
 /** The public facts that the EPCIS mapping needs, as of the last indexed ledger event. */
-import { bytesToHex, type Id, programmes, publicLots, type TraceEvent } from "@touchmark/client";
+import { bytesToHex, type Id } from "@touchmark/core";
 import { gtinIdentifier, type LedgerFacts, recordUri } from "@touchmark/standards";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { programmes, publicLots, type TraceEvent } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import type { Database } from "../server/database.ts";
 
 const TABLES = `

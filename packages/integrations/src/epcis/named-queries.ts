@@ -1,5 +1,5 @@
 /** Saved queries. Each API key has its own. */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import {
   type EpcisParameters,
   isJsonObject,

@@ -1,6 +1,7 @@
 /** Serves the organisation's invoices and settled orders to its ERP system, as EN 16931 UBL. */
 import { readFileSync } from "node:fs";
-import { type Id, type IdKind, InputError, idFromText, inputErrorFrom, isRejection } from "@touchmark/client";
+import { InputError, inputErrorFrom } from "@touchmark/client";
+import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/core";
 import {
   type Charge,
   type Parties,

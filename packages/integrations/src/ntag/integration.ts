@@ -2,17 +2,13 @@
 import { readFileSync } from "node:fs";
 import {
   type ConfigSection,
-  fromJson,
-  idToText,
-  isRejection,
   peerTapRequest,
-  type Schema,
   type TapResponse,
   tappedSealResponse,
   tapRequest,
   tapResponse,
-  toJson,
 } from "@touchmark/client";
+import { fromJson, idToText, isRejection, type Schema, toJson } from "@touchmark/core";
 import { parseMasterKey, sunKeysOf } from "@touchmark/standards";
 import { requireOwnRole } from "@touchmark/tasks";
 import { HttpError, toHttpError } from "../server/http-error.ts";

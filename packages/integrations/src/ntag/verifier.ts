@@ -1,24 +1,19 @@
 /** N-612: checks the URL of a tap, and attests it on the ledger (SE-5). */
 import {
   buildTransaction,
-  equalBytes,
-  type Height,
-  type Id,
   InputError,
-  idToText,
   isTapSignedBy,
   op,
   type PeerTapRequest,
-  participants,
   requestPeerAttestation,
   Submitter,
-  seals,
-  sealUids,
   type TapRequest,
   type TapResponse,
 } from "@touchmark/client";
+import { equalBytes, type Height, type Id, idToText } from "@touchmark/core";
 import { type SunKeys, type TagReading, verifyTapUrl } from "@touchmark/standards";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { participants, seals, sealUids } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";
 

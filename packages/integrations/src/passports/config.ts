@@ -1,6 +1,7 @@
 /** The `passports` section of the configuration file. */
-import { type ConfigSection, normalizeGtin } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
 import { didDocumentUrl, didOfUrl, type Link, type MakerAddress } from "@touchmark/standards";
+import { normalizeGtin } from "@touchmark/state";
 import type { ServerSettings } from "../server/settings.ts";
 
 export interface PassportsConfig {

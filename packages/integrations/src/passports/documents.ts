@@ -1,15 +1,6 @@
 /** Serves the credentials and nameplates of the organisation's own units, and its DID document. */
-import {
-  designVersions,
-  equalBytes,
-  exportPassport,
-  type Id,
-  idFromText,
-  idToText,
-  isRejection,
-  NodePassportSource,
-  publicUnits,
-} from "@touchmark/client";
+import { exportPassport, NodePassportSource } from "@touchmark/client/light";
+import { equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
   CREDENTIAL_MEDIA_TYPE,
   didDocument,
@@ -19,7 +10,8 @@ import {
   nameplateEnvironment,
   readProvenPassport,
 } from "@touchmark/standards";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { designVersions, publicUnits } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import pLimit from "p-limit";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";

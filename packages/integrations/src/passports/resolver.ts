@@ -2,11 +2,11 @@
 import {
   findLotByGtin,
   findUnitByGtin,
-  idToText,
   parseDisclosureId,
   parseSubject,
   passportUrl,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { idToText } from "@touchmark/core";
 import {
   chooseLink,
   type DigitalLink,
@@ -18,7 +18,7 @@ import {
   parseDigitalLinkPath,
   wantsLinkset,
 } from "@touchmark/standards";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";
 import type { PassportsConfig } from "./config.ts";

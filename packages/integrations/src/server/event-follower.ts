@@ -1,7 +1,7 @@
 /** Copies verified events from the nodes to the event log. */
 import { setImmediate } from "node:timers/promises";
 import type { FeedEvent } from "@touchmark/api";
-import { readVerifiedEvents } from "@touchmark/client";
+import { readVerifiedEvents } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import type { WorkflowClient } from "@touchmark/tasks";
 import type { EventLog } from "./event-log.ts";

@@ -1,7 +1,8 @@
 /** A local copy of the verified ledger events that the organisation may read. */
 import { EventEmitter, once } from "node:events";
 import { type FeedEvent, feedEvent } from "@touchmark/api";
-import { fromJson, InputError, isRejection, parseCursor, toJson } from "@touchmark/client";
+import { InputError, parseCursor } from "@touchmark/client";
+import { fromJson, isRejection, toJson } from "@touchmark/core";
 import type { Database, Row } from "./database.ts";
 
 export interface LoggedEvent extends FeedEvent {

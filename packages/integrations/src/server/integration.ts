@@ -1,5 +1,6 @@
 /** The interface between the server and its features. */
-import type { ConfigSection, Id } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import type { WorkflowClient, WorkflowOptions } from "@touchmark/tasks";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { ApiKey } from "./api-keys.ts";

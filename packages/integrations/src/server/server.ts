@@ -1,5 +1,6 @@
 /** Starts the integration server for one organisation. */
-import { Api, type ConfigSection, type Id, InputError, idToText } from "@touchmark/client";
+import { Api, type ConfigSection, InputError } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { ApiKeys } from "./api-keys.ts";
 import { Background } from "./background.ts";

@@ -1,6 +1,7 @@
 /** The top-level keys of the configuration file. */
 import { isIP } from "node:net";
-import { type ConfigSection, DAY, Duration, MILLISECOND, SECOND } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { DAY, Duration, MILLISECOND, SECOND } from "@touchmark/core";
 import ipaddr from "ipaddr.js";
 
 export interface ServerSettings {

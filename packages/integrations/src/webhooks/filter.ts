@@ -1,7 +1,9 @@
 /** Selects the events of a webhook. */
 
 import type { FeedEvent } from "@touchmark/api";
-import { closestMatch, fromBech32m, InputError, isRejection, registry, toJson } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { closestMatch, fromBech32m, isRejection, toJson } from "@touchmark/core";
+import { registry } from "@touchmark/state";
 
 export interface Filter {
   /** Event names, or prefixes such as `order.*`. An empty list selects every event. */

@@ -1,7 +1,8 @@
 /** The body and the signature of a message, as the Standard Webhooks specification defines them. */
 import { createHash, createHmac, randomBytes } from "node:crypto";
 import type { FeedEvent } from "@touchmark/api";
-import { MILLISECOND, registry, toJson } from "@touchmark/client";
+import { MILLISECOND, toJson } from "@touchmark/core";
+import { registry } from "@touchmark/state";
 
 export interface Message {
   /** The same for every attempt, and on every server of the chain. */

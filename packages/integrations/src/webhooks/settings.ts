@@ -1,5 +1,6 @@
 /** The `webhooks` section of the configuration file. */
-import { type ConfigSection, DAY, Duration, MILLISECOND, SECOND } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { DAY, Duration, MILLISECOND, SECOND } from "@touchmark/core";
 import { TargetPolicy } from "./targets.ts";
 
 const RETRY_FOR_DEFAULT = Duration.of(3n * DAY);

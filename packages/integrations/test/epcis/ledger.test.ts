@@ -1,4 +1,4 @@
-import { Nanos, toDigest } from "@touchmark/client";
+import { Nanos, toDigest } from "@touchmark/core";
 import { EPC_FIELDS, epcisEventHash, recordUri, validateEpcisDocument } from "@touchmark/standards";
 import { expect, test } from "vitest";
 import { listValues } from "../../src/epcis/search.ts";

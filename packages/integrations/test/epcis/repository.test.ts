@@ -1,4 +1,4 @@
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { type Position, searchEvents, selectionOf } from "../../src/epcis/search.ts";
 import { documentOf, observation, queryOf, TestRepository } from "./support.ts";

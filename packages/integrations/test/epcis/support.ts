@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { FeedEvent } from "@touchmark/api";
-import { Height, type Id, type IdKind, type Json, Nanos, toId } from "@touchmark/client";
+import { Height, type Id, type IdKind, type Json, Nanos, toId } from "@touchmark/core";
 import { EPCIS_CONTEXT, type JsonObject, parseEpcisQuery } from "@touchmark/standards";
 import { onTestFinished } from "vitest";
 import { captureContent, parseCapture } from "../../src/epcis/capture-file.ts";

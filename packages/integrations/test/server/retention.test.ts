@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { FeedEvent } from "@touchmark/api";
-import { Amount, Height, Nanos, toId } from "@touchmark/client";
+import { Amount, Height, Nanos, toId } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { retainUnindexedEvents } from "../../src/epcis/indexer.ts";
 import { Database } from "../../src/server/database.ts";

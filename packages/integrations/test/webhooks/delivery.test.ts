@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { FeedEvent } from "@touchmark/api";
-import { Amount, Height, idToText, Nanos, toId } from "@touchmark/client";
+import { Amount, Height, idToText, Nanos, toId } from "@touchmark/core";
 import { Webhook as Verifier } from "standardwebhooks";
 import { afterEach, expect, test, vi } from "vitest";
 import { ApiKeys } from "../../src/server/api-keys.ts";

@@ -1,6 +1,6 @@
 /** The part of `touchmark-node verify` that compares the search index with the ledger. */
 import { existsSync } from "node:fs";
-import { readAllBytes } from "@touchmark/client";
+import { readAllBytes } from "@touchmark/client/files";
 import { bytesToHex } from "@touchmark/core";
 import { type ConfigSources, readConfig } from "../config/config.ts";
 import { homePaths, readGenesis } from "../config/home.ts";

@@ -1,7 +1,7 @@
 /** The CSV form of the list routes. It converts the JSON reply, so the same access rules apply. */
 
 import { choiceParameter, type Parameters } from "@touchmark/api";
-import { type CsvColumn, csvColumns, csvLines } from "@touchmark/client";
+import { type CsvColumn, csvColumns, csvLines } from "@touchmark/client/text";
 import type { Shape } from "@touchmark/core";
 
 export const CSV_TYPE = "text/csv; charset=utf-8; header=present";

@@ -1,7 +1,7 @@
 /** Lists the transactions of final blocks, newest first. */
 
 import type { TransactionSummary, TransactionsResponse } from "@touchmark/api";
-import { statusOfCode } from "@touchmark/client";
+import { statusOfCode } from "@touchmark/client/light";
 import { Height, type Txid } from "@touchmark/core";
 import type { Service } from "./service.ts";
 import { holderOfKey, type Viewer } from "./viewer.ts";

@@ -1,5 +1,5 @@
 import { busy, getLedgerVersions, getStatus } from "@touchmark/api";
-import type { EncryptionKeyPair } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
 import type { Duration, Hasher, Height } from "@touchmark/core";
 import type { SaltSource } from "@touchmark/state";
 import type { FastifyReply, FastifyRequest, HookHandlerDoneFunction } from "fastify";

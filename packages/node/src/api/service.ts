@@ -1,5 +1,6 @@
 import { type BatchItem, busy, mayExecuteAfter, PROBLEMS, Problem, signedEnvelope } from "@touchmark/api";
-import { type EncryptionKeyPair, statusOfCode } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { statusOfCode } from "@touchmark/client/light";
 import type { SubmitResult } from "@touchmark/consensus";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import {

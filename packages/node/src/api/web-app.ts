@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { Problem } from "@touchmark/api";
-import { WEB_CONFIG_PATH, type WebConfig, webConfig } from "@touchmark/client";
+import { WEB_CONFIG_PATH, type WebConfig, webConfig } from "@touchmark/client/light";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Epoch, toJson } from "@touchmark/core";
 import type { FastifyReply, FastifyRequest } from "fastify";

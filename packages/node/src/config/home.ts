@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import type { EncryptionKeyPair } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
 import {
   addEncryptionKey,
   adminSocketPath,

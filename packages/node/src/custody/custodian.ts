@@ -1,7 +1,7 @@
 /** N-193: releases this node's share of a file's key for a request that the ledger accepted. */
 
 import type { ShareResponse } from "@touchmark/api";
-import { decryptShare, type EncryptionKeyPair, respondWith } from "@touchmark/client";
+import { decryptShare, type EncryptionKeyPair, respondWith } from "@touchmark/client/files";
 import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { fileCustody, fileRequests, files, type StateView } from "@touchmark/state";
 

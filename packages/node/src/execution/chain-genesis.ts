@@ -1,4 +1,4 @@
-import { certificateVerifier } from "@touchmark/client";
+import { certificateVerifier } from "@touchmark/client/light";
 import { loadedModules } from "@touchmark/client/native";
 import { type Genesis, isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import { assert, equalBytes, isRejection, must } from "@touchmark/core";

@@ -1,4 +1,4 @@
-import { readAllBytes } from "@touchmark/client";
+import { readAllBytes } from "@touchmark/client/files";
 import { type ByteRange, type Chunks, type Content, SMALL_FILE_BYTES, verified, wholeOf } from "./content.ts";
 import type { FilePeers } from "./file-peers.ts";
 import type { LocalCopies } from "./local-copies.ts";

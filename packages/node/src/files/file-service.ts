@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { CopiesResponse } from "@touchmark/api";
-import { readAllBytes } from "@touchmark/client";
+import { readAllBytes } from "@touchmark/client/files";
 import { type Digest, decode, type Height, isRejection } from "@touchmark/core";
 import type { Metrics } from "../telemetry/metrics.ts";
 import { BlockList } from "./block-list.ts";

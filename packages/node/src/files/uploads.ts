@@ -1,5 +1,5 @@
 import type { UploadResponse } from "@touchmark/api";
-import type { StoredFile } from "@touchmark/client";
+import type { StoredFile } from "@touchmark/client/files";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { ContentMismatch, nameOf } from "./content.ts";
 import type { FileTelemetry } from "./file-telemetry.ts";

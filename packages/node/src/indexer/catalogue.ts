@@ -1,5 +1,5 @@
 /** The searchable row of each design, from its newest available version and that version's metadata. */
-import type { DesignMetadata } from "@touchmark/client";
+import type { DesignMetadata } from "@touchmark/client/files";
 import { designs, designVersions, participants, type StateView } from "@touchmark/state";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "./database.ts";
 import { accountText, storedId } from "./ids.ts";

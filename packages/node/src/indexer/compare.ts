@@ -1,5 +1,5 @@
 /** Finds changed values in an index by comparing it with a new index of the same chain. */
-import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client";
+import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client/files";
 import { DIGEST_BYTES, hexToBytes, isRejection, toDigest } from "@touchmark/core";
 import { lastHeightOfSet } from "./block-sets.ts";
 import { metadataColumns } from "./catalogue.ts";

@@ -1,5 +1,5 @@
 /** Reads the metadata files that the index lacks. They are untrusted, and may arrive late or never. */
-import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client";
+import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client/files";
 import { bytesToHex, type Digest, hexToBytes, isRejection, must, toDigest } from "@touchmark/core";
 import { attachments, type StateView } from "@touchmark/state";
 import type { MetadataResult } from "./catalogue.ts";

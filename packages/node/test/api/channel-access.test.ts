@@ -1,4 +1,5 @@
-import { Api, ProofBuilder, Submitter } from "@touchmark/client";
+import { Api, Submitter } from "@touchmark/client";
+import { ProofBuilder } from "@touchmark/client/light";
 import { addNanos, DAY, Duration, type Id, MILLISECOND, must, Nanos } from "@touchmark/core";
 import { keys, PARAMETERS, possessionDigest, proposals } from "@touchmark/state";
 import { afterEach, expect, test, vi } from "vitest";

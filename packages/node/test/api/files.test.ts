@@ -1,15 +1,15 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { UPLOAD_CHUNK_BYTES, uploadChunkDigest } from "@touchmark/api";
+import { Api } from "@touchmark/client";
 import {
-  Api,
   bytesSource,
   downloadFile,
   readAllBytes,
   type StoredFile,
   uploadFile,
   waitForCopies,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
 import { bytesToHex, idToText, must, toId } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { files, type Op } from "@touchmark/state";

@@ -1,5 +1,6 @@
 import { type ChallengeResponse, challengeResponse, signInDigest, tokenRequest } from "@touchmark/api";
-import { Api, ProofBuilder } from "@touchmark/client";
+import { Api } from "@touchmark/client";
+import { ProofBuilder } from "@touchmark/client/light";
 import { addNanos, bytesToHex, DAY, Duration, fromJson, isRejection, must, toJson } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { chainDigest, keys, type Op, possessionDigest } from "@touchmark/state";

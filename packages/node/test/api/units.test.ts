@@ -1,5 +1,6 @@
 import { type ThreadItem, threadResponse } from "@touchmark/api";
-import { Api, verifyThread } from "@touchmark/client";
+import { Api } from "@touchmark/client";
+import { verifyThread } from "@touchmark/client/light";
 import { fromJson, idToText, isRejection, must, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { units } from "@touchmark/state";

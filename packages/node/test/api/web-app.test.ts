@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { trustPoint } from "@touchmark/client";
+import { trustPoint } from "@touchmark/client/light";
 import { fromJson, isRejection } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { temporaryDirectory } from "../execution/threads.ts";

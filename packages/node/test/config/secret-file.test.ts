@@ -1,9 +1,10 @@
 import { chmodSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { buildGenesis, type LedgerSecret, ledgerSecretToText, newLedgerSecret } from "@touchmark/client";
+import { buildGenesis } from "@touchmark/client";
+import { newLedgerSecret } from "@touchmark/client/keys";
 import { bytesToHex, Nanos, secretKeyFromSeed, toJson } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
-import { decodeStored, genesisSchema } from "@touchmark/state";
+import { decodeStored, genesisSchema, type LedgerSecret, ledgerSecretToText } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { homePaths } from "../../src/config/home.ts";
 import { CHANNEL_SECRET, channelGenesis } from "../api/channel-node.ts";

@@ -1,5 +1,5 @@
 import { type ShareResponse, shareResponse } from "@touchmark/api";
-import { newEncryptionKeyPair, receiveShare, splitKey } from "@touchmark/client";
+import { newEncryptionKeyPair, receiveShare, splitKey } from "@touchmark/client/files";
 import {
   addNanos,
   bytesToKey,

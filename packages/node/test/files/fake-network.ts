@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { readAllBytes, type StoredFile } from "@touchmark/client";
+import { readAllBytes, type StoredFile } from "@touchmark/client/files";
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { equalBytes, Height, must, toId, type ValueOf } from "@touchmark/core";
 import { onTestFinished } from "vitest";

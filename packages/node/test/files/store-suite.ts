@@ -1,7 +1,7 @@
 /** The behaviour that every `FileStore` must have. */
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { readAllBytes } from "@touchmark/client";
+import { readAllBytes } from "@touchmark/client/files";
 import { expect, test } from "vitest";
 import { type Content, nameOf, wholeOf } from "../../src/files/content.ts";
 import type { FileStore } from "../../src/files/file-store.ts";

@@ -18,14 +18,8 @@ import {
   transactionResponse,
   validatorsResponse,
 } from "@touchmark/api";
-import {
-  ClientError,
-  GenesisDraft,
-  parseCursor,
-  SseError,
-  SseParser,
-  verifyProofFile,
-} from "@touchmark/client";
+import { ClientError, GenesisDraft, parseCursor, SseError, SseParser } from "@touchmark/client";
+import { verifyProofFile } from "@touchmark/client/light";
 import { isValidatorKey, setChange } from "@touchmark/consensus";
 import {
   assert,

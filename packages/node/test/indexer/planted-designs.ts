@@ -1,5 +1,5 @@
 /** Builds the records, events and metadata files of designs directly, which is much faster than the ledger. */
-import { encodeMetadata } from "@touchmark/client";
+import { encodeMetadata } from "@touchmark/client/files";
 import {
   Amount,
   bytesToHex,

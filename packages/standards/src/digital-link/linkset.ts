@@ -1,5 +1,5 @@
 /** GS1 linksets (RFC 9264), and the choice of one link for a request. */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 
 export const LINKSET_MEDIA_TYPE = "application/linkset+json";
 export const GS1_VOCABULARY = "https://ref.gs1.org/voc/";

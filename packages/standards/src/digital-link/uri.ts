@@ -1,5 +1,8 @@
 /** GS1 Digital Link URIs whose primary key is a GTIN. */
-import { type Id, InputError, isGs1Text, normalizeGtin, passportUrl, type UnitGtin } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { passportUrl } from "@touchmark/client/light";
+import type { Id } from "@touchmark/core";
+import { isGs1Text, normalizeGtin, type UnitGtin } from "@touchmark/state";
 
 export interface DigitalLink {
   /** 14 digits. */

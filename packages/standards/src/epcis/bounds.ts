@@ -2,7 +2,7 @@
  * Limits on the shape of a document. Contexts are copied into every event, and the event hash repeats a
  * name for every item of a list, so a small document could otherwise take gigabytes to process.
  */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { isJsonArray, isJsonObject, valuesAt } from "./json.ts";
 import { namespacesOf } from "./namespaces.ts";
 

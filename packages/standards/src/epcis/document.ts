@@ -1,5 +1,5 @@
 /** Validates EPCIS 2.0 documents in JSON, and lists their events. */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { boundsProblem, copiedContextProblem } from "./bounds.ts";
 import { anyEvent, context } from "./event-rules.ts";
 import { isJsonObject, itemsOf, type JsonObject, valuesAt } from "./json.ts";

@@ -1,5 +1,5 @@
 /** The EPCIS event hash of CBV 2.0, which identifies an event by its content. */
-import { bytesToHex, type Json, portableHasher } from "@touchmark/client";
+import { bytesToHex, type Json, portableHasher } from "@touchmark/core";
 import { parseTimestamp } from "./formats.ts";
 import { canonicalIdentifier } from "./identifiers.ts";
 import { isJsonObject, itemsOf, type JsonObject, stringsAt, valuesAt } from "./json.ts";

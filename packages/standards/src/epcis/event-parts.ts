@@ -1,13 +1,6 @@
 /** The parts that EPCIS events are built from when they describe ledger events. */
-import {
-  bytesToHex,
-  type Digest,
-  type Id,
-  type IdKind,
-  MILLISECOND,
-  type Nanos,
-  type TraceEvent,
-} from "@touchmark/client";
+import { bytesToHex, type Digest, type Id, type IdKind, MILLISECOND, type Nanos } from "@touchmark/core";
+import type { TraceEvent } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
 import type { JsonObject } from "./json.ts";
 import { toCodedMeasure } from "./measures.ts";

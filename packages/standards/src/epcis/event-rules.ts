@@ -1,5 +1,5 @@
 /** The structure of the five EPCIS 2.0 event types. */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { isUri } from "./formats.ts";
 import { isJsonObject, itemsOf, type JsonObject } from "./json.ts";
 import {

@@ -1,5 +1,5 @@
 /** Converts the spellings of a GS1 identifier to one canonical GS1 Digital Link URI, as CBV 2.0 defines. */
-import { gtinCheckDigit } from "@touchmark/client";
+import { gtinCheckDigit } from "@touchmark/state";
 
 const CANONICAL_ORIGIN = "https://id.gs1.org";
 

@@ -1,5 +1,5 @@
 /** Reads JSON values of unknown shape. */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 
 export interface JsonObject {
   readonly [name: string]: Json;

@@ -1,7 +1,9 @@
 /** Describes a ledger event as an EPCIS event. */
 
 import type { FeedEvent } from "@touchmark/api";
-import { bytesToHex, type Id, isTraceEvent, parseCursor, type TraceEvent } from "@touchmark/client";
+import { parseCursor } from "@touchmark/client";
+import { bytesToHex, type Id } from "@touchmark/core";
+import { isTraceEvent, type TraceEvent } from "@touchmark/state";
 import { epcisEventHash } from "./event-hash.ts";
 import { type EventOfKind, type LedgerFacts, type Mappings, timestampOf } from "./event-parts.ts";
 import type { JsonObject } from "./json.ts";

@@ -1,5 +1,5 @@
 /** Resolves the prefixes of extension fields. Remote JSON-LD contexts are never fetched. */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { isJsonObject, type JsonObject, stringsAt, valuesAt } from "./json.ts";
 import { CBV, GS1_WEB_VOCABULARY } from "./vocabulary.ts";
 

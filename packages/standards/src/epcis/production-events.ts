@@ -1,5 +1,5 @@
 /** The EPCIS events for lots, jobs and orders. */
-import type { Id } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { recordUri } from "../record-uri.ts";
 import {
   digestUri,

@@ -1,5 +1,5 @@
 /** The building blocks of the EPCIS validator. */
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { isUri, parseTimestamp } from "./formats.ts";
 import { isJsonArray, isJsonObject, type JsonObject } from "./json.ts";
 import { bareTerm, CBV, type Vocabulary } from "./vocabulary.ts";

@@ -1,5 +1,6 @@
 /** The EPCIS events for the life of a unit after it is made. */
-import { bytesToHex, type Id, type Meter, type MeterValues } from "@touchmark/client";
+import { bytesToHex, type Id } from "@touchmark/core";
+import type { Meter, MeterValues } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
 import {
   digestUri,

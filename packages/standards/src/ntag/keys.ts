@@ -1,7 +1,8 @@
 /** N-611: derives every tag's keys from one master key. */
 import { cmac } from "@noble/ciphers/aes.js";
 import { concatBytes, utf8ToBytes } from "@noble/ciphers/utils.js";
-import { hexToBytes, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { hexToBytes } from "@touchmark/core";
 import { BLOCK_BYTES, type SunKeys, UID_BYTES } from "./sun.ts";
 
 export const META_READ_KEY_NUMBER = 1;

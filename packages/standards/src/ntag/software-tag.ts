@@ -1,6 +1,7 @@
 /** N-611: simulates a tag. Like the chip, it fills in its template at the offsets that its settings give. */
 import { bytesToHex, numberToBytesBE, utf8ToBytes } from "@noble/ciphers/utils.js";
-import { binary, boolean, InputError, integer, text, tuple, type ValueOf } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { binary, boolean, integer, text, tuple, type ValueOf } from "@touchmark/core";
 import { FILE_READ_KEY_NUMBER, META_READ_KEY_NUMBER, tagKey } from "./keys.ts";
 import { type TagOptions, tagSettings } from "./settings.ts";
 import {

@@ -1,16 +1,16 @@
 /** N-603: a UNTP passport as a W3C Verifiable Credential 2.0 that is secured with JOSE and carries its proof. */
+import { InputError } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import {
-  type AsyncSigner,
   designTitle,
-  equalBytes,
-  InputError,
   type LightCrypto,
   type PassportParty,
   PassportProof,
-  participants,
   type TrustPoint,
-  timeToText,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { timeToText } from "@touchmark/client/text";
+import { equalBytes } from "@touchmark/core";
+import { participants } from "@touchmark/state";
 import { base64url } from "jose";
 import { recordUri } from "../record-uri.ts";
 import { keyIdOf } from "./did-web.ts";

@@ -1,5 +1,6 @@
 /** N-604: `did:web` identifiers and their documents, with Ed25519 keys. */
-import { InputError, type Json } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { base64url, calculateJwkThumbprint } from "jose";
 import { field, itemsOf, parseJson } from "./json.ts";
 

@@ -1,5 +1,7 @@
 /** A unit as an Asset Administration Shell (AAS) 3.0 with a Digital Nameplate (IDTA 02006-3-0). */
-import { designTitle, idToText, timeToText } from "@touchmark/client";
+import { designTitle } from "@touchmark/client/light";
+import { timeToText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { unitUrl } from "../digital-link/uri.ts";
 import { recordUri } from "../record-uri.ts";
 import { dateOf, type ProvenPassport } from "./proven-passport.ts";

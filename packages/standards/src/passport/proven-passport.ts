@@ -1,15 +1,8 @@
 /** The input of every export: a passport whose records are all proven. */
-import {
-  type Authenticity,
-  type Id,
-  InputError,
-  idToText,
-  type Nanos,
-  type PassportSource,
-  type Product,
-  readPassport,
-  timeToText,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type Authenticity, type PassportSource, type Product, readPassport } from "@touchmark/client/light";
+import { timeToText } from "@touchmark/client/text";
+import { type Id, idToText, type Nanos } from "@touchmark/core";
 
 export interface ProvenPassport {
   readonly product: Product;

@@ -3,16 +3,16 @@
  * Passport. A verifier repeats this mapping, so any change to its output needs a new `CLAIMS_VERSION`.
  */
 import {
-  BPS,
   designTitle,
-  formatMeasurement,
-  idToText,
   isUnrepaired,
   type PassportCertificate,
   type PassportParty,
   type PassportRecall,
   type Product,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { formatMeasurement } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { BPS } from "@touchmark/state";
 import { unitUrl } from "../digital-link/uri.ts";
 import { recordUri } from "../record-uri.ts";
 import { dateOf, type ProvenPassport } from "./proven-passport.ts";

@@ -1,5 +1,5 @@
 /** N-602: the problems that the ledger records for a unit. Every export states them. */
-import type { Usage } from "@touchmark/client";
+import type { Usage } from "@touchmark/client/light";
 import type { ProvenPassport } from "./proven-passport.ts";
 
 const FAULT_CODES: Readonly<Record<Usage["faults"][number], string>> = {

@@ -1,13 +1,8 @@
 /** Converts a QIF file's characteristics and measured values to the integers that the ledger stores. */
-import {
-  bytesToHex,
-  type Characteristic,
-  ClientError,
-  InputError,
-  measurementIn,
-  portableHasher,
-  utf8Length,
-} from "@touchmark/client";
+import { ClientError, InputError } from "@touchmark/client";
+import { measurementIn } from "@touchmark/client/text";
+import { bytesToHex, portableHasher, utf8Length } from "@touchmark/core";
+import type { Characteristic } from "@touchmark/state";
 import { ceil, type Fraction, floor, fraction, multiply, round } from "./fraction.ts";
 import type { QifCharacteristic, QifDocument } from "./qif-document.ts";
 import { BASE_UNITS, type Dimension } from "./qif-units.ts";

@@ -1,5 +1,5 @@
 /** Compares one serial number's results in a QIF file with a design's characteristics. */
-import type { Characteristic } from "@touchmark/client";
+import type { Characteristic } from "@touchmark/state";
 import type { MeasuredCharacteristic } from "@touchmark/tasks/production";
 import { ceil, floor, multiply } from "./fraction.ts";
 import { codeOf, factorTo, listNames, worstValue } from "./qif-characteristics.ts";

@@ -1,6 +1,7 @@
 /** Reads the characteristics of a QIF 2 or QIF 3 file, and its results per serial number. */
 
-import { type FileInput, InputError, readAllBytes } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type FileInput, readAllBytes } from "@touchmark/client/files";
 import { childAt, descendants, malformedInput, parseXml, type XmlElement } from "../xml/xml-document.ts";
 import { add, type Fraction, fraction, multiply, negate } from "./fraction.ts";
 import { type Dimension, QifUnits } from "./qif-units.ts";

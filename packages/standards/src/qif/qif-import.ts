@@ -1,19 +1,15 @@
 /** Records the results of a QIF file as inspections of the units with the same serial numbers. */
+import { InputError } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { type Digest, equalBytes, type Id, idToText, utf8Length } from "@touchmark/core";
 import {
   type Characteristic,
-  type Digest,
   designVersions,
-  equalBytes,
-  type FileInput,
-  type Id,
-  InputError,
-  idToText,
   type PublicUnit,
   publicJobs,
   publicUnits,
   unitSerials,
-  utf8Length,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import { participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { type DocumentResult, documentDigest } from "@touchmark/tasks/files";
 import {

@@ -1,22 +1,17 @@
 /** What the ledger charges under an invoice or a settled order, read with proofs. */
+import { InputError } from "@touchmark/client";
+import { type CurrencyFormat, formatDecimal, shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
-  type CurrencyFormat,
-  equalBytes,
-  formatDecimal,
-  type Id,
-  InputError,
   type Invoice,
-  idToText,
   invoices,
-  type Nanos,
   type Order,
   type OrderOutcome,
   orderOutcomes,
   orders,
   type Receivable,
   receivables,
-  shortId,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import { getIfReadable, participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { paidFees, payoutTotal } from "@touchmark/tasks/trade";
 

@@ -1,5 +1,7 @@
 /** Writes an EN 16931 invoice in UBL 2.1. The UBL schema fixes the order of the elements. */
-import { InputError, type Nanos, timeToText } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import type { Nanos } from "@touchmark/core";
 import type { Charge, LedgerParty } from "./charge.ts";
 import { detailsOf, type InvoiceParty } from "./invoice-details.ts";
 import type { Parties, Vat, VatCategory } from "./parties.ts";

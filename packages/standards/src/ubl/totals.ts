@@ -1,5 +1,6 @@
 /** The amounts of an invoice. The ledger charges gross amounts, so VAT is taken out and never added. */
-import { formatMoney, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { formatMoney } from "@touchmark/client/text";
 import type { Charge } from "./charge.ts";
 
 /** EN 16931 allows no more in an amount. */

@@ -1,4 +1,4 @@
-import { idToText, toId } from "@touchmark/client";
+import { idToText, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { baseUrlOf } from "../../src/digital-link/uri.ts";
 import { digitalLinkPath, parseDigitalLinkPath, serialisedGtinIn, unitUrl } from "../../src/index.ts";

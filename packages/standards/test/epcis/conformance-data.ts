@@ -1,7 +1,7 @@
 /** Third-party EPCIS documents and GS1's OpenAPI description, which are not in this repository. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { Ajv } from "ajv";
 import formats from "ajv-formats";
 import { hasOutsideData, outsideData } from "../../../../test/support/outside-data.ts";

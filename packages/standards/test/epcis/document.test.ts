@@ -1,4 +1,4 @@
-import type { Json } from "@touchmark/client";
+import type { Json } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { epcisEventsOf, validateEpcisDocument } from "../../src/epcis/document.ts";

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bytesSource, type Characteristic } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import type { Characteristic } from "@touchmark/state";
 import { formatFailures, verdictOf } from "@touchmark/tasks/production";
 import { describe, expect, test } from "vitest";
 import { COVER_RESULTS, hasMachineData, PLATE_RESULTS } from "../../../../test/support/machine-data.ts";

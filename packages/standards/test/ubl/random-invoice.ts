@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { Nanos } from "@touchmark/client";
+import { Nanos } from "@touchmark/core";
 import type { Charge } from "../../src/index.ts";
 import { COUNTRY_CODES, CURRENCY_CODES } from "../../src/ubl/iso-codes.ts";
 

@@ -1,14 +1,13 @@
 /** What an agent may make, charge, buy and spend. */
 
+import { ClientError, InputError } from "@touchmark/client";
 import {
-  ClientError,
   type CurrencyFormat,
-  InputError,
   measurementIn,
   parseMeasurement,
   parseMoney,
   storageUnitOf,
-} from "@touchmark/client";
+} from "@touchmark/client/text";
 import { type Amount, type Duration, durationToText, equalBytes, type Id } from "@touchmark/core";
 import { designVersions, machines } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";

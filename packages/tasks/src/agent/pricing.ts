@@ -1,6 +1,6 @@
 /** What an agent charges for a design, and the most that the parts of an order can cost it. */
 
-import { shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { Amount, bytesToKey, type Id } from "@touchmark/core";
 import {
   type BillLines,

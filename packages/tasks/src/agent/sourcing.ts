@@ -1,6 +1,6 @@
 /** Gets the parts of an order, from suppliers or from the agent's own machines. */
 
-import { shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import {
   Amount,
   bytesToHex,

@@ -1,6 +1,6 @@
 /** An agent's machines and material. */
 
-import { formatMeasurement, shortId } from "@touchmark/client";
+import { formatMeasurement, shortId } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import { type Job, machines, type Version } from "@touchmark/state";
 import { usableLots } from "../production/job-plans.ts";

@@ -1,7 +1,8 @@
 /** Certificates, which record that a design version, kit, lot, unit or machine passed or failed a standard. */
 
-import type { FileInput } from "@touchmark/client";
-import { InputError, measurementIn, type NamedMeasurement, op, storageUnitOf } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { measurementIn, type NamedMeasurement, storageUnitOf } from "@touchmark/client/text";
 import type { Duration, Id } from "@touchmark/core";
 import { type CertificateSubject, certificates, standards } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";

@@ -1,7 +1,8 @@
 /** Programmes, which certify a supplier's production of one material, and their audits. */
 
-import type { FileInput } from "@touchmark/client";
-import { InputError, type Measurement, op, quantityIn, shortId, storageUnitOf } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { type Measurement, quantityIn, shortId, storageUnitOf } from "@touchmark/client/text";
 import { addNanos, type Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import { audits, type Programme, programmes, standards } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";

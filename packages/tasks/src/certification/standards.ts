@@ -1,7 +1,8 @@
 /** Standards, and the accreditations of those who certify, audit and test under them. */
 
-import type { FileInput } from "@touchmark/client";
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { type Duration, equalBytes, type Id } from "@touchmark/core";
 import {
   accreditationHolders,

@@ -2,7 +2,8 @@
 
 import { getChallenge } from "@touchmark/api";
 import type { LightApi } from "@touchmark/client";
-import { InputError, trustPoint } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { trustPoint } from "@touchmark/client/light";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, list, text, tuple, type ValueOf } from "@touchmark/core";
 import { chainName, channelAnchors, channelId, channelLink, channels, SINGLETON_KEY } from "@touchmark/state";

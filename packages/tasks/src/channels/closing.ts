@@ -1,6 +1,7 @@
 /** Closing a channel. These workflows need only the main chain. */
 
-import { durationInWords, InputError, op } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import { anchorExpiry, type Channel, channelAnchors, channels } from "@touchmark/state";
 import { requireActingAs, requireStatus } from "../records/checks.ts";

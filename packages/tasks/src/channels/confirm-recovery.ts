@@ -1,6 +1,7 @@
 /** K-7: a member's confirmation that its channel may follow a recovery of the main chain. */
 
-import { InputError, op, PORTABLE_CRYPTO } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { PORTABLE_CRYPTO } from "@touchmark/client/light";
 import { finalDigest } from "@touchmark/consensus";
 import { bytesToHex, type Id } from "@touchmark/core";
 import { channelAnchors } from "@touchmark/state";

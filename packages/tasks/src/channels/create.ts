@@ -1,12 +1,8 @@
 /** Builds a channel's genesis from its founders' requests. `joinChannel` then registers it. */
 
-import {
-  formatParameter,
-  GenesisDraft,
-  genesisParameter,
-  InputError,
-  newLedgerSecret,
-} from "@touchmark/client";
+import { GenesisDraft, genesisParameter, InputError } from "@touchmark/client";
+import { newLedgerSecret } from "@touchmark/client/keys";
+import { formatParameter } from "@touchmark/client/text";
 import {
   bytesToKey,
   DAY,

@@ -1,24 +1,22 @@
 /** N-480: discloses one unit, lot or certificate of a channel. */
 
-import type { VerifiedDisclosure } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import type { VerifiedDisclosure } from "@touchmark/client/light";
 import {
-  bytesSource,
   type DisclosureReport,
   type DisclosureRequest,
   disclosureProofOf,
   disclosureUrl,
   EVIDENCE_BYTES_MAX,
   evidenceToJson,
-  formatSize,
-  InputError,
-  op,
   type PreparedDisclosure,
   prepareDisclosure,
   type ReportRow,
   reportOf,
   revealedRecalls,
-  timeToText,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { formatSize, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, type Json, must } from "@touchmark/core";
 import {
   certificates,

@@ -4,8 +4,10 @@
  * records the secret's digest.
  */
 
-import type { EncryptionKeyPair } from "@touchmark/client";
-import { decryptBytes, encryptBytes, InputError, trustGenesis } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { decryptBytes, encryptBytes } from "@touchmark/client/files";
+import { trustGenesis } from "@touchmark/client/light";
 import {
   binary,
   decode,

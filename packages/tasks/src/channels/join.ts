@@ -1,7 +1,9 @@
 /** N-464: checks a channel's genesis against the proven main chain, and joins the channel there. */
 
-import type { AsyncSigner } from "@touchmark/client";
-import { formatParameter, InputError, LightClient, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { LightClient } from "@touchmark/client/light";
+import { formatParameter, shortId } from "@touchmark/client/text";
 import { concatBytes, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Channel,

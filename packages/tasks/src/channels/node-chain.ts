@@ -1,14 +1,8 @@
 /** Connects a relayer to a chain's nodes. */
 
 import type { Api } from "@touchmark/client";
-import {
-  ApiError,
-  BusyRetries,
-  buildTransaction,
-  LightClient,
-  Submitter,
-  systemTimer,
-} from "@touchmark/client";
+import { ApiError, BusyRetries, buildTransaction, Submitter, systemTimer } from "@touchmark/client";
+import { LightClient } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";

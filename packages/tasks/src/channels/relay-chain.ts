@@ -1,7 +1,9 @@
 /** A relayer's view of one chain. Every entry that it reads is verified, and keeps its proof. */
 
 import type { ProofResponse } from "@touchmark/api";
-import { ClientError, HEAD_KEY, type LightClient, type LightSource } from "@touchmark/client";
+import { ClientError } from "@touchmark/client";
+import type { LightSource } from "@touchmark/client/light";
+import { HEAD_KEY, type LightClient } from "@touchmark/client/light";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { equalBytes, type Height } from "@touchmark/core";
 import {

@@ -1,7 +1,8 @@
 /** Derives the operations that each chain needs from proven state. Planning sends nothing. */
 
-import type { LightCrypto } from "@touchmark/client";
-import { ApiError, ClientError, InputError, op, PORTABLE_CRYPTO } from "@touchmark/client";
+import { ApiError, ClientError, InputError, op } from "@touchmark/client";
+import type { LightCrypto } from "@touchmark/client/light";
+import { PORTABLE_CRYPTO } from "@touchmark/client/light";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, MINUTE, type Nanos } from "@touchmark/core";
 import {

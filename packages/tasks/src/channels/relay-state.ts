@@ -1,6 +1,7 @@
 /** What a relayer reads from each chain at the start of a round. */
 
-import { InputError, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   type Channel,

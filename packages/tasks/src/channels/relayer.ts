@@ -1,7 +1,7 @@
 /** Sends the planned steps. A relayer stores nothing, and remembers only when to retry. */
 
-import type { LightCrypto } from "@touchmark/client";
 import { refusalTitle } from "@touchmark/client";
+import type { LightCrypto } from "@touchmark/client/light";
 import { type Id, type Nanos, SECOND } from "@touchmark/core";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { NodeChain } from "./node-chain.ts";

@@ -3,8 +3,8 @@
  * genesis and those for a `member.add` proposal, so one file serves founders and later members.
  */
 
-import type { AsyncSigner } from "@touchmark/client";
 import { InputError } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import {
   binary,
   bytesToHex,

@@ -1,6 +1,7 @@
 /** Dividing the pool of a closed channel (H-13). */
 
-import { formatMoney, InputError, ignoreDenial, op, timeToText } from "@touchmark/client";
+import { InputError, ignoreDenial, op } from "@touchmark/client";
+import { formatMoney, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   type Channel,

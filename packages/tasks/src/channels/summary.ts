@@ -1,7 +1,7 @@
 /** The proven state of a channel. It needs only the main chain, and adds the channel's part if it can. */
 
-import type { CurrencyFormat } from "@touchmark/client";
 import { ignoreDenial } from "@touchmark/client";
+import type { CurrencyFormat } from "@touchmark/client/text";
 import { Amount, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import {
   anchorExpiry,

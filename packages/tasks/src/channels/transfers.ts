@@ -1,6 +1,7 @@
 /** Deposits and withdrawals, from the first signature to the proven outcome. */
 
-import { ApiError, ClientError, durationInWords, InputError, op } from "@touchmark/client";
+import { ApiError, ClientError, InputError, op } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
 import { Duration, equalBytes, HOUR, type Id, type Nanos, type Txid } from "@touchmark/core";
 import {
   type Channel,

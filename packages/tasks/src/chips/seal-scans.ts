@@ -1,14 +1,7 @@
 /** Challenges the chips of seals, to check them, to activate them or to prove receipt. */
 
-import {
-  type Authenticity,
-  type ChipChallenge,
-  InputError,
-  proveSeal,
-  type SealChip,
-  TransactionError,
-  verifyAuthenticity,
-} from "@touchmark/client";
+import { InputError, proveSeal, type SealChip, TransactionError } from "@touchmark/client";
+import { type Authenticity, type ChipChallenge, verifyAuthenticity } from "@touchmark/client/light";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Op,

@@ -1,17 +1,16 @@
 /** N-613: sends a tap to its verifier, and proves from the ledger that the attestation answers this request. */
 
-import type { ChipChallenge, LightClient } from "@touchmark/client";
 import {
   InputError,
   isOpOf,
   newTapSalt,
   type RetryTimer,
-  readThread,
   requestAttestation,
   systemTimer,
   type TapRequest,
-  type ThreadSource,
 } from "@touchmark/client";
+import type { ChipChallenge, LightClient } from "@touchmark/client/light";
+import { readThread, type ThreadSource } from "@touchmark/client/light";
 import { equalBytes, type Id, isRejection, portableHasher, type Txid } from "@touchmark/core";
 import { decodeTransaction, envelopeSchema, publicSeals, registry } from "@touchmark/state";
 

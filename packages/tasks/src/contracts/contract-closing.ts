@@ -1,6 +1,7 @@
 /** Returning the unit of a service contract, and disputes about its deposit. */
 
-import { durationInWords, InputError, op } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
 import { Amount, type Digest } from "@touchmark/core";
 import { awardLimit, type Contract, contracts, periodEnd } from "@touchmark/state";
 import { storeDocuments, textFile } from "../files/order-documents.ts";

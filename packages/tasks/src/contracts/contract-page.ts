@@ -1,13 +1,7 @@
 /** A service contract, its statements and its next step, from proven records. */
-import {
-  type ContractStep,
-  durationInWords,
-  FAULT_TEXT,
-  isUnrepaired,
-  nextContractStep,
-  shortId,
-  verifyAuthenticity,
-} from "@touchmark/client";
+import { type ContractStep, nextContractStep } from "@touchmark/api";
+import { FAULT_TEXT, isUnrepaired, verifyAuthenticity } from "@touchmark/client/light";
+import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
   type Contract,

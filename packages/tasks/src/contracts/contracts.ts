@@ -1,15 +1,9 @@
 /** Offering, accepting and running service contracts. `contract-closing.ts` ends them. */
 
-import type { FileInput } from "@touchmark/client";
-import {
-  durationInWords,
-  fetchRightOfUse,
-  InputError,
-  op,
-  shortId,
-  type VerifiedRight,
-  verifyRightOfUse,
-} from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { fetchRightOfUse, type VerifiedRight, verifyRightOfUse } from "@touchmark/client/light";
+import { durationInWords, shortId } from "@touchmark/client/text";
 import {
   Amount,
   DAY,

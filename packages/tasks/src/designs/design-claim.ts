@@ -1,6 +1,7 @@
 /** D-1: the claim that must precede the registration of a design file. */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { DIGEST_BYTES, type Digest, equalBytes, MILLISECOND, toDigest } from "@touchmark/core";
 import { CLAIM_AGE_MIN, contentDigests, designs, designVersions } from "@touchmark/state";
 import { checkStorable, type StoreFileInput } from "../files/store-file.ts";

@@ -1,7 +1,8 @@
 /** D-8: contesting a version's authorship, deciding the contest, and appealing the ruling. */
 
-import type { FileInput } from "@touchmark/client";
-import { durationInWords, InputError, op, shortId, timeToText } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { durationInWords, shortId, timeToText } from "@touchmark/client/text";
 import { Amount, equalBytes, type Id, must } from "@touchmark/core";
 import {
   type Contest,

@@ -1,6 +1,7 @@
 /** Turns what a designer asks for into the files and the ledger fields of a version. It signs nothing. */
 
-import type { FileInput } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
 import {
   bytesSource,
   characteristicOf,
@@ -10,14 +11,13 @@ import {
   encodeMetadata,
   formatShare,
   type Geometry,
-  InputError,
   imageMediaType,
   type Material,
   METADATA_MEDIA_TYPE,
-  mediaTypeOf,
   readModel,
   type Tolerance,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { mediaTypeOf } from "@touchmark/client/text";
 import {
   Amount,
   bytesToKey,

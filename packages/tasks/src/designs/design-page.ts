@@ -1,7 +1,7 @@
 /** Everything that a catalogue page shows about a version. Records are proven, and files are checked by digest. */
 
-import type { DesignMetadata } from "@touchmark/client";
 import { ignoreDenial } from "@touchmark/client";
+import type { DesignMetadata } from "@touchmark/client/files";
 import { bytesToKey, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Attachment,

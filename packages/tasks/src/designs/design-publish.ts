@@ -1,18 +1,17 @@
 /** Publishes a design, a revision of a design, or another file of a version. */
 
 import { searchNames } from "@touchmark/api";
-import type { DesignMetadata } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { DesignMetadata } from "@touchmark/client/files";
 import {
   bytesSource,
   digestOfSource,
   dimensionOutside,
   type FileInput,
   IMAGE_BYTES_MAX,
-  InputError,
-  op,
-  readAttachment,
   readModel,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { readAttachment } from "@touchmark/client/light";
 import { type Amount, equalBytes, type Id, toId } from "@touchmark/core";
 import {
   type Attachment,

@@ -1,6 +1,8 @@
 /** The parents, the minimum price and the royalty split of a version, from the ledger's own functions. */
 
-import { formatShare, InputError, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { Amount, bytesToKey, compareBytes, equalBytes, ID_BYTES, type Id, toId } from "@touchmark/core";
 import {
   ANCESTORS_MAX,

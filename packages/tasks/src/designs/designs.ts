@@ -1,6 +1,8 @@
 /** Changes to a published design: its price and status, remix approvals, authors' shares and its sale. */
 
-import { formatShare, InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { type Amount, type Duration, equalBytes, type Id } from "@touchmark/core";
 import { designs, designVersions, type Price, remixApprovals } from "@touchmark/state";
 import { prepareKeysForSale, rekeyBoughtFiles, requireReadableFiles, versionsOf } from "../files/rekey.ts";

@@ -1,6 +1,8 @@
 /** D-9: publishing the settings of a passed test job as a kit, and changing the kit. */
 
-import { digestOfSource, type FileInput, InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { digestOfSource, type FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { type Amount, type Digest, equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import { jobs, kitSettings, kits } from "@touchmark/state";
 import { checkStorable, storeFile } from "../files/store-file.ts";

@@ -1,6 +1,7 @@
 /** D-10: granting, taking and revoking licences. */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { type Duration, equalBytes, type Id } from "@touchmark/core";
 import { designs, designVersions, type FileSubject, kits, type Licence, licences } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";

@@ -1,15 +1,13 @@
 /** The kinds of field. Each function takes the field's label and a hint without a full stop. */
+import { InputError } from "@touchmark/client";
 import {
   digestOfSource,
-  durationInWords,
   type FileInput,
-  formatMoney,
   formatShare,
-  InputError,
-  parseMoney,
   parseShare,
   readAllBytes,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { durationInWords, formatMoney, parseMoney } from "@touchmark/client/text";
 import {
   type Amount,
   DAY,

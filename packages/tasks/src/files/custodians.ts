@@ -1,15 +1,9 @@
 /** F-4: chooses the custodians of a file's key, and gives each one its share. */
 
 import { getCustodyOutlook } from "@touchmark/api";
-import type { EncryptionKeyPair } from "@touchmark/client";
-import {
-  ApiError,
-  defaultThreshold,
-  encryptOwnerCopy,
-  InputError,
-  type ShareBinding,
-  splitKey,
-} from "@touchmark/client";
+import { ApiError, InputError } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { defaultThreshold, encryptOwnerCopy, type ShareBinding, splitKey } from "@touchmark/client/files";
 import { bytesToKey, type Id, must } from "@touchmark/core";
 import {
   encryptionKeys,

@@ -1,6 +1,7 @@
 /** Operations that refer to a document, such as a report, by its digest. */
 
-import { bytesSource, digestOfSource, type FileInput, requireValidOps } from "@touchmark/client";
+import { requireValidOps } from "@touchmark/client";
+import { bytesSource, digestOfSource, type FileInput } from "@touchmark/client/files";
 import { type Digest, type Id, portableHasher, toId } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";

@@ -1,16 +1,15 @@
 /** N-198: downloads a file, decrypts it if necessary, and checks it against its record. */
 
-import type { EncryptionKeyPair } from "@touchmark/client";
+import { ClientError, InputError } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
 import {
   bytesSource,
-  ClientError,
   decryptStream,
   digestOfSource,
   downloadFile,
   type FileSource,
-  InputError,
-  shortId,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";

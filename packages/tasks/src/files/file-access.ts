@@ -1,7 +1,8 @@
 /** F-6: finds the reason for which the acting participant may read a file. The ledger checks it again. */
 
-import type { EncryptionKeyPair } from "@touchmark/client";
-import { InputError, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type AccessReason,

@@ -1,6 +1,8 @@
 /** F-7: a licence holder challenges a file, and an arbiter examines it and rules. */
 
-import { digestOfSource, type FileInput, InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { digestOfSource, type FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, must } from "@touchmark/core";
 import { type FileRequest, fileRequests, firstRequests } from "@touchmark/state";
 import { participantName } from "../records/names.ts";

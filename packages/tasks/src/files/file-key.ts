@@ -1,21 +1,18 @@
 /** F-5, F-7: requests the key of an encrypted file, and recovers it from the custodians' shares. */
 
-import type { AsyncSigner } from "@touchmark/client";
+import { ApiError, ClientError, InputError, op } from "@touchmark/client";
 import {
-  ApiError,
-  ClientError,
   type CustodianOutcome,
   collectShares,
   combineShares,
   decryptOwnerCopy,
   type EncryptionKeyPair,
   encryptionKeyPairOf,
-  InputError,
   newEncryptionKeyPair,
-  op,
   type ShareBinding,
-  shortId,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
 import { DAY, Duration, equalBytes, type Id } from "@touchmark/core";
 import {
   type AccessReason,

@@ -1,6 +1,7 @@
 /** Finds the file that a person means by an id, a design's title, a kit or an order. */
 
-import { extensionOf, InputError, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { extensionOf, shortId } from "@touchmark/client/text";
 import { equalBytes, hexToBytes, type Id, type IdKind, toDigest } from "@touchmark/core";
 import {
   attachments,

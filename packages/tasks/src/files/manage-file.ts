@@ -1,6 +1,7 @@
 /** The owner's workflows for a stored file: access (F-6), the fee (F-7) and removal. */
 
-import { ApiError, formatSize, InputError, op, shortId } from "@touchmark/client";
+import { ApiError, InputError, op } from "@touchmark/client";
+import { formatSize, shortId } from "@touchmark/client/text";
 import { type Amount, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   attachments,

@@ -1,6 +1,7 @@
 /** The files that orders, offers, RFQs and payments refer to by digest. */
 
-import { bytesSource, digestOfSource, type FileInput, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { bytesSource, digestOfSource, type FileInput } from "@touchmark/client/files";
 import { bytesToHex, type Digest, type Id } from "@touchmark/core";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";

@@ -1,7 +1,8 @@
 /** N-199: the owner shares a file's key again (F-8), passes it to a buyer (F-10), or changes it (F-11). */
 
-import type { EncryptionKeyPair } from "@touchmark/client";
-import { InputError, op, shortId, TransactionError } from "@touchmark/client";
+import { InputError, op, TransactionError } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id, idToText, must } from "@touchmark/core";
 import {
   attachments,

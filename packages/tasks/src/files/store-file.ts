@@ -1,21 +1,16 @@
 /** N-197: registers a file, encrypted unless it is public, and uploads it. */
 
+import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
 import {
   digestOfSource,
   encryptStream,
   type FileInput,
   type FileSource,
-  formatSize,
-  InputError,
-  isSafeToSignAgain,
-  mediaTypeOf,
   newEncryptionKeyPair,
-  op,
-  shortId,
-  TransactionError,
   uploadFile,
   waitForCopies,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { formatSize, mediaTypeOf, shortId } from "@touchmark/client/text";
 import { bytesToHex, bytesToKey, type Digest, equalBytes, type Id } from "@touchmark/core";
 import {
   FILE_BYTES_MAX,

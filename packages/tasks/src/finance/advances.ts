@@ -1,6 +1,8 @@
 /** Borrowing against an order that is in escrow. */
 
-import { formatShare, InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import { idToText } from "@touchmark/core";
 import {
@@ -16,8 +18,8 @@ import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
-import { Run } from "../runtime/run.ts";
+import type { Viewer } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireOrderFor } from "../trade/order-checks.ts";

@@ -1,6 +1,6 @@
 /** Everything that a party needs to know about an invoice, or about an order's finance. All of it is proven. */
 
-import { shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import type { Amount, Id, Nanos } from "@touchmark/core";
 import {
   type Advance,

@@ -1,4 +1,5 @@
-import { op, shortId } from "@touchmark/client";
+import { op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { Amount, idToText } from "@touchmark/core";
 import { amountDue, type Invoice, invoices } from "@touchmark/state";
 import { field } from "../fields/field.ts";

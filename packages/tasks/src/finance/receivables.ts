@@ -1,15 +1,17 @@
 /** Selling, pledging and passing on a part of an invoice. */
 
-import { durationInWords, firstClaim, InputError, op, shortId } from "@touchmark/client";
-import { Amount, equalBytes, type Id, idToText, Nanos } from "@touchmark/core";
+import { firstClaim } from "@touchmark/api";
+import { InputError, op } from "@touchmark/client";
+import { durationInWords, shortId } from "@touchmark/client/text";
+import { Amount, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import { type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
-import { type SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { type Values, type Viewer } from "../runtime/field.ts";
-import { Run } from "../runtime/run.ts";
+import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";

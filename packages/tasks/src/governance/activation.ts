@@ -1,7 +1,8 @@
 /** N-375: chooses the height of a ledger version's activation, and reports whether the validators are ready. */
 
 import { getLedgerVersions, listBlocks } from "@touchmark/api";
-import { ApiError, InputError, timeToText } from "@touchmark/client";
+import { ApiError, InputError } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
 import { Duration, Height, SECOND } from "@touchmark/core";
 import { type Action, validators } from "@touchmark/state";
 import { participantName } from "../records/names.ts";

@@ -1,6 +1,7 @@
 /** AR-2: the draw of a case's arbiter, and its rejection by the other side. */
 
-import { InputError, op, timeToText } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
 import { equalBytes } from "@touchmark/core";
 import {
   type ArbiterDraw,

@@ -1,6 +1,7 @@
 /** The governance parameters (L-17) as text. */
 
-import { formatParameter, InputError, parseParameter } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { formatParameter, parseParameter } from "@touchmark/client/text";
 import {
   type Action,
   PARAMETER_NAMES,

@@ -1,6 +1,6 @@
 /** Describes the action of a governance proposal in words. */
 
-import { formatParameter, timeToText } from "@touchmark/client";
+import { formatParameter, timeToText } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import {
   type Action,

@@ -1,7 +1,9 @@
 /** Opening governance proposals, voting on them and reading their tally (G-1 to G-3). */
 
-import type { AsyncSigner } from "@touchmark/client";
-import { digestOfSource, type FileInput, InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { digestOfSource, type FileInput } from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
 import { type Amount, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   ACTION_RULES,

@@ -1,6 +1,7 @@
 /** Statements by a registrar, certifier, standards body or auditor about another participant (I-11). */
 
-import { digestOfSource, type FileInput, InputError, op } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { digestOfSource, type FileInput } from "@touchmark/client/files";
 import type { Duration, Id } from "@touchmark/core";
 import { CREDENTIAL_ISSUER_ROLES, hasRole, participants } from "@touchmark/state";
 import { storeFile } from "../files/store-file.ts";

@@ -1,6 +1,7 @@
 /** Letting another participant act within a scope (I-9). */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import { delegations } from "@touchmark/state";
 import { participantName } from "../records/names.ts";

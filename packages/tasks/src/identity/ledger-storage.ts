@@ -1,6 +1,6 @@
 /** L-55, L-56: a participant's use of the nodes' disks, apart from files. */
 
-import { formatSize } from "@touchmark/client";
+import { formatSize } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import {
   budgetUsage,

@@ -1,7 +1,7 @@
 /** Replacing a participant's key (I-6, I-7). The caller stores a new key before passing it in. */
 
-import type { AsyncSigner } from "@touchmark/client";
 import { InputError, op } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { bytesToHex, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { participantName } from "../records/names.ts";

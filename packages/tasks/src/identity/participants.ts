@@ -1,7 +1,8 @@
 /** N-233: admitting participants, and managing their roles and standing. */
 
-import type { AsyncSigner } from "@touchmark/client";
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
 import {
   type Digest,
   type Duration,

@@ -1,7 +1,7 @@
 /** Temporary keys that act within a scope (I-8). */
 
-import type { AsyncSigner } from "@touchmark/client";
 import { InputError, op } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { durationToText, type Id, type Nanos } from "@touchmark/core";
 import { sessions } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";

@@ -1,6 +1,6 @@
 /** Summaries of the payments for lots and units outside an order. */
 
-import { durationInWords } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
 import type { Duration, Id } from "@touchmark/core";
 import type { CoreCharge, Job, Price } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";

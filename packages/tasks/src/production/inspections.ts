@@ -1,16 +1,9 @@
 /** Inspects units against the tolerances of their design. */
 
-import type { FileInput } from "@touchmark/client";
-import {
-  ApiError,
-  formatMeasurement,
-  InputError,
-  measurementIn,
-  type NamedMeasurement,
-  NodePassportSource,
-  op,
-  shortId,
-} from "@touchmark/client";
+import { ApiError, InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { NodePassportSource } from "@touchmark/client/light";
+import { formatMeasurement, measurementIn, type NamedMeasurement, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, isRejection, type Nanos, tuple, validate } from "@touchmark/core";
 import {
   type Characteristic,

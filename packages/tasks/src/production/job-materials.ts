@@ -1,6 +1,7 @@
 /** Which lots a job reserves, and how much of them its units consume. */
 
-import { formatMeasurement, InputError, type NamedMeasurement, quantityIn, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { formatMeasurement, type NamedMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { type Id, Quantity } from "@touchmark/core";
 import type { Lot, LotQuantities, Version } from "@touchmark/state";
 import { onlyChoice } from "../records/related.ts";

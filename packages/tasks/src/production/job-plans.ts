@@ -1,7 +1,8 @@
 /** Infers the quantity, machine, settings, licence and material of a new job. */
 
 import type { FieldsOf } from "@touchmark/client";
-import { InputError, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { Amount, addNanos, DAY, type Digest, Duration, equalBytes, type Id, toDigest } from "@touchmark/core";
 import {
   certificates,

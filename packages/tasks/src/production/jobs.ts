@@ -1,13 +1,7 @@
 /** Production jobs, from opening one to recording its units. */
 
-import {
-  type FieldsOf,
-  formatMeasurement,
-  InputError,
-  type NamedMeasurement,
-  op,
-  shortId,
-} from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { formatMeasurement, type NamedMeasurement, shortId } from "@touchmark/client/text";
 import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
 import { documentDigest } from "../files/documents.ts";

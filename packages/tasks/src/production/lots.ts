@@ -1,15 +1,14 @@
 /** Lots of material. */
 
-import type { FileInput } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
 import {
   formatMeasurement,
-  InputError,
   type Measurement,
-  op,
   quantityIn,
   shortId,
   storageUnitOf,
-} from "@touchmark/client";
+} from "@touchmark/client/text";
 import { addNanos, type Duration, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { type Lot, lots, programmes, publicLots } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";

@@ -1,7 +1,9 @@
 /** Factory machines and their keys. */
 
-import type { AsyncSigner, FileInput } from "@touchmark/client";
-import { InputError, op, requireValidOps, shortId } from "@touchmark/client";
+import { InputError, op, requireValidOps } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
 import { type Duration, durationToText, equalBytes, type Id, SIGNATURE_BYTES } from "@touchmark/core";
 import { keys, type Machine, machineSerials, machines, participants } from "@touchmark/state";
 import { accreditedStandard } from "../certification/standards.ts";

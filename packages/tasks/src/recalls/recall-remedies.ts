@@ -1,13 +1,8 @@
 /** What a recall means for the holder of a unit: acknowledging it, and getting a remedy. */
 
-import {
-  InputError,
-  isUnrepaired,
-  op,
-  shortId,
-  type UnitRecall,
-  verifyAuthenticity,
-} from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { isUnrepaired, type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
 import { type Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   isAffected,

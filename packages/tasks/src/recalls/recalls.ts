@@ -2,7 +2,8 @@
 
 import type { RecallSteps } from "@touchmark/api";
 import { getRecallSteps } from "@touchmark/api";
-import { InputError, op, shortId, timeToText } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId, timeToText } from "@touchmark/client/text";
 import {
   type Amount,
   type Digest,

@@ -1,6 +1,7 @@
 /** Finds design versions by name, and checks that the caller may change them. */
 
-import { InputError, ignoreDenial, shortId } from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";

@@ -1,15 +1,15 @@
 /** N-215: reads a version's catalogue files and checks them against the proven digests. No sign-in is needed. */
 
+import { ApiError } from "@touchmark/client";
 import {
-  ApiError,
   type DesignMetadata,
   IMAGE_BYTES_MAX,
   imageBlob,
   METADATA_BYTES_MAX,
   parseMetadata,
-  readAttachment,
-  shortId,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { readAttachment } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, isRejection } from "@touchmark/core";
 import { type Attachment, attachments } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";

@@ -1,5 +1,5 @@
-import { shortId } from "@touchmark/client";
-import { type Id } from "@touchmark/core";
+import { shortId } from "@touchmark/client/text";
+import type { Id } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { requireStatus } from "./checks.ts";

@@ -1,16 +1,9 @@
 /** Finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
 
 import { NAME_CHARACTERS_MAX, searchNames } from "@touchmark/api";
-import {
-  ApiError,
-  findLotByGtin,
-  findUnitByGtin,
-  formatMeasurement,
-  InputError,
-  parseGtinReference,
-  provenName,
-  shortId,
-} from "@touchmark/client";
+import { ApiError, InputError } from "@touchmark/client";
+import { findLotByGtin, findUnitByGtin, provenName } from "@touchmark/client/light";
+import { formatMeasurement, parseGtinReference, shortId } from "@touchmark/client/text";
 import {
   fromBech32m,
   type Id,

@@ -1,6 +1,6 @@
 /** Describes a reward programme and its claims for people. */
 
-import { durationInWords } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designs,

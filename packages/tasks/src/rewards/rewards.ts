@@ -1,6 +1,7 @@
 /** RW-1, RW-2, RW-6: opening a reward programme, claiming from it and deciding claims. */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   isIndependent,

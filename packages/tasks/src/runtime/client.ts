@@ -1,29 +1,31 @@
 /** Everything that a workflow needs to act for one participant. */
 
-import type { Api, AsyncSigner, LightCrypto } from "@touchmark/client";
+import type { Api } from "@touchmark/client";
 import {
   ApiError,
   buildTransaction,
   ClientError,
-  type CurrencyFormat,
   failureDetails,
-  formatMoney,
   InputError,
   isSafeToSignAgain,
-  LightClient,
-  memorySpool,
-  ProofBuilder,
-  type Proven,
-  type ReadOptions,
   requireValidOps,
-  type Spool,
   Submitter,
   submitOnce,
   systemTimer,
   TransactionError,
+} from "@touchmark/client";
+import { memorySpool, type Spool } from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import type { LightCrypto } from "@touchmark/client/light";
+import {
+  LightClient,
+  ProofBuilder,
+  type Proven,
+  type ReadOptions,
   type TrustPoint,
   withSharedStore,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import {
   addNanos,
   type Duration,

@@ -1,5 +1,6 @@
 /** One input of a task. A field parses, resolves, validates and displays its value for every user interface. */
-import type { CurrencyFormat, FileInput } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import type { CurrencyFormat } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
 import type { Entity, Role } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
@@ -144,7 +145,9 @@ export interface AnyField {
 export type Fields = Readonly<Record<string, AnyField>>;
 
 type ValueOfField<F> = F extends Field<infer V, boolean> ? V : never;
-type RequiredNames<F> = { [Name in keyof F]: F[Name] extends { options: { isRequired: true } } ? Name : never }[keyof F];
+type RequiredNames<F> = {
+  [Name in keyof F]: F[Name] extends { options: { isRequired: true } } ? Name : never;
+}[keyof F];
 
 /** The values that a task's body receives. Defaults have been applied. */
 export type Values<F> = { readonly [Name in keyof F]: ValueOfField<F[Name]> };

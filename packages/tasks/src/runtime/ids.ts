@@ -1,7 +1,7 @@
 import { toJson } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/state";
 
-export { shortId, shortIdText } from "@touchmark/client";
+export { shortId, shortIdText } from "@touchmark/client/text";
 
 /** A record's id or code as text. */
 export function keyText<K>(space: Pick<Keyspace<K, unknown>, "key">, key: K): string {

@@ -1,6 +1,7 @@
 /** Turns what a user entered, or what a caller passed, into the values of a task's fields. */
 
-import { type CurrencyFormat, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { CurrencyFormat } from "@touchmark/client/text";
 import { assert, equalBytes, type Id } from "@touchmark/core";
 import type { WorkflowClient } from "./client.ts";
 import type { AnyField, Entry, Field, FieldContext, Fields, Viewer } from "./field.ts";

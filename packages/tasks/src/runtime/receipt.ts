@@ -1,8 +1,10 @@
 /** The proven result of a transaction that succeeded. */
 
 import type { ReceiptProofResponse } from "@touchmark/api";
-import type { Api, LightClient } from "@touchmark/client";
-import { ClientError, digestOfEvent, proveReceiptSummary, valueOfEvent } from "@touchmark/client";
+import type { Api } from "@touchmark/client";
+import { ClientError } from "@touchmark/client";
+import type { LightClient } from "@touchmark/client/light";
+import { digestOfEvent, proveReceiptSummary, valueOfEvent } from "@touchmark/client/light";
 import {
   deriveId,
   equalBytes,

@@ -1,7 +1,8 @@
 /** One execution of a workflow, which can be resumed. */
 
-import type { AsyncSigner, Outbox } from "@touchmark/client";
+import type { Outbox } from "@touchmark/client";
 import { isSafeToSignAgain, TransactionError } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { assert, bytesToHex, portableHasher } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import type { StepReceipt } from "./receipt.ts";

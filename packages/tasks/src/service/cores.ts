@@ -1,7 +1,8 @@
 /** Core deposits (RM-5, RM-6). `offerUnit` asks for one, and `acceptUnit` pays it. */
 
-import type { FileInput } from "@touchmark/client";
-import { durationInWords, InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import { type CoreDeposit, coreDeposits, designVersions, units } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";

@@ -1,17 +1,10 @@
 /** Meter devices and their readings. See docs/guide/how-to/maintenance.md. */
 
-import type { AsyncSigner, FileInput } from "@touchmark/client";
-import {
-  durationInWords,
-  type FieldsOf,
-  formatTotals,
-  InputError,
-  op,
-  readUsage,
-  shortId,
-  timeToText,
-  type Usage,
-} from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { readUsage, type Usage } from "@touchmark/client/light";
+import { durationInWords, formatTotals, shortId, timeToText } from "@touchmark/client/text";
 import {
   Duration,
   fromJson,

@@ -1,18 +1,16 @@
 /** Remanufacturing licences, remanufacture, reconditioning, repair and recycling (RM-1 to RM-3, RM-8). */
 
-import type { FileInput } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { type LaterLife, readLaterLife } from "@touchmark/client/light";
 import {
   durationInWords,
   formatMeasurement,
-  InputError,
-  type LaterLife,
   type NamedMeasurement,
-  op,
   quantityIn,
-  readLaterLife,
   shortId,
   timeToText,
-} from "@touchmark/client";
+} from "@touchmark/client/text";
 import { Amount, addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designVersions,

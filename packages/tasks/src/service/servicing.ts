@@ -1,14 +1,9 @@
 /** Service plans, authorisations, service records and damage reports. */
 
-import type { FileInput } from "@touchmark/client";
-import {
-  durationInWords,
-  type FieldsOf,
-  formatMeasurement,
-  InputError,
-  op,
-  parseTolerances,
-} from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { parseTolerances } from "@touchmark/client/files";
+import { durationInWords, formatMeasurement } from "@touchmark/client/text";
 import { type Duration, durationToText, equalBytes, HOUR, type Id, idToText } from "@touchmark/core";
 import {
   type Certificate,

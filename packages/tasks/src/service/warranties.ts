@@ -1,7 +1,8 @@
 /** Warranty claims (RM-12 to RM-14). The other side and the warranty's arbiters can read every document. */
 
-import type { FileInput } from "@touchmark/client";
-import { type FieldsOf, InputError, op, shortId } from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   isClaimable,

@@ -1,6 +1,7 @@
 /** a maker's side of a request for quotes. */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import {
   Amount,
   binary,

@@ -1,7 +1,9 @@
 /** Bills of materials, an order's sub-orders, and installing its parts. All reads are proven. */
 
 import { listAssemblies } from "@touchmark/api";
-import { type FieldsOf, InputError, op, PIECES, shortId } from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { PIECES } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { type Amount, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import {
   BILL_PARTS_MAX,

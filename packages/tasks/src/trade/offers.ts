@@ -1,6 +1,7 @@
 /** a maker's standing price for a design. */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { type Amount, type Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designVersions,

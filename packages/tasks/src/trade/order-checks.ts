@@ -1,6 +1,7 @@
 /** Finds an order by name, and explains why an action does not apply to it. */
 
-import { InputError, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Order, orders, type Terms } from "@touchmark/state";
 import { type Found, participantName, resolve } from "../records/names.ts";

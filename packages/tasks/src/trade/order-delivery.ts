@@ -1,7 +1,8 @@
 /** shipping, delivery and receipt. */
 
 import type { SealChip } from "@touchmark/client";
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { addNanos, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import {
   type Op,

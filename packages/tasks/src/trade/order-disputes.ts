@@ -1,6 +1,7 @@
 /** disputes, rulings, and changes that buyer and maker agree on. */
 
-import { durationInWords, InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { durationInWords, shortId } from "@touchmark/client/text";
 import { type Amount, type Duration, equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import {
   BPS,

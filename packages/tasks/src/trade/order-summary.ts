@@ -1,6 +1,6 @@
 /** Describes an order's money and terms for people. */
 
-import { durationInWords } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import {
   creditRecords,

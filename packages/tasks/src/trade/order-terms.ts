@@ -1,6 +1,7 @@
 /** Turns written terms into the complete terms of an order, offer or RFQ. */
 
-import { type CurrencyFormat, InputError, parseMoney } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type CurrencyFormat, parseMoney } from "@touchmark/client/text";
 import {
   Amount,
   DAY,

@@ -1,6 +1,7 @@
 /** placing, accepting and cancelling orders. */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designs,

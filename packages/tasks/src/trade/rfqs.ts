@@ -1,6 +1,7 @@
 /** the buyer's side of a request for quotes. */
 
-import { durationInWords, InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { durationInWords, shortId } from "@touchmark/client/text";
 import { Amount, addNanos, DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Bid,

@@ -1,16 +1,8 @@
 /** Confirms company prefixes, and gives units and lots their GTINs. */
 
-import {
-  findCompanyPrefix,
-  InputError,
-  lotGtin,
-  op,
-  parseGtin,
-  requireGs1Text,
-  requirePrefixFormat,
-  shortId,
-  unitGtin,
-} from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { findCompanyPrefix, lotGtin, unitGtin } from "@touchmark/client/light";
+import { parseGtin, requireGs1Text, requirePrefixFormat, shortId } from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
 import { companyPrefixes, gtinAuthorizations, JOB_UNITS_MAX, publicUnits } from "@touchmark/state";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";

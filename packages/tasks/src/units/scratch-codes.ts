@@ -1,17 +1,9 @@
 /** N-317: scratch-off codes, and the market for which a unit is intended. */
 
-import {
-  type AuthenticityReason,
-  ClientError,
-  type FieldsOf,
-  InputError,
-  keyFromSeed,
-  op,
-  shortId,
-  signerOf,
-  TransactionError,
-  verifyAuthenticity,
-} from "@touchmark/client";
+import { ClientError, type FieldsOf, InputError, op, TransactionError } from "@touchmark/client";
+import { keyFromSeed, signerOf } from "@touchmark/client/keys";
+import { type AuthenticityReason, verifyAuthenticity } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, utf8ToBytes } from "@touchmark/core";
 import {
   type ChainHasher,

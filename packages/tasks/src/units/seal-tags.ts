@@ -1,6 +1,7 @@
 /** N-614: seals whose chip is an NFC tag. The tag cannot sign, so its verifiers attest each tap (SE-5). */
 
-import { InputError, newTapSalt, op, shortId, tapDigest } from "@touchmark/client";
+import { InputError, newTapSalt, op, tapDigest } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import {
   orders,

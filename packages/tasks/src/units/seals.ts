@@ -1,15 +1,8 @@
 /** Issuing seals, attaching them to units, and reporting suspect ones. */
 
-import type { FileInput } from "@touchmark/client";
-import {
-  bindSeal,
-  InputError,
-  op,
-  provisionSeal,
-  type SealChip,
-  shortId,
-  TransactionError,
-} from "@touchmark/client";
+import { bindSeal, InputError, op, provisionSeal, type SealChip, TransactionError } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { bytesToHex, type Id } from "@touchmark/core";
 import {
   arbiterRoster,

@@ -1,7 +1,8 @@
 /** What happens to a unit after it is made: transfers, assembly, flags, notes and its end of life. */
 
-import type { FileInput } from "@touchmark/client";
-import { type FieldsOf, InputError, op, shortId } from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id } from "@touchmark/core";
 import {
   designs,

@@ -1,8 +1,9 @@
 /** A block, with what can be proven about it. */
 
 import type { BlockResponse } from "@touchmark/api";
-import type { Api, CallOptions, LightClient } from "@touchmark/client";
-import { verifyHeaders } from "@touchmark/client";
+import type { Api, CallOptions } from "@touchmark/client";
+import type { LightClient } from "@touchmark/client/light";
+import { verifyHeaders } from "@touchmark/client/light";
 import { equalBytes, type Height, type Txid } from "@touchmark/core";
 import { type LedgerHeader, txidsDigest } from "@touchmark/state";
 

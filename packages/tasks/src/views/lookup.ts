@@ -1,7 +1,8 @@
 /** Finds what a search text refers to. The results are the node's word until their pages prove them. */
 
 import { listValidators, NAME_CHARACTERS_MAX, searchDesigns, searchNames } from "@touchmark/api";
-import { ApiError, entityOfId, entityOfKind, isAccessError } from "@touchmark/client";
+import { ApiError } from "@touchmark/client";
+import { entityOfId, entityOfKind, isAccessError } from "@touchmark/client/text";
 import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
 import { currencies, isCurrencyCode } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";

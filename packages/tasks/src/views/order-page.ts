@@ -1,7 +1,7 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
 
-import { shortId } from "@touchmark/client";
-import { type Id, type Nanos } from "@touchmark/core";
+import { shortId } from "@touchmark/client/text";
+import type { Id, Nanos } from "@touchmark/core";
 import {
   type Advance,
   type CancellationReason,

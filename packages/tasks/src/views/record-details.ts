@@ -6,7 +6,7 @@ import {
   parseEntryKey,
   projectionKeyOf,
   shapeOfEntry,
-} from "@touchmark/client";
+} from "@touchmark/client/text";
 import type { Json, Shape } from "@touchmark/core";
 import type { WorkflowClient } from "../runtime/client.ts";
 

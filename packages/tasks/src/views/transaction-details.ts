@@ -1,8 +1,9 @@
 /** A transaction, with what can be proven about it. */
 
 import { signedEnvelope, type TransactionResponse, type TransactionStatus } from "@touchmark/api";
-import type { Api, CallOptions, LightClient } from "@touchmark/client";
-import { proveReceiptSummary, statusOfCode } from "@touchmark/client";
+import type { Api, CallOptions } from "@touchmark/client";
+import type { LightClient } from "@touchmark/client/light";
+import { proveReceiptSummary, statusOfCode } from "@touchmark/client/light";
 import { encode, equalBytes, type Height, type Nanos, type Txid } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
 import { type LedgerEvent, provenEvents } from "../runtime/receipt.ts";

@@ -1,7 +1,8 @@
 /** The participant that this tab acts as. */
 import { computed, signal } from "@preact/signals";
-import { type Id, idToText, participants, type Role } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { type Id, idToText } from "@touchmark/core";
+import { participants, type Role } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { chainText, currentChain, isInChannel } from "../network/chains.ts";
 import { ledgerRevision } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";

@@ -1,14 +1,9 @@
 /** Runs a workflow as a task. `ActionDialog` shows what will be signed, the progress and any error. */
 import { signal } from "@preact/signals";
-import {
-  type AsyncSigner,
-  bytesToHex,
-  InputError,
-  idToText,
-  ignoreDenial,
-  type Op,
-  signerOf,
-} from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
+import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
+import { bytesToHex, idToText } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { type Progress, WorkflowClient } from "@touchmark/tasks";
 import { sessionOfKey } from "@touchmark/tasks/identity";
 import type { Chain } from "../network/chains.ts";

@@ -1,22 +1,9 @@
 /** Connects a participant's key to a chain's node. */
-import {
-  Api,
-  ApiError,
-  type AsyncSigner,
-  bytesToHex,
-  equalBytes,
-  type Id,
-  InputError,
-  idToText,
-  type KeyFile,
-  keys,
-  type Participant,
-  participants,
-  publicKeyOfFile,
-  type Signer,
-  shortId,
-  type TokenSource,
-} from "@touchmark/client";
+import { Api, ApiError, InputError, type TokenSource } from "@touchmark/client";
+import { type AsyncSigner, type KeyFile, publicKeyOfFile } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
+import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
+import { keys, type Participant, participants } from "@touchmark/state";
 import { WorkflowClient } from "@touchmark/tasks";
 import { requireChannelId } from "@touchmark/tasks/channels";
 import { type Chain, currentChain } from "../network/chains.ts";

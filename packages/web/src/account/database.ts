@@ -2,7 +2,9 @@
  * The browser's private storage. Each main chain has its own database, so a key is never offered on another network.
  * Its channels share the database, because a member uses the same key in them.
  */
-import type { KeyFile, OutboxEntry, Role, WebCryptoKey } from "@touchmark/client";
+import type { OutboxEntry } from "@touchmark/client";
+import type { KeyFile, WebCryptoKey } from "@touchmark/client/keys";
+import type { Role } from "@touchmark/state";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import { network } from "../network/network.ts";
 

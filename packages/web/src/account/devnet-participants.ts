@@ -1,6 +1,7 @@
 /** The test participants that one person can act as on a devnet. */
 import { signal } from "@preact/signals";
-import { hexToBytes, keyFromSeed, type Signer, signerOf } from "@touchmark/client";
+import { keyFromSeed, signerOf } from "@touchmark/client/keys";
+import { hexToBytes, type Signer } from "@touchmark/core";
 import { callDevnet, isDevnet } from "../network/devnet.ts";
 
 export interface DevnetParticipant {

@@ -1,15 +1,8 @@
 /** Starts and ends this browser's session. */
-import {
-  type AsyncSigner,
-  buildTransaction,
-  InputError,
-  idToText,
-  ignoreDenial,
-  newWebCryptoKey,
-  op,
-  webCryptoSigner,
-} from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { buildTransaction, InputError, ignoreDenial, op } from "@touchmark/client";
+import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
+import { idToText } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import {
   DAILY_OPERATION_NAMES,
   grantSession,

@@ -1,5 +1,5 @@
 /** N-197: keeps the stored bytes of files in transit, so that a transfer resumes after a reload. */
-import { blobSource, type Spool } from "@touchmark/client";
+import { blobSource, type Spool } from "@touchmark/client/files";
 import { DURABLE, database, startingWith } from "./database.ts";
 
 /** Each write waits for the disk, so small pieces are collected first. */

@@ -1,13 +1,8 @@
 /** The participant keys in this browser. A stored key is named by its public key in hex. */
 import { signal } from "@preact/signals";
-import {
-  type AsyncSigner,
-  decryptKeyFile,
-  InputError,
-  type KeyFile,
-  type SecretKey,
-  webCryptoSigner,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type AsyncSigner, decryptKeyFile, type KeyFile, webCryptoSigner } from "@touchmark/client/keys";
+import type { SecretKey } from "@touchmark/core";
 import { type Chain, servedChain } from "../network/chains.ts";
 import { DURABLE, database, ownerOn, type SignIn, type StoredKey, startingWith } from "./database.ts";
 

@@ -1,6 +1,8 @@
 /** Decides which key signs each step of one task, and when the user must agree first. */
-import { type AsyncSigner, InputError, type Op } from "@touchmark/client";
-import { type StepToSign, type Summary } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import type { Op } from "@touchmark/state";
+import type { StepToSign, Summary } from "@touchmark/tasks";
 import { type SessionState, sessionCovers } from "@touchmark/tasks/identity";
 
 /** Why a step needs the passphrase. */

@@ -1,6 +1,6 @@
 /** Keeps signed steps and secrets, such as a sealed bid's salt, across reloads. */
-import { equalBytes } from "@touchmark/client";
-import { type WorkflowStore } from "@touchmark/tasks";
+import { equalBytes } from "@touchmark/core";
+import type { WorkflowStore } from "@touchmark/tasks";
 import { DURABLE, database, startingWith } from "./database.ts";
 
 export function workflowStore(owner: string): WorkflowStore {

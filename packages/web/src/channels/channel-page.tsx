@@ -1,12 +1,7 @@
-import {
-  type ChannelAnchor,
-  durationInWords,
-  equalBytes,
-  type Id,
-  idToText,
-  shortId,
-} from "@touchmark/client";
-import { type ChannelAccount, type ChannelPoolSummary } from "@touchmark/tasks/channels";
+import { durationInWords, shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import type { ChannelAnchor } from "@touchmark/state";
+import type { ChannelAccount, ChannelPoolSummary } from "@touchmark/tasks/channels";
 import { useRoute } from "preact-iso";
 import { useConnection } from "../account/account.ts";
 import { addressOn } from "../network/address.ts";

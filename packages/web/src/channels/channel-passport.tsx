@@ -1,6 +1,7 @@
 /** A channel's node needs sign-in, so its passports are pages of the app. */
 import "../passport/passport.css";
-import { type AuthenticitySubject, idToText, parseDisclosureId } from "@touchmark/client";
+import { type AuthenticitySubject, parseDisclosureId } from "@touchmark/client/light";
+import { idToText } from "@touchmark/core";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";

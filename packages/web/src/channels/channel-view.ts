@@ -1,12 +1,6 @@
-import {
-  type Disclosure,
-  disclosures,
-  equalBytes,
-  formatMoney,
-  type Id,
-  idToText,
-  shortId,
-} from "@touchmark/client";
+import { formatMoney, shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Disclosure, disclosures } from "@touchmark/state";
 import { type ChannelSummary, readChannelSummary } from "@touchmark/tasks/channels";
 import type { Connection } from "../account/connection.ts";
 import { type Chain, savedChannel } from "../network/chains.ts";

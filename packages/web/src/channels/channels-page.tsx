@@ -1,12 +1,6 @@
-import {
-  type Channel,
-  channels,
-  equalBytes,
-  type Id,
-  idToText,
-  memberAccounts,
-  shortId,
-} from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Channel, channels, memberAccounts } from "@touchmark/state";
 import { Lock } from "lucide-preact";
 import { useConnection } from "../account/account.ts";
 import type { Connection } from "../account/connection.ts";

@@ -1,13 +1,9 @@
-import {
-  DISCLOSURE_EXTRAS,
-  type DisclosureExtra,
-  type DisclosureSubject,
-  entityOfId,
-  InputError,
-  idToText,
-  toId,
-} from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { DISCLOSURE_EXTRAS, type DisclosureExtra } from "@touchmark/client/light";
+import { entityOfId } from "@touchmark/client/text";
+import { idToText, toId } from "@touchmark/core";
+import type { DisclosureSubject } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { disclose } from "@touchmark/tasks/channels";
 import { Megaphone } from "lucide-preact";
 import { useState } from "preact/hooks";

@@ -1,6 +1,7 @@
 /** The user's balances on both chains, the forms that move money between them, and the pending transfers. */
 
-import { type CurrencyFormat, InputError, parseMoney } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type CurrencyFormat, parseMoney } from "@touchmark/client/text";
 import {
   type ChainSummary,
   depositToChannel,

@@ -1,4 +1,5 @@
-import { ClientError, InputError, idToText, LightApi } from "@touchmark/client";
+import { ClientError, InputError, LightApi } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { trustChannelNode } from "@touchmark/tasks/channels";
 import { useState } from "preact/hooks";
 import { anonymousClient } from "../account/connection.ts";

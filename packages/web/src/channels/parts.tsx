@@ -1,5 +1,5 @@
 /** Small parts that the pages about channels share. */
-import type { Channel } from "@touchmark/client";
+import type { Channel } from "@touchmark/state";
 import type { ComponentChildren } from "preact";
 import { type Chain, mainChain } from "../network/chains.ts";
 import { Badge, type Tone } from "../ui/badge.tsx";

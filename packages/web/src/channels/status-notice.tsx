@@ -1,4 +1,4 @@
-import type { Channel } from "@touchmark/client";
+import type { Channel } from "@touchmark/state";
 import type { ChannelSummary } from "@touchmark/tasks/channels";
 import { useClient } from "../account/account.ts";
 import { Notice } from "../ui/notice.tsx";

@@ -1,5 +1,6 @@
-import { type Amount, parseMoney } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { parseMoney } from "@touchmark/client/text";
+import type { Amount } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 
 /** Undefined for an empty field, so that the workflow applies its default. */
 export async function optionalAmount(

@@ -1,7 +1,7 @@
 /** The steps that each party of a contract can take in its current status. */
 
-import { equalBytes } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { equalBytes } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import {
   acceptContract,
   acceptContractReturn,

@@ -1,4 +1,4 @@
-import type { Contract } from "@touchmark/client";
+import type { Contract } from "@touchmark/state";
 import { Badge, type Tone } from "../ui/badge.tsx";
 
 const STATUSES: Readonly<Record<Contract["status"], readonly [label: string, tone: Tone]>> = {

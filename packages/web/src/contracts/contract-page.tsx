@@ -1,4 +1,5 @@
-import { idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import {
   CLOSING_TEXTS,
   type ContractParty,

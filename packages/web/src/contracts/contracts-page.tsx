@@ -1,5 +1,7 @@
-import { type Contract, contracts, type Id, idToText, shortId } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { type Contract, contracts } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { serialOf } from "@touchmark/tasks/contracts";
 import { KeyRound, Plus } from "lucide-preact";
 import type { Me } from "../account/account.ts";

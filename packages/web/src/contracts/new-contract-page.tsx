@@ -1,12 +1,6 @@
-import {
-  CONTRACT_PERIODS_MAX,
-  InputError,
-  idToText,
-  METERS,
-  type Meter,
-  type Unit,
-  units,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { CONTRACT_PERIODS_MAX, METERS, type Meter, type Unit, units } from "@touchmark/state";
 import { resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
 import { offerContract } from "@touchmark/tasks/contracts";
 import { Package } from "lucide-preact";

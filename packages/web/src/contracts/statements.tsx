@@ -1,6 +1,6 @@
 /** A contract's statements and its usage chart. */
 
-import { DAY, MILLISECOND, MINUTE } from "@touchmark/client";
+import { DAY, MILLISECOND, MINUTE } from "@touchmark/core";
 import {
   type ContractPage,
   type NumberedStatement,

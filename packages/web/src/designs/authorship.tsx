@@ -1,6 +1,6 @@
 /** A version's open contest, and the consent of a payee to be shown as its author. */
 
-import { equalBytes, type Id } from "@touchmark/client";
+import { equalBytes, type Id } from "@touchmark/core";
 import { appealContest, confirmAuthorship, describeContest } from "@touchmark/tasks/designs";
 import { textDocument } from "@touchmark/tasks/files";
 import { useState } from "preact/hooks";

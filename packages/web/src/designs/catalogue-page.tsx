@@ -1,5 +1,5 @@
 import { DESIGN_SORTS, SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
-import { parseMoney } from "@touchmark/client";
+import { parseMoney } from "@touchmark/client/text";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { Box, Search, SearchX, Upload, X } from "lucide-preact";
 import { useClient } from "../account/account.ts";

@@ -1,6 +1,8 @@
 /** What the owner can do with a version. */
 
-import { InputError, parseMoney, type Version } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { parseMoney } from "@touchmark/client/text";
+import type { Version } from "@touchmark/state";
 import { type Found, resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
 import {
   approveRemix,

@@ -1,14 +1,9 @@
 /** The design file's terms, and its download, which is saved only after it has been verified. */
-import {
-  type Attachment,
-  FILE_BYTES_MAX,
-  type FileRecord,
-  formatSize,
-  type Id,
-  InputError,
-  readAttachment,
-  standards,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { readAttachment } from "@touchmark/client/light";
+import { formatSize } from "@touchmark/client/text";
+import type { Id } from "@touchmark/core";
+import { type Attachment, FILE_BYTES_MAX, type FileRecord, standards } from "@touchmark/state";
 import { mayReadFile } from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";

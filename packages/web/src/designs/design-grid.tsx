@@ -1,5 +1,6 @@
 import type { FoundDesign } from "@touchmark/api";
-import { idToText, type PageReader } from "@touchmark/client";
+import type { PageReader } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { catalogueEntry, DesignImage } from "../records/design-image.tsx";

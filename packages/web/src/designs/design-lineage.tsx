@@ -1,4 +1,5 @@
-import { formatShare, type Id, idToText } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
+import { type Id, idToText } from "@touchmark/core";
 import { findRemixes } from "@touchmark/tasks/designs";
 import { GitFork } from "lucide-preact";
 import type { ComponentChildren } from "preact";

@@ -1,5 +1,6 @@
 /** The parts of a design's page about ordering it: the price, the royalty split and makers' offers. */
-import { DAY, equalBytes, idToText, ignoreDenial } from "@touchmark/client";
+import { ignoreDenial } from "@touchmark/client";
+import { DAY, equalBytes, idToText } from "@touchmark/core";
 import { findOffers } from "@touchmark/tasks/trade";
 import { Factory, MessageSquareQuote, ShoppingCart } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";

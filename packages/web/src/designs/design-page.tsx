@@ -1,14 +1,9 @@
-import {
-  type Attachment,
-  bytesSource,
-  formatRange,
-  formatShare,
-  formatSize,
-  InputError,
-  idToText,
-  readAttachment,
-  shortId,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { bytesSource, formatRange, formatShare } from "@touchmark/client/files";
+import { readAttachment } from "@touchmark/client/light";
+import { formatSize, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import type { Attachment } from "@touchmark/state";
 import { imagesAmong } from "@touchmark/tasks";
 import { readDesignPage } from "@touchmark/tasks/designs";
 import { validCertificates } from "@touchmark/tasks/identity";

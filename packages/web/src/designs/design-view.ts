@@ -1,4 +1,4 @@
-import type { Id } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import type { DesignPage } from "@touchmark/tasks/designs";
 
 /** The props of every part of a design's page. */

@@ -1,4 +1,4 @@
-import type { Geometry } from "@touchmark/client";
+import type { Geometry } from "@touchmark/client/files";
 
 const CUBIC_MM_PER_CUBIC_CM = 1_000;
 

@@ -1,5 +1,7 @@
 import { type FoundMaker, listParticipants, PAGE_MAX, SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
-import { type Id, idToText, ignoreDenial, type Participant } from "@touchmark/client";
+import { ignoreDenial } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import type { Participant } from "@touchmark/state";
 import { Factory, MapPin, Search } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";

@@ -1,4 +1,5 @@
-import { equalBytes, idToText, type Licence, licences, type Version } from "@touchmark/client";
+import { equalBytes, idToText } from "@touchmark/core";
+import { type Licence, licences, type Version } from "@touchmark/state";
 import { type Found, findMine, findOwnVersions } from "@touchmark/tasks";
 import { revokeLicence } from "@touchmark/tasks/designs";
 import { PencilRuler, Upload } from "lucide-preact";

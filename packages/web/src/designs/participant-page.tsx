@@ -1,5 +1,8 @@
 import { SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
-import { type Id, idToText, ignoreDenial, type Participant, participants, shortId } from "@touchmark/client";
+import { ignoreDenial } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { type Participant, participants } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";

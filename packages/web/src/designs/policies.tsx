@@ -1,4 +1,4 @@
-import type { Version } from "@touchmark/client";
+import type { Version } from "@touchmark/state";
 import { Globe, Lock, ShieldCheck } from "lucide-preact";
 import { Badge } from "../ui/badge.tsx";
 

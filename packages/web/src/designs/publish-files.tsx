@@ -1,15 +1,15 @@
 /** The design file and the pictures of the publishing form. Nothing here contacts the node. */
+import { InputError } from "@touchmark/client";
 import {
   blobSource,
   type FileInput,
-  formatSize,
-  InputError,
   imageMediaType,
   METADATA_IMAGES_MAX,
   readMesh,
   readModel,
   renderThumbnail,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { formatSize } from "@touchmark/client/text";
 import { useMemo, useState } from "preact/hooks";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { BlobImage } from "../records/design-image.tsx";

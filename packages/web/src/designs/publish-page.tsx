@@ -1,13 +1,9 @@
-import {
-  blobSource,
-  designVersions,
-  extensionOf,
-  formatShare,
-  InputError,
-  idToText,
-  type Version,
-} from "@touchmark/client";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { blobSource, formatShare } from "@touchmark/client/files";
+import { extensionOf } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { designVersions, type Version } from "@touchmark/state";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import { mayRemix, publishDesign } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";
 import { useLocation } from "preact-iso";

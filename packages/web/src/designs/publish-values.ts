@@ -1,16 +1,9 @@
 /** The text in the publishing form, and its conversion to a design's options. */
-import {
-  type CurrencyFormat,
-  formatMoney,
-  formatShare,
-  InputError,
-  parseMaterial,
-  parseMoney,
-  parseShare,
-  parseTolerances,
-  type Version,
-} from "@touchmark/client";
-import { type Summary } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { formatShare, parseMaterial, parseShare, parseTolerances } from "@touchmark/client/files";
+import { type CurrencyFormat, formatMoney, parseMoney } from "@touchmark/client/text";
+import type { Version } from "@touchmark/state";
+import type { Summary } from "@touchmark/tasks";
 import { type DesignOptions, REMIX_BPS_DEFAULT } from "@touchmark/tasks/designs";
 import type { PartValues } from "../trade/part-fields.tsx";
 import { POLICIES, REMIX_RULES } from "./policies.tsx";

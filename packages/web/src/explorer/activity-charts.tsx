@@ -1,5 +1,5 @@
 import type { ActivityPeriod, ActivityResponse } from "@touchmark/api";
-import { DAY, HOUR, MINUTE } from "@touchmark/client";
+import { DAY, HOUR, MINUTE } from "@touchmark/core";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
 import { countOf } from "../ui/text.ts";

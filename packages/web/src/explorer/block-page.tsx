@@ -1,6 +1,6 @@
 import type { BlockResponse } from "@touchmark/api";
 import { listTransactions } from "@touchmark/api";
-import { bytesToHex, equalBytes, Height } from "@touchmark/client";
+import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/views";
 import { ChevronLeft, ChevronRight } from "lucide-preact";

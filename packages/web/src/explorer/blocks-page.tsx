@@ -1,5 +1,5 @@
 import { listBlocks } from "@touchmark/api";
-import { Height } from "@touchmark/client";
+import { Height } from "@touchmark/core";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";

@@ -1,4 +1,5 @@
-import { bytesToHex, type Txid, validators } from "@touchmark/client";
+import { bytesToHex, type Txid } from "@touchmark/core";
+import { validators } from "@touchmark/state";
 import { useCached } from "../records/cache.ts";
 import { ParticipantName } from "../records/links.tsx";
 import { shortHex } from "../ui/hex.tsx";

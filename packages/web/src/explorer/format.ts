@@ -1,5 +1,5 @@
 /** Numbers and times at the precision that an explorer needs. */
-import type { Nanos } from "@touchmark/client";
+import type { Nanos } from "@touchmark/core";
 
 const NANOS_PER_SECOND = 1_000_000_000n;
 const FRACTION_DIGITS = 9;

@@ -1,4 +1,4 @@
-import { entityOfId } from "@touchmark/client";
+import { entityOfId } from "@touchmark/client/text";
 
 /** The ledger's nouns are command names, and these are unclear on their own. */
 const NOUNS: Readonly<Record<string, string>> = {

@@ -1,4 +1,6 @@
-import { entityOfId, fetchProof, isCurrencyCode, verifyProofFile } from "@touchmark/client";
+import { fetchProof, verifyProofFile } from "@touchmark/client/light";
+import { entityOfId } from "@touchmark/client/text";
+import { isCurrencyCode } from "@touchmark/state";
 import { type RecordDetails, readRecordDetails } from "@touchmark/tasks/views";
 import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";

@@ -1,6 +1,8 @@
-import { bytesToHex, entityOfId, findUnitByGtin, idToText } from "@touchmark/client";
+import { findUnitByGtin } from "@touchmark/client/light";
+import { entityOfId } from "@touchmark/client/text";
+import { bytesToHex, idToText } from "@touchmark/core";
 import { serialisedGtinIn } from "@touchmark/standards";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
 import { useEffect } from "preact/hooks";

@@ -7,7 +7,8 @@ import {
   SEARCH_PAGE_MAX,
   type TransactionSummary,
 } from "@touchmark/api";
-import { type Api, bytesToHex, Height, idToText, type PageReader } from "@touchmark/client";
+import type { Api, PageReader } from "@touchmark/client";
+import { bytesToHex, Height, idToText } from "@touchmark/core";
 import { ArrowLeftRight, Blocks } from "lucide-preact";
 import { kindTitle } from "../records/operation-view.tsx";
 import { RecordLink } from "../records/record-link.tsx";

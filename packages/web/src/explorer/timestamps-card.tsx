@@ -1,7 +1,7 @@
 /** O-1: each validator's timestamp for a transaction, on a time axis around the consensus timestamp. */
 
 import type { TransactionResponse } from "@touchmark/api";
-import { bytesToHex, type Nanos } from "@touchmark/client";
+import { bytesToHex, type Nanos } from "@touchmark/core";
 import { Clock } from "lucide-preact";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";

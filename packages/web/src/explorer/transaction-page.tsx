@@ -1,5 +1,5 @@
-import { bytesToHex, hexToBytes, idToText, toTxid } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { bytesToHex, hexToBytes, idToText, toTxid } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { type ProvenReceipt, readTransactionDetails, type TransactionDetails } from "@touchmark/tasks/views";
 import { Lock } from "lucide-preact";
 import { useRoute } from "preact-iso";

@@ -1,6 +1,8 @@
 import type { ClocksResponse, ValidatorsResponse } from "@touchmark/api";
 import { getLedgerVersions, listClocks, listValidators } from "@touchmark/api";
-import { type Api, bytesToHex, equalBytes, idToText, isAccessError, SECOND } from "@touchmark/client";
+import type { Api } from "@touchmark/client";
+import { isAccessError } from "@touchmark/client/text";
+import { bytesToHex, equalBytes, idToText, SECOND } from "@touchmark/core";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { RecordLink } from "../records/record-link.tsx";

@@ -1,5 +1,6 @@
 import { PAGE_MAX } from "@touchmark/api";
-import { type AccessReason, type FileRequest, fileRequests, type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import { type AccessReason, type FileRequest, fileRequests } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { fileAccessLog, type LoggedRequest } from "@touchmark/tasks/files";
 import { ScrollText } from "lucide-preact";

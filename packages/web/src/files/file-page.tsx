@@ -1,5 +1,7 @@
-import { bytesToHex, contentDigestOf, equalBytes, formatSize, idToText, shortId } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { formatSize, shortId } from "@touchmark/client/text";
+import { bytesToHex, equalBytes, idToText } from "@touchmark/core";
+import { contentDigestOf } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import {
   defaultFileName,
   type FileDetails,

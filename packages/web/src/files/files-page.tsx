@@ -1,4 +1,6 @@
-import { equalBytes, formatSize, idToText, shortId, storageUsage } from "@touchmark/client";
+import { formatSize, shortId } from "@touchmark/client/text";
+import { equalBytes, idToText } from "@touchmark/core";
+import { storageUsage } from "@touchmark/state";
 import { type FileRef, listFilesOf, reencryptAllFiles, rekeyAllFiles } from "@touchmark/tasks/files";
 import { Files } from "lucide-preact";
 import { useLocation } from "preact-iso";

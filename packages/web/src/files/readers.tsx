@@ -1,4 +1,4 @@
-import { type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 import { participantName, resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
 import { type FileDetails, grantFile, revokeFileGrant } from "@touchmark/tasks/files";
 import { Globe, UserPlus } from "lucide-preact";

@@ -1,5 +1,7 @@
-import { blobSource, InputError, idToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { blobSource } from "@touchmark/client/files";
+import { idToText } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { storeFile } from "@touchmark/tasks/files";
 import { Upload } from "lucide-preact";
 import { useState } from "preact/hooks";

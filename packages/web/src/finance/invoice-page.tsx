@@ -1,4 +1,5 @@
-import { type Id, idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import { readInvoiceCharge } from "@touchmark/standards";
 import { invoices, receivables } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";

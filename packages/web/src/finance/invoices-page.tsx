@@ -1,16 +1,14 @@
+import type { Api } from "@touchmark/client";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Advance,
-  type Api,
   advances,
-  equalBytes,
-  type Id,
   type Invoice,
-  idToText,
   invoices,
   type Receivable,
   receivables,
-} from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+} from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { ReceiptText } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";

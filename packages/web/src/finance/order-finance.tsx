@@ -1,11 +1,11 @@
 /** The part of an order's page that shows its invoice or its advance. */
 
-import { type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 import { readOrderCharge } from "@touchmark/standards";
 import { advances, orders } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
-import { type OrderPage } from "@touchmark/tasks/views";
+import type { OrderPage } from "@touchmark/tasks/views";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";

@@ -1,4 +1,4 @@
-import type { Advance, Invoice } from "@touchmark/client";
+import type { Advance, Invoice } from "@touchmark/state";
 import { Badge, type Tone } from "../ui/badge.tsx";
 
 const STATUSES: Readonly<

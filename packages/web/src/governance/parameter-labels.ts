@@ -1,6 +1,7 @@
 /** The governance parameters in plain words. */
 
-import { formatSize, type ParameterName } from "@touchmark/client";
+import { formatSize } from "@touchmark/client/text";
+import type { ParameterName } from "@touchmark/state";
 import { formatPercent } from "@touchmark/tasks/trade";
 import { countOf } from "../ui/text.ts";
 

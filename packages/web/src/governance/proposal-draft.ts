@@ -1,16 +1,15 @@
 /** The kinds of proposal (G-5), the fields that each one needs, and how a filled-in form becomes a proposal. */
+import { InputError } from "@touchmark/client";
+import { blobSource } from "@touchmark/client/files";
+import { parseMoney } from "@touchmark/client/text";
+import { Height, type Id } from "@touchmark/core";
 import {
   type Action,
-  blobSource,
-  Height,
-  type Id,
-  InputError,
   type ParameterName,
-  parseMoney,
   type Role,
   STORAGE_LIMIT_MIB_MAX,
   VERSION_MAX,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import { resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
 import {
   activationHeight,

@@ -1,6 +1,6 @@
 /** The fields that each kind of proposal needs. */
 
-import { PARAMETER_NAMES, parameterOf, ROLES, TRADING_ROLES } from "@touchmark/client";
+import { PARAMETER_NAMES, parameterOf, ROLES, TRADING_ROLES } from "@touchmark/state";
 import { listParkedTimers, parkedSubjects, readParameter } from "@touchmark/tasks/governance";
 import { disableableOperations } from "@touchmark/tasks/identity";
 import type { ComponentType } from "preact";

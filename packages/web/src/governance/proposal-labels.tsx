@@ -1,5 +1,5 @@
-import { type Action, type Proposal } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { Action, Proposal } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";

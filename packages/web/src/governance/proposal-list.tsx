@@ -1,5 +1,7 @@
-import { idToText, type Proposal, proposals, shortId } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Proposal, proposals } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { isPendingProposal, listProposals } from "@touchmark/tasks/governance";
 import { Landmark } from "lucide-preact";
 import { useClient } from "../account/account.ts";

@@ -1,4 +1,6 @@
-import { bytesToHex, fileDigests, idToText, type Proposal, proposals, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { bytesToHex, idToText } from "@touchmark/core";
+import { fileDigests, type Proposal, proposals } from "@touchmark/state";
 import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import { describeCustodyImpact } from "@touchmark/tasks/files";
 import {

@@ -1,4 +1,4 @@
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";

@@ -1,4 +1,5 @@
-import { type Id, idToText, type Proposal } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import type { Proposal } from "@touchmark/state";
 import { isPendingProposal, type Tally } from "@touchmark/tasks/governance";
 import { ParticipantLink } from "../records/links.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";

@@ -1,4 +1,4 @@
-import { type Id } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { type Ballots, type MemberBallot, voteOnProposal } from "@touchmark/tasks/governance";
 import { ThumbsDown, ThumbsUp } from "lucide-preact";
 import { ActionButton } from "../account/action-controls.tsx";

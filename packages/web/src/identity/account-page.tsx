@@ -1,4 +1,5 @@
-import { bytesToHex, shortIdText } from "@touchmark/client";
+import { shortIdText } from "@touchmark/client/text";
+import { bytesToHex } from "@touchmark/core";
 import { Download } from "lucide-preact";
 import { type Me, useConnection } from "../account/account.ts";
 import type { StoredKey } from "../account/database.ts";

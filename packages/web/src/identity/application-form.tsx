@@ -1,4 +1,7 @@
-import { encryptKeyFile, InputError, idToText, newKey, type Role, signerOf } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
+import { idToText } from "@touchmark/core";
+import type { Role } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import {
   isNameTaken,

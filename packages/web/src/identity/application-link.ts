@@ -1,5 +1,6 @@
 /** An application as a link. It is in the fragment, which a browser does not send to the node. */
-import { InputError, type Role, TRADING_ROLES } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type Role, TRADING_ROLES } from "@touchmark/state";
 import { type KeyRequestOf, parseKeyRequest } from "@touchmark/tasks/identity";
 import type { Application } from "../account/database.ts";
 

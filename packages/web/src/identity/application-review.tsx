@@ -1,7 +1,8 @@
 /** A registrar checks an application and approves it. */
 
-import { bytesToHex, equalBytes, type Id, InputError } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import {
   approveRegistration,
   checkApproval,

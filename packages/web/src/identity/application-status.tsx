@@ -1,5 +1,6 @@
 /** The steps of joining that follow the form. */
-import { equalBytes, type Id, participants } from "@touchmark/client";
+import { equalBytes, type Id } from "@touchmark/core";
+import { participants } from "@touchmark/state";
 import { Download, Link } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { actAs, useClient } from "../account/account.ts";

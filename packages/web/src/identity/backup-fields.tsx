@@ -1,12 +1,12 @@
+import { InputError } from "@touchmark/client";
 import {
   encryptKeyFile,
-  InputError,
   isKeyFileEncrypted,
   KEY_FILE_BYTES_MAX,
   type KeyFile,
   parseKeyFile,
   signerOf,
-} from "@touchmark/client";
+} from "@touchmark/client/keys";
 import { useState } from "preact/hooks";
 import { unlockKey } from "../account/stored-keys.ts";
 import { FileField } from "../ui/forms/fields.tsx";

@@ -1,5 +1,7 @@
 /** A channel's node shows nothing before sign-in, so the key is unlocked before the session is chosen. */
-import { type AsyncSigner, InputError, idToText, type KeyFile, signerOf } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type AsyncSigner, type KeyFile, signerOf } from "@touchmark/client/keys";
+import { idToText } from "@touchmark/core";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Connection, connect, nameOfHolder } from "../account/connection.ts";

@@ -1,4 +1,4 @@
-import { publicKeyOfFile } from "@touchmark/client";
+import { publicKeyOfFile } from "@touchmark/client/keys";
 import { Check, PartyPopper } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
 import { type Me, useClient, useConnection, useMe } from "../account/account.ts";

@@ -1,14 +1,7 @@
-import {
-  equalBytes,
-  type Id,
-  InputError,
-  idToText,
-  type Participant,
-  participants,
-  type Role,
-  shortId,
-  TRADING_ROLES,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Participant, participants, type Role, TRADING_ROLES } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import {
   grantRoles,

@@ -1,4 +1,5 @@
-import { idToText, publicKeyOfFile } from "@touchmark/client";
+import { publicKeyOfFile } from "@touchmark/client/keys";
+import { idToText } from "@touchmark/core";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { findHolder, nameOfHolder } from "../account/connection.ts";

@@ -1,4 +1,4 @@
-import { type Participant, type Role, TRADING_ROLES } from "@touchmark/client";
+import { type Participant, type Role, TRADING_ROLES } from "@touchmark/state";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Checkbox } from "../ui/forms/fields.tsx";
 import { humanize } from "../ui/text.ts";

@@ -1,6 +1,9 @@
 /** The user chooses how long a session lasts and how much it may spend. */
-import { type AsyncSigner, currencies, DAY, Duration, HOUR, parseMoney } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { parseMoney } from "@touchmark/client/text";
+import { DAY, Duration, HOUR } from "@touchmark/core";
+import { currencies } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";

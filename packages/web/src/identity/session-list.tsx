@@ -1,4 +1,5 @@
-import { equalBytes, idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, idToText } from "@touchmark/core";
 import { activeSessions, operationName, revokeSession, type SessionState } from "@touchmark/tasks/identity";
 import { MonitorSmartphone } from "lucide-preact";
 import { useClient } from "../account/account.ts";

@@ -1,17 +1,8 @@
 /** The chains that the app can show: the chain of the node that served it, and the user's channels. */
 import { signal } from "@preact/signals";
-import {
-  equalBytes,
-  fromJson,
-  type Id,
-  idToText,
-  isRejection,
-  LightApi,
-  LightClient,
-  readAnchoredSet,
-  toJson,
-  type WebConfig,
-} from "@touchmark/client";
+import { LightApi } from "@touchmark/client";
+import { LightClient, readAnchoredSet, type WebConfig } from "@touchmark/client/light";
+import { equalBytes, fromJson, type Id, idToText, isRejection, toJson } from "@touchmark/core";
 import { type ChannelNode, channelNodes } from "@touchmark/tasks/channels";
 import { network } from "./network.ts";
 import { withTrustStore } from "./trust-store.ts";

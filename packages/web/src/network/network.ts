@@ -1,11 +1,6 @@
-import {
-  fromJson,
-  InputError,
-  isRejection,
-  WEB_CONFIG_PATH,
-  type WebConfig,
-  webConfig,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { WEB_CONFIG_PATH, type WebConfig, webConfig } from "@touchmark/client/light";
+import { fromJson, isRejection } from "@touchmark/core";
 import { withTrustStore } from "./trust-store.ts";
 
 let loaded: WebConfig | undefined;

@@ -6,10 +6,9 @@ import {
   type Authenticity,
   type AuthenticitySubject,
   type ChipChallenge,
-  type Id,
-  idToText,
   parseSubject,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { type Id, idToText } from "@touchmark/core";
 
 const FAILED = "failed";
 

@@ -1,5 +1,5 @@
 /** N-613: the URL of a tap travels in the fragment of a page's address, which a browser sends to no server. */
-import { type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 
 const RESERVATION_KEY = "touchmark.reservedTap";
 const RESERVATION_MS = 5 * 60_000;

@@ -1,5 +1,5 @@
 /** N-157: the browser remembers the newest validator set that it has verified for each chain. */
-import { jsonTrustStore, memoryTrustStore, type TrustPoint, type TrustStore } from "@touchmark/client";
+import { jsonTrustStore, memoryTrustStore, type TrustPoint, type TrustStore } from "@touchmark/client/light";
 
 function browserStore(name: string): TrustStore {
   // All local files share one storage, so a counterfeiter's HTML file could put its own validators there.

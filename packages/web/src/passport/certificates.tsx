@@ -1,4 +1,5 @@
-import { formatMeasurement, type PassportCertificate, type Product, shortId } from "@touchmark/client";
+import type { PassportCertificate, Product } from "@touchmark/client/light";
+import { formatMeasurement, shortId } from "@touchmark/client/text";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";

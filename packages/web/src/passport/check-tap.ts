@@ -1,14 +1,7 @@
 /** This code decodes a transaction, so it loads only for a tap. */
-import {
-  ApiError,
-  type ChipChallenge,
-  ClientError,
-  type Id,
-  InputError,
-  LightApi,
-  LightClient,
-  type TrustPoint,
-} from "@touchmark/client";
+import { ApiError, ClientError, InputError, LightApi } from "@touchmark/client";
+import { type ChipChallenge, LightClient, type TrustPoint } from "@touchmark/client/light";
+import type { Id } from "@touchmark/core";
 import { checkTap } from "@touchmark/tasks";
 
 export async function challengeOfTap(

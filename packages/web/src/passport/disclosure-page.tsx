@@ -1,11 +1,7 @@
 /** The passport of a record that a private channel has disclosed. */
+import { ApiError, ClientError, InputError, LightApi } from "@touchmark/client";
 import {
-  ApiError,
-  ClientError,
   type DisclosureReport,
-  equalBytes,
-  InputError,
-  LightApi,
   LightClient,
   NodePassportSource,
   parseDisclosureId,
@@ -16,7 +12,8 @@ import {
   type VerifiedDisclosure,
   verifyDisclosureProof,
   withCurrentStatus,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { equalBytes } from "@touchmark/core";
 import { History, Landmark, QrCode, ShieldAlert, ShieldQuestionMark, Signature } from "lucide-preact";
 import { useEffect } from "preact/hooks";
 import { Card } from "../ui/card.tsx";

@@ -1,5 +1,6 @@
 /** The label, the printed certificate and the proof file. */
-import { exportPassport, idToText, labelOf, labelSvg, type Product } from "@touchmark/client";
+import { exportPassport, labelOf, labelSvg, type Product } from "@touchmark/client/light";
+import { idToText } from "@touchmark/core";
 import { Download, FileCheck, Printer } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";

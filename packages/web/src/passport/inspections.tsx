@@ -1,4 +1,5 @@
-import { formatMeasurement, type PassportInspection, type Product } from "@touchmark/client";
+import type { PassportInspection, Product } from "@touchmark/client/light";
+import { formatMeasurement } from "@touchmark/client/text";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { capitalize, countOf } from "../ui/text.ts";

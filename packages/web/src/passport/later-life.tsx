@@ -4,7 +4,7 @@ import {
   type PassportParty,
   type Product,
   recycledShareText,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { capitalize } from "../ui/text.ts";

@@ -1,4 +1,4 @@
-import { parseDisclosureId, parseSubject } from "@touchmark/client";
+import { parseDisclosureId, parseSubject } from "@touchmark/client/light";
 import { digitalLinkPath, serialisedGtinIn } from "@touchmark/standards";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";

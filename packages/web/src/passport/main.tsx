@@ -1,5 +1,5 @@
 /** The passport that a node serves at /p/{id of a unit, seal or disclosure}, and at /01/{GTIN}/21/{serial}. */
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { serialisedGtinIn, unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useState } from "preact/hooks";

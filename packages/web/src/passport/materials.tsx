@@ -1,4 +1,5 @@
-import { type PassportLot, type Product, shortId } from "@touchmark/client";
+import type { PassportLot, Product } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";

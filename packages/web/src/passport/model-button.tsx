@@ -1,4 +1,6 @@
-import { bytesSource, designTitle, InputError, type PassportSource, type Product } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import { designTitle, type PassportSource, type Product } from "@touchmark/client/light";
 import { Rotate3d } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLoad } from "../network/use-load.ts";

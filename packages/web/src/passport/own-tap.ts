@@ -1,5 +1,5 @@
 /** N-613: submits the tap in the page's address. The address itself proves nothing. */
-import type { AuthenticitySubject } from "@touchmark/client";
+import type { AuthenticitySubject } from "@touchmark/client/light";
 import { network } from "../network/network.ts";
 import { tagPageOf, takeReservation, tapInAddress } from "../network/tap-address.ts";
 

@@ -1,4 +1,4 @@
-import type { PassportParty } from "@touchmark/client";
+import type { PassportParty } from "@touchmark/client/light";
 import { Badge } from "../ui/badge.tsx";
 
 /** `bdi` keeps a name's direction from reordering the text around it. */

@@ -1,4 +1,5 @@
-import { idToText, type Product } from "@touchmark/client";
+import type { Product } from "@touchmark/client/light";
+import { idToText } from "@touchmark/core";
 import { useEffect } from "preact/hooks";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";

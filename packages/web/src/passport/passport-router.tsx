@@ -1,5 +1,6 @@
 /** Chooses between a unit's passport and a disclosure, by the id in the address or by the proof file. */
-import { isDisclosureProof, LightApi, LightClient, parseDisclosureId, refreshTrust } from "@touchmark/client";
+import { LightApi } from "@touchmark/client";
+import { isDisclosureProof, LightClient, parseDisclosureId, refreshTrust } from "@touchmark/client/light";
 import { useMemo } from "preact/hooks";
 import { IdLookup } from "./lookup.tsx";
 import { PassportPage } from "./passport-page.tsx";

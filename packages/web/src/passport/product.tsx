@@ -1,15 +1,9 @@
 /** What the product is, and where it comes from. */
 
-import {
-  designTitle,
-  IMAGE_BYTES_MAX,
-  idToText,
-  imageBlob,
-  type PassportSource,
-  type Product,
-  type RelatedUnit,
-  shortId,
-} from "@touchmark/client";
+import { IMAGE_BYTES_MAX, imageBlob } from "@touchmark/client/files";
+import { designTitle, type PassportSource, type Product, type RelatedUnit } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
 import { Badge, type Tone } from "../ui/badge.tsx";

@@ -1,5 +1,5 @@
 /** The unit's recalls and the state of its scratch-off code. */
-import type { PassportRecall, Product } from "@touchmark/client";
+import type { PassportRecall, Product } from "@touchmark/client/light";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";

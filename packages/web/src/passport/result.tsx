@@ -1,12 +1,7 @@
 /** The authenticity result at the top of the passport. */
-import {
-  type Authenticity,
-  ClientError,
-  InputError,
-  isTap,
-  type NodeFailure,
-  shortIdText,
-} from "@touchmark/client";
+import { ClientError, InputError } from "@touchmark/client";
+import { type Authenticity, isTap, type NodeFailure } from "@touchmark/client/light";
+import { shortIdText } from "@touchmark/client/text";
 import {
   History,
   type LucideIcon,

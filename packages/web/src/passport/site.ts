@@ -1,4 +1,5 @@
-import type { Id, PassportSource, Product, TrustPoint } from "@touchmark/client";
+import type { PassportSource, Product, TrustPoint } from "@touchmark/client/light";
+import type { Id } from "@touchmark/core";
 import type { ComponentType } from "preact";
 
 /** What differs between the passport that a node serves and the static passport. */

@@ -1,13 +1,11 @@
 /** The static passport. `touchmark unit passport-page` puts this script and its configuration in one file. */
 import {
-  fromJson,
-  idToText,
-  isRejection,
   parseSubject,
   STATIC_CONFIG_ID,
   type StaticPassportConfig,
   staticPassportConfig,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { fromJson, idToText, isRejection } from "@touchmark/core";
 import { serialisedGtinIn, unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";

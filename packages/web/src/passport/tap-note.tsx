@@ -1,4 +1,5 @@
-import { type Authenticity, type Id, isTap } from "@touchmark/client";
+import { type Authenticity, isTap } from "@touchmark/client/light";
+import type { Id } from "@touchmark/core";
 import { Nfc } from "lucide-preact";
 import { tagPageOf, tapInAddress } from "../network/tap-address.ts";
 import { ButtonLink } from "../ui/button.tsx";

@@ -1,4 +1,5 @@
-import { formatMeasurement, type PassportEvent } from "@touchmark/client";
+import type { PassportEvent } from "@touchmark/client/light";
+import { formatMeasurement } from "@touchmark/client/text";
 import { Lock } from "lucide-preact";
 import type { Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";

@@ -1,5 +1,6 @@
 /** A unit's meters and service history. */
-import { FAULT_TEXT, formatTotals, type MeterPoint, type Product } from "@touchmark/client";
+import { FAULT_TEXT, type MeterPoint, type Product } from "@touchmark/client/light";
+import { formatTotals } from "@touchmark/client/text";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";

@@ -1,11 +1,8 @@
+import { ApiError, ClientError, InputError, LightApi } from "@touchmark/client";
 import {
-  ApiError,
   type Authenticity,
   type AuthenticitySubject,
-  ClientError,
   findPassportUnit,
-  InputError,
-  LightApi,
   LightClient,
   NodePassportSource,
   type Passport,
@@ -14,7 +11,7 @@ import {
   readPassport,
   subjectToText,
   type TrustPoint,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
 import type { SerialisedGtin } from "@touchmark/standards";
 import { useEffect, useState } from "preact/hooks";
 

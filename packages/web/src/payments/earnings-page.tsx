@@ -1,6 +1,6 @@
 import type { DailyEarning } from "@touchmark/api";
 import { getEarnings } from "@touchmark/api";
-import { type CurrencyFormat, formatDecimal } from "@touchmark/client";
+import { type CurrencyFormat, formatDecimal } from "@touchmark/client/text";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { TrendingUp } from "lucide-preact";
 import { useState } from "preact/hooks";

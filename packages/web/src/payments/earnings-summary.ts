@@ -1,6 +1,6 @@
 /** Sums a participant's daily earnings in one currency. Days count from 1970, in UTC. */
 import type { DailyEarning, EarningSource } from "@touchmark/api";
-import { type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 
 export const DAY_MS = 86_400_000;
 

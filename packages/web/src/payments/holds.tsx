@@ -1,5 +1,5 @@
 import type { HoldPurpose } from "@touchmark/api";
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { type CurrencyBalance, type ProvenHold, readHolds, unexplainedHeld } from "@touchmark/tasks/payments";
 import { useClient } from "../account/account.ts";

@@ -1,4 +1,6 @@
-import { entityOfId, fileRequests, files, type Id, idToText, shortIdText, toId } from "@touchmark/client";
+import { entityOfId, shortIdText } from "@touchmark/client/text";
+import { type Id, idToText, toId } from "@touchmark/core";
+import { fileRequests, files } from "@touchmark/state";
 import { getIfReadable, recordName, type WorkflowClient } from "@touchmark/tasks";
 import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";

@@ -5,7 +5,8 @@ import {
   type MovementReason,
   type MovementsPage,
 } from "@touchmark/api";
-import { bytesToHex, type PageReader } from "@touchmark/client";
+import type { PageReader } from "@touchmark/client";
+import { bytesToHex } from "@touchmark/core";
 import { ArrowLeftRight } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";

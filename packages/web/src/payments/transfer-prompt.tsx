@@ -1,4 +1,5 @@
-import { InputError, parseMoney } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { parseMoney } from "@touchmark/client/text";
 import { resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
 import { type CurrencyBalance, transferMoney } from "@touchmark/tasks/payments";
 import { Send } from "lucide-preact";

@@ -1,5 +1,6 @@
 /** The machine keys and software chips that this browser holds. */
-import type { ChipRecord, WebCryptoKey } from "@touchmark/client";
+import type { ChipRecord } from "@touchmark/client";
+import type { WebCryptoKey } from "@touchmark/client/keys";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import { currentChain } from "../network/chains.ts";
 

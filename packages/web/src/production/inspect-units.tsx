@@ -1,14 +1,8 @@
 /** Records measurements, and compares each with its tolerance while it is typed. */
 
-import {
-  equalBytes,
-  idToText,
-  type Machine,
-  machines,
-  type NamedMeasurement,
-  parseMeasurement,
-  type Version,
-} from "@touchmark/client";
+import { type NamedMeasurement, parseMeasurement } from "@touchmark/client/text";
+import { equalBytes, idToText } from "@touchmark/core";
+import { type Machine, machines, type Version } from "@touchmark/state";
 import { type Found, findMine, type WorkflowClient } from "@touchmark/tasks";
 import {
   compareWithTolerances,

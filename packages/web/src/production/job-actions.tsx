@@ -1,14 +1,7 @@
 /** Starts, finishes or ends a job that is open. */
-import {
-  designVersions,
-  idToText,
-  JOB_UNITS_MAX,
-  type Job,
-  lots,
-  machines,
-  parseMeasurement,
-  type Version,
-} from "@touchmark/client";
+import { parseMeasurement } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { designVersions, JOB_UNITS_MAX, type Job, lots, machines, type Version } from "@touchmark/state";
 import { type Found, versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { endJob, finishJob, materialKindsOf, serialPrefixOf, startJob } from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";

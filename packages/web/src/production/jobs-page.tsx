@@ -1,5 +1,7 @@
-import { idToText, type Job, jobs, shortId } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Job, jobs } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { Hammer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { DesignLink } from "../records/links.tsx";

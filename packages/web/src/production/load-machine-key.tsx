@@ -1,4 +1,4 @@
-import type { Machine } from "@touchmark/client";
+import type { Machine } from "@touchmark/state";
 import { useState } from "preact/hooks";
 import { FileField, TextField } from "../ui/forms/fields.tsx";
 import { LocalPrompt } from "./local-prompt.tsx";

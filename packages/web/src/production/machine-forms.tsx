@@ -1,4 +1,4 @@
-import { type Machine, machines } from "@touchmark/client";
+import { type Machine, machines } from "@touchmark/state";
 import { resolve, resolveStandard, type WorkflowClient } from "@touchmark/tasks";
 import { calibrateMachine, registerMachine } from "@touchmark/tasks/production";
 import { Plus } from "lucide-preact";

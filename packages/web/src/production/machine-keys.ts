@@ -1,22 +1,20 @@
 /** The keys with which machines report their own work. */
+import { InputError } from "@touchmark/client";
 import {
   type AsyncSigner,
-  bytesToHex,
   decryptKeyFile,
-  equalBytes,
-  hexToBytes,
-  InputError,
   importWebCryptoKey,
   KEY_FILE_BYTES_MAX,
   keyFromSeed,
-  type Machine,
   newWebCryptoKey,
   parseKeyFile,
   publicKeyOfFile,
   signerOf,
   type WebCryptoKey,
   webCryptoSigner,
-} from "@touchmark/client";
+} from "@touchmark/client/keys";
+import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
+import type { Machine } from "@touchmark/state";
 import { DURABLE } from "../account/database.ts";
 import { callEquipment, isDevnet } from "../network/devnet.ts";
 import { equipmentStore } from "./equipment-store.ts";

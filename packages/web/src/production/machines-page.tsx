@@ -1,5 +1,6 @@
-import { idToText, type Machine, machines } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { idToText } from "@touchmark/core";
+import { type Machine, machines } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { acceptMachine, changeMachine, rotateMachineKey } from "@touchmark/tasks/production";
 import { Printer } from "lucide-preact";
 import type { Me } from "../account/account.ts";

@@ -1,5 +1,7 @@
-import { idToText, type Lot, lots, parseMeasurement, shortId } from "@touchmark/client";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { parseMeasurement, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Lot, lots } from "@touchmark/state";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import { acceptLot, changeLot, offerLot, registerLot } from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
 import { useState } from "preact/hooks";

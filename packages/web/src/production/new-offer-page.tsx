@@ -1,6 +1,8 @@
 /** A maker's standing price for one design. */
-import { designVersions, type Id, idToText, parseMoney } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { parseMoney } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { designVersions } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { ownFabricators, publishOffer } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";

@@ -1,5 +1,7 @@
-import { designVersions, durationInWords, idToText, type Offer, offers } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { durationInWords } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { designVersions, type Offer, offers } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { withdrawOffer } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";

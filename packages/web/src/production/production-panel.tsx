@@ -1,7 +1,8 @@
 /** An order's jobs, units, inspections and seals, with the next actions from making to receiving. */
 
-import { equalBytes, type Id, idToText, type Job } from "@touchmark/client";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import type { Job } from "@touchmark/state";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import { defaultFileName, resolveFile } from "@touchmark/tasks/files";
 import {
   type OrderProduction,

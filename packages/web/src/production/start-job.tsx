@@ -1,7 +1,10 @@
 /** Opens a job for an order, with a choice of machine and material. */
 
-import { type Id, InputError, idToText, JOB_UNITS_MAX, kits, type Lot, shortId } from "@touchmark/client";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { JOB_UNITS_MAX, kits, type Lot } from "@touchmark/state";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import {
   materialKindsOf,
   type OrderProduction,

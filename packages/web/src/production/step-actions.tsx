@@ -1,9 +1,10 @@
 /** The controls for one production step of the viewer. */
 
-import { type Id, InputError, idToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
-import { type OrderProduction, type ProductionStep, type SealedUnit } from "@touchmark/tasks/production";
+import type { OrderProduction, ProductionStep, SealedUnit } from "@touchmark/tasks/production";
 import {
   assembleOrder,
   deliverOrder,

@@ -1,6 +1,6 @@
-import { DAY, Duration } from "@touchmark/client";
+import { DAY, Duration } from "@touchmark/core";
 import { resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
-import { type TransferOffer } from "@touchmark/tasks/payments";
+import type { TransferOffer } from "@touchmark/tasks/payments";
 import { useState } from "preact/hooks";
 import { ParticipantField } from "../records/participant-field.tsx";
 import { usePriceField } from "../records/price-field.tsx";

@@ -1,4 +1,7 @@
-import { blobSource, DAY, Duration, type Id, InputError, parseMoney } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { blobSource } from "@touchmark/client/files";
+import { parseMoney } from "@touchmark/client/text";
+import { DAY, Duration, type Id } from "@touchmark/core";
 import { resolveUnit, type WorkflowClient } from "@touchmark/tasks";
 import { hashFile } from "@touchmark/tasks/files";
 import { fundRecall, offerRemedy, type RemedyOffer, withdrawRecall } from "@touchmark/tasks/recalls";

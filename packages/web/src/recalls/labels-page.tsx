@@ -1,7 +1,7 @@
 /** Scratch-off codes, intended markets and the diversion report. */
 
 import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { resolveUnit } from "@touchmark/tasks";
 import { assignMarket, type CodeCheck, checkCode, type IssuedCode, issueCodes } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";

@@ -1,13 +1,7 @@
-import {
-  certificates,
-  InputError,
-  idToText,
-  jobs,
-  machines,
-  type Nanos,
-  type RecallSource,
-  timeFromText,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { timeFromText } from "@touchmark/client/text";
+import { idToText, type Nanos } from "@touchmark/core";
+import { certificates, jobs, machines, type RecallSource } from "@touchmark/state";
 import { resolve, resolveAnyLot, resolveVersion, type WorkflowClient } from "@touchmark/tasks";
 import { openRecall } from "@touchmark/tasks/recalls";
 import { TriangleAlert } from "lucide-preact";

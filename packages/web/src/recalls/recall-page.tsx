@@ -5,7 +5,8 @@ import {
   type RecalledUnit,
   SEARCH_PAGE_MAX,
 } from "@touchmark/api";
-import { equalBytes, type Id, idToText, recallFunds, recalls } from "@touchmark/client";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { recallFunds, recalls } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";

@@ -1,4 +1,4 @@
-import type { Recall } from "@touchmark/client";
+import type { Recall } from "@touchmark/state";
 import { Badge } from "../ui/badge.tsx";
 
 export function RecallStatus({ status }: Pick<Recall, "status">) {

@@ -1,5 +1,6 @@
-import { idToText, type Recall, recalls } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { idToText } from "@touchmark/core";
+import { type Recall, recalls } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { ShieldCheck } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";

@@ -1,4 +1,5 @@
-import { type Id, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { resolveUnit, type WorkflowClient } from "@touchmark/tasks";
 
 export const UNITS_HINT = "Serial numbers or ids, separated by commas";

@@ -1,12 +1,11 @@
 /** The recalls and blocked material of a unit in the workspace, and the remedies that its owner can accept. */
 import {
   type Authenticity,
-  type Id,
-  idToText,
   isUnrepaired,
   type UnitRecall,
   verifyAuthenticity,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { type Id, idToText } from "@touchmark/core";
 import { acceptRemedy, availableRemedies } from "@touchmark/tasks/recalls";
 import { useClient } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";

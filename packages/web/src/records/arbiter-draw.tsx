@@ -1,4 +1,5 @@
-import { type ArbitrationCase, equalBytes } from "@touchmark/client";
+import { equalBytes } from "@touchmark/core";
+import type { ArbitrationCase } from "@touchmark/state";
 import { describeDraw, readDraw, rejectArbiter } from "@touchmark/tasks/governance";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";

@@ -1,5 +1,6 @@
 /** Values that refer to the other chain. Their ids have no page on this chain, and their proofs are long. */
-import { chainCertificate, disclosureSubject, type Json, type Shape, stateProof } from "@touchmark/client";
+import type { Json, Shape } from "@touchmark/core";
+import { chainCertificate, disclosureSubject, stateProof } from "@touchmark/state";
 import type { ComponentChildren } from "preact";
 import { countOf } from "../ui/text.ts";
 

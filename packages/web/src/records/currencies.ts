@@ -1,4 +1,4 @@
-import { currencies } from "@touchmark/client";
+import { currencies } from "@touchmark/state";
 import type { Load } from "../network/use-load.ts";
 import { useCached } from "./cache.ts";
 

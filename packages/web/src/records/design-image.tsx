@@ -1,5 +1,6 @@
 /** A design's images, shown only if they match the digests on the ledger. */
-import { type Attachment, type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import type { Attachment } from "@touchmark/state";
 import { imagesAmong, metadataAmong, readImage, versionFiles, type WorkflowClient } from "@touchmark/tasks";
 import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";

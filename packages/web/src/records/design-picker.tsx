@@ -1,5 +1,5 @@
 import { searchDesigns } from "@touchmark/api";
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";

@@ -1,8 +1,9 @@
 /** The documents of an order or an RFQ. A short text is shown as text, and any other file is saved. */
-import { extensionOf, type Id, idToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { extensionOf } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { fetchFile, messageOf } from "@touchmark/tasks/files";
-import { type ListedDocument } from "@touchmark/tasks/trade";
+import type { ListedDocument } from "@touchmark/tasks/trade";
 import { FileText } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { ActionButton } from "../account/action-controls.tsx";

@@ -1,15 +1,7 @@
 /** Shows any record, operation or event from its shape and its JSON form, with names, money and times. */
-import {
-  Amount,
-  formatMeasurement,
-  type Json,
-  Nanos,
-  Quantity,
-  type Shape,
-  type Units,
-  unitsOf,
-} from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { formatMeasurement, type Units, unitsOf } from "@touchmark/client/text";
+import { Amount, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { operationName } from "@touchmark/tasks/identity";
 import { formatPercent } from "@touchmark/tasks/trade";
 import { readRecordDetails } from "@touchmark/tasks/views";

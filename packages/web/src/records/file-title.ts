@@ -1,4 +1,6 @@
-import { type Attachment, extensionOf, idToText, shortId } from "@touchmark/client";
+import { extensionOf, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import type { Attachment } from "@touchmark/state";
 import { versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { type FileRef, fileUseOf } from "@touchmark/tasks/files";
 import { cached } from "./cache.ts";

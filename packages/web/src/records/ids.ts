@@ -1,4 +1,5 @@
-import { type Id, type IdKind, InputError, idFromText, isRejection } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/core";
 
 /** Parses an id from a URL. Call it inside `useLoad`, which shows the error. */
 export function parseId<Kind extends IdKind>(kind: Kind, text: string | undefined): Id<Kind> {

@@ -1,5 +1,6 @@
 /** Links that show a record's verified name. */
-import { type Id, idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import { participantName, versionTitle } from "@touchmark/tasks";
 import type { Load } from "../network/use-load.ts";
 import { LoadingText } from "../ui/states.tsx";

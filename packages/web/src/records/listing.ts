@@ -1,5 +1,6 @@
 import { PAGE_MAX } from "@touchmark/api";
-import type { Api, ListedEntity, ListingOptions } from "@touchmark/client";
+import type { Api, ListingOptions } from "@touchmark/client";
+import type { ListedEntity } from "@touchmark/state";
 
 const PAGES_MAX = 5;
 

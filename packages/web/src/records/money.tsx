@@ -1,4 +1,4 @@
-import { formatMoney } from "@touchmark/client";
+import { formatMoney } from "@touchmark/client/text";
 import { LoadingText } from "../ui/states.tsx";
 import { useCached } from "./cache.ts";
 

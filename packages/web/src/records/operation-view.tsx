@@ -1,5 +1,7 @@
 /** Decoded operations and events. */
-import { type Json, operationTexts, registry, type Shape, toJson } from "@touchmark/client";
+import { operationTexts } from "@touchmark/client/text";
+import { type Json, type Shape, toJson } from "@touchmark/core";
+import { registry } from "@touchmark/state";
 import { humanize } from "../ui/text.ts";
 import { FieldList } from "./field-list.tsx";
 

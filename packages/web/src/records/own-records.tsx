@@ -1,5 +1,6 @@
 /** Lists of a participant's own records. The node chooses which records a list has. */
-import { equalBytes, type Id, type IdKind, type ListedEntity } from "@touchmark/client";
+import { equalBytes, type Id, type IdKind } from "@touchmark/core";
+import type { ListedEntity } from "@touchmark/state";
 import { findRelated } from "@touchmark/tasks";
 import { type Me, useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";

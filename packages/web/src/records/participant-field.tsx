@@ -1,5 +1,5 @@
 import { listParticipants, PAGE_MAX } from "@touchmark/api";
-import type { Role } from "@touchmark/client";
+import type { Role } from "@touchmark/state";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";

@@ -1,6 +1,6 @@
-import { parseMoney } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
-import { type TransferOffer } from "@touchmark/tasks/payments";
+import { parseMoney } from "@touchmark/client/text";
+import type { WorkflowClient } from "@touchmark/tasks";
+import type { TransferOffer } from "@touchmark/tasks/payments";
 import { useState } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Select, TextField } from "../ui/forms/fields.tsx";

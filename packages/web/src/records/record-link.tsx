@@ -1,13 +1,6 @@
-import {
-  channelLink,
-  entityOfId,
-  equalBytes,
-  type Id,
-  idToText,
-  SINGLETON_KEY,
-  shortIdText,
-  toId,
-} from "@touchmark/client";
+import { entityOfId, shortIdText } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
+import { channelLink, SINGLETON_KEY } from "@touchmark/state";
 import { isNamedKind, recordName, type WorkflowClient } from "@touchmark/tasks";
 import { currentChain, isInChannel } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";

@@ -1,5 +1,5 @@
-import { type Id } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { Id } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { fetchFile } from "@touchmark/tasks/files";
 import { download } from "../ui/download.ts";
 

@@ -1,6 +1,7 @@
 /** The form fields for the terms of an order, an offer or an RFQ. */
-import { type CurrencyFormat, durationToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { CurrencyFormat } from "@touchmark/client/text";
+import { durationToText } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import {
   type OrderTerms,
   type PresetName,

@@ -1,4 +1,6 @@
-import { idToText, parseMoney, REWARD_ACTIVITIES } from "@touchmark/client";
+import { parseMoney } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { REWARD_ACTIVITIES } from "@touchmark/state";
 import { resolveParticipant, resolveVersion, type WorkflowClient } from "@touchmark/tasks";
 import { openReward, REWARD_ACTIVITY_NAMES, type RewardInput } from "@touchmark/tasks/rewards";
 import { useLocation } from "preact-iso";

@@ -1,4 +1,4 @@
-import type { Reward } from "@touchmark/client";
+import type { Reward } from "@touchmark/state";
 import { Badge } from "../ui/badge.tsx";
 
 export function RewardBadge({ status }: Pick<Reward, "status">) {

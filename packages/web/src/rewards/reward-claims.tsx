@@ -1,7 +1,8 @@
 /** A programme's claims, and the forms that make and decide them. */
 
-import { equalBytes, idToText, type Reward, type RewardClaim } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { equalBytes, idToText } from "@touchmark/core";
+import type { Reward, RewardClaim } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import {
   approveRewardClaims,
   claimRewards,

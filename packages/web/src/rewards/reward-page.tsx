@@ -1,5 +1,7 @@
-import { type Id, idToText, rewards, shortId } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { rewards } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { readRewardPage } from "@touchmark/tasks/rewards";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";

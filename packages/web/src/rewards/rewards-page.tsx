@@ -1,5 +1,6 @@
-import { idToText, type Reward, rewards } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { idToText } from "@touchmark/core";
+import { type Reward, rewards } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { REWARD_ACTIVITY_NAMES } from "@touchmark/tasks/rewards";
 import { Gift, Plus } from "lucide-preact";
 import { useLocation } from "preact-iso";

@@ -1,5 +1,6 @@
-import { idToText, type WarrantyClaim, warrantyClaims } from "@touchmark/client";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { idToText } from "@touchmark/core";
+import { type WarrantyClaim, warrantyClaims } from "@touchmark/state";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import {
   answerWarrantyClaim,

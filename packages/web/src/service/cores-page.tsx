@@ -1,4 +1,5 @@
-import { type CoreDeposit, coreDeposits, idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { type CoreDeposit, coreDeposits } from "@touchmark/state";
 import { type Found, resolveUnit, type WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import { disputeCore, refundCoreDeposit, returnCore, ruleOnCore } from "@touchmark/tasks/service";

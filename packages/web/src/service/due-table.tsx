@@ -1,5 +1,5 @@
 import type { Maintenance, MaintenanceItem } from "@touchmark/api";
-import { type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 import type { ComponentChildren } from "preact";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Table } from "../ui/tables/table.tsx";

@@ -1,5 +1,5 @@
 import { getFleetMaintenance } from "@touchmark/api";
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { resolveUnit } from "@touchmark/tasks";
 import { Gauge } from "lucide-preact";
 import { useState } from "preact/hooks";

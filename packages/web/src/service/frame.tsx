@@ -1,7 +1,10 @@
 /** The frame and the parts that the pages for claims, core deposits and licences share. */
 
-import { type Digest, type FileInput, type Id, idToText, publicUnits, shortId } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
+import { type Digest, type Id, idToText } from "@touchmark/core";
+import { publicUnits } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { type DocumentResult, textDocument } from "@touchmark/tasks/files";
 import { caseDocument } from "@touchmark/tasks/service";
 import type { ComponentChildren } from "preact";

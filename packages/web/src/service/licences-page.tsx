@@ -1,15 +1,13 @@
+import { InputError } from "@touchmark/client";
+import { durationInWords, parseMoney, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import {
   designVersions,
-  durationInWords,
-  InputError,
-  idToText,
   type Licence,
   licences,
-  parseMoney,
   type RemanufactureTerms,
   remanufactureQuotaAt,
-  shortId,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import {
   type Found,
   findOwnVersions,

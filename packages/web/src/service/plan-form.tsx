@@ -1,4 +1,5 @@
-import { DAY, METER_TOTAL_MAX, METERS, type Meter } from "@touchmark/client";
+import { DAY } from "@touchmark/core";
+import { METER_TOTAL_MAX, METERS, type Meter } from "@touchmark/state";
 import { resolveVersion, type WorkflowClient } from "@touchmark/tasks";
 import { declareServicePlan } from "@touchmark/tasks/service";
 import { ActionPrompt } from "../account/action-controls.tsx";

@@ -1,6 +1,8 @@
 /** The forms of a unit's maintenance page. The ledger decides who may use each one. */
 
-import { hexToBytes, type Id, InputError, SERVICE_WORK, type ServiceWork } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { hexToBytes, type Id } from "@touchmark/core";
+import { SERVICE_WORK, type ServiceWork } from "@touchmark/state";
 import { resolveParticipant, resolveUnit, type WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import {

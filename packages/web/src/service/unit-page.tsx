@@ -1,19 +1,9 @@
 /** One unit's meters, limits and service history. Everything but the forecast is proven. */
 import { getUnitMaintenance } from "@touchmark/api";
-import {
-  equalBytes,
-  FAULT_TEXT,
-  formatTotals,
-  type Id,
-  idToText,
-  type MeterPoint,
-  meterHistory,
-  publicUnits,
-  readThread,
-  serviceAuthorisations,
-  shortId,
-  units,
-} from "@touchmark/client";
+import { FAULT_TEXT, type MeterPoint, meterHistory, readThread } from "@touchmark/client/light";
+import { formatTotals, shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
 import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import { readServiceHistory, readUnitUsage, revokeService } from "@touchmark/tasks/service";
 import { useMemo } from "preact/hooks";

@@ -1,7 +1,8 @@
 /** Shows the task that `useAction` runs. */
 
-import { type Op, TransactionError } from "@touchmark/client";
-import { type Progress, type Summary } from "@touchmark/tasks";
+import { TransactionError } from "@touchmark/client";
+import type { Op } from "@touchmark/state";
+import type { Progress, Summary } from "@touchmark/tasks";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";

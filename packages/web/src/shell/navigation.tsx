@@ -1,4 +1,4 @@
-import type { Role } from "@touchmark/client";
+import type { Role } from "@touchmark/state";
 import {
   Blocks,
   Box,

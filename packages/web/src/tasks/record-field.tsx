@@ -1,4 +1,6 @@
-import { idToText, isListed, shortId, toId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { idToText, toId } from "@touchmark/core";
+import { isListed } from "@touchmark/state";
 import { type RecordControl, recordName, viewerOf, type WorkflowClient } from "@touchmark/tasks";
 import { useId } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -16,7 +18,10 @@ async function readSuggestions(client: WorkflowClient, { entity, fits }: RecordC
   const suggestions: { readonly id: string; readonly name: string | undefined }[] = [];
   for (const { id, record } of items)
     if (suggestions.length < SUGGESTIONS_MAX && id instanceof Uint8Array && (await fits(record, viewer, id)))
-      suggestions.push({ id: shortId(idKind, toId(idKind, id)), name: await recordName(client, idKind, id, record) });
+      suggestions.push({
+        id: shortId(idKind, toId(idKind, id)),
+        name: await recordName(client, idKind, id, record),
+      });
   return suggestions;
 }
 

@@ -1,15 +1,16 @@
 /** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
 
-import { type Entity, toJson } from "@touchmark/client";
+import { toJson } from "@touchmark/core";
+import type { Entity } from "@touchmark/state";
 import {
   type AnyTask,
   currencyOfRecord,
   type Entries,
   performTask,
-  type TaskReport,
   recordFieldOf,
+  type TaskReport,
   viewerOf,
-  WorkflowClient,
+  type WorkflowClient,
 } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";

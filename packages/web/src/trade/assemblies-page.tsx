@@ -1,6 +1,7 @@
 /** A maker's assembly orders that are in production, with the state of their parts. */
 
-import { equalBytes, idToText, orders } from "@touchmark/client";
+import { equalBytes, idToText } from "@touchmark/core";
+import { orders } from "@touchmark/state";
 import { findMine, type WorkflowClient } from "@touchmark/tasks";
 import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/trade";
 import { Boxes } from "lucide-preact";

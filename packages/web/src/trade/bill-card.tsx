@@ -1,6 +1,6 @@
 /** A design's parts, and the assemblies that use it as a part. */
 
-import { type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 import { type BillOfMaterials, findAssemblies } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";

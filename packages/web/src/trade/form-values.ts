@@ -1,5 +1,6 @@
 /** Parses the values that the forms for orders and RFQs share. */
-import { blobSource, ORDER_UNITS_MAX } from "@touchmark/client";
+import { blobSource } from "@touchmark/client/files";
+import { ORDER_UNITS_MAX } from "@touchmark/state";
 import { type HashedFile, hashFile } from "@touchmark/tasks/files";
 import { parseCount } from "../ui/forms/form-input.ts";
 

@@ -1,5 +1,7 @@
-import { type CurrencyFormat, designVersions, formatMoney, type Id, idToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { designVersions } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { publishRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";

@@ -1,6 +1,6 @@
 /** the buyer's dispute and the arbiter's ruling. */
 
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { disputeOrder, ruleOnOrder } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { ActionPrompt } from "../account/action-controls.tsx";

@@ -1,4 +1,4 @@
-import { equalBytes } from "@touchmark/client";
+import { equalBytes } from "@touchmark/core";
 import { documentReaders, type ListedDocument, noteOrder } from "@touchmark/tasks/trade";
 import { Plus } from "lucide-preact";
 import { useMe } from "../account/account.ts";

@@ -1,17 +1,8 @@
 /** The values of the order form, and the request that they stand for. */
 import { SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
-import {
-  type CurrencyFormat,
-  designs,
-  designVersions,
-  equalBytes,
-  type Id,
-  idToText,
-  type Offer,
-  ORDER_UNITS_MAX,
-  parseMoney,
-  type Version,
-} from "@touchmark/client";
+import { type CurrencyFormat, parseMoney } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { designs, designVersions, type Offer, ORDER_UNITS_MAX, type Version } from "@touchmark/state";
 import {
   type Found,
   participantName,

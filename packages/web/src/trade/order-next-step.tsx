@@ -1,6 +1,6 @@
 /** Who an order waits for, and the viewer's actions other than those of production. */
 
-import { finalDeadline, type Order } from "@touchmark/client";
+import { finalDeadline, type Order } from "@touchmark/state";
 import {
   acceptOrder,
   confirmOrder,

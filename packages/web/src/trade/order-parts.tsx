@@ -1,5 +1,6 @@
 /** The parts that an order needs, and the sub-orders that supply them. */
-import { type Id, idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import { type OrderPart, unorderedParts } from "@touchmark/tasks/trade";
 import { DesignLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";

@@ -1,7 +1,8 @@
 /** changes that the buyer and the maker agree on, and rulings that either of them can approve. */
 
-import { ORDER_PROPOSAL_STATUSES, parseMoney } from "@touchmark/client";
-import { type Summary, type WorkflowClient } from "@touchmark/tasks";
+import { parseMoney } from "@touchmark/client/text";
+import { ORDER_PROPOSAL_STATUSES } from "@touchmark/state";
+import type { Summary, WorkflowClient } from "@touchmark/tasks";
 import { approveOrderChange, type OrderChange, partyIn, proposeOrderChange } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";

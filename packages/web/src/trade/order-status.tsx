@@ -1,4 +1,4 @@
-import type { Order } from "@touchmark/client";
+import type { Order } from "@touchmark/state";
 import { Check, X } from "lucide-preact";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import "./trade.css";

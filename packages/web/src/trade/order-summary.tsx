@@ -1,5 +1,6 @@
 /** The price breakdown beside the order form, which follows the user's input. */
-import { balances, durationInWords, escrowTotal, makerShare, orderTotal } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
+import { balances, escrowTotal, makerShare, orderTotal } from "@touchmark/state";
 import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/trade";
 import { useEffect, useRef, useState } from "preact/hooks";

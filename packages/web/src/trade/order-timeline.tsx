@@ -1,4 +1,4 @@
-import type { Id, Nanos } from "@touchmark/client";
+import type { Id, Nanos } from "@touchmark/core";
 import { ParticipantName } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";

@@ -1,4 +1,4 @@
-import { type Id } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { sealsOnUnits, type WorkflowClient } from "@touchmark/tasks";
 import {
   describeGoods,

@@ -1,5 +1,6 @@
-import { idToText, type Order, orders, orderTotal } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { idToText } from "@touchmark/core";
+import { type Order, orders, orderTotal } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { type OrderParty, partyIn } from "@touchmark/tasks/trade";
 import { ClipboardList } from "lucide-preact";
 import { useLocation } from "preact-iso";

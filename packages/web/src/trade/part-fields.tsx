@@ -1,8 +1,8 @@
 /** The section of the publishing form for a bill of materials. */
 
-import { PIECES, parseMaterial } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
-import { type DesignOptions } from "@touchmark/tasks/designs";
+import { PIECES, parseMaterial } from "@touchmark/client/files";
+import type { WorkflowClient } from "@touchmark/tasks";
+import type { DesignOptions } from "@touchmark/tasks/designs";
 import { resolvePart } from "@touchmark/tasks/trade";
 import { Plus, Trash2 } from "lucide-preact";
 import { Button } from "../ui/button.tsx";

@@ -1,4 +1,5 @@
-import { durationInWords, formatMoney, idToText } from "@touchmark/client";
+import { durationInWords, formatMoney } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { placeOrder } from "@touchmark/tasks/trade";
 import { useLocation, useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";

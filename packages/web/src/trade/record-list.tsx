@@ -1,5 +1,5 @@
 /** The parts that the lists of orders and of RFQs share. A list is not verified, and moves no money. */
-import type { Id } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import type { ComponentChildren } from "preact";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle } from "../records/links.tsx";

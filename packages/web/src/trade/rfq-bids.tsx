@@ -1,5 +1,6 @@
-import { type Bid, idToText } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { idToText } from "@touchmark/core";
+import type { Bid } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { chooseBid } from "@touchmark/tasks/trade";
 import { Gavel } from "lucide-preact";
 import { useLocation } from "preact-iso";

@@ -1,5 +1,7 @@
 /** The values of the form for a request for quotes, and the request that they stand for. */
-import { type CurrencyFormat, type Id, parseMoney, standards } from "@touchmark/client";
+import { type CurrencyFormat, parseMoney } from "@touchmark/client/text";
+import type { Id } from "@touchmark/core";
+import { standards } from "@touchmark/state";
 import { resolve, resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
 import { machineTagsFor, type RfqInput } from "@touchmark/tasks/trade";
 import { DEFAULT_TERMS, readTermsForm, type TermsForm } from "../records/terms-fields.tsx";

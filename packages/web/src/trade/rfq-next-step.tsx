@@ -1,6 +1,7 @@
 /** What an RFQ waits for, and the viewer's actions. */
 
-import { idToText, parseMoney } from "@touchmark/client";
+import { parseMoney } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { cancelRfq, placeBid, revealBid } from "@touchmark/tasks/trade";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { Money } from "../records/money.tsx";

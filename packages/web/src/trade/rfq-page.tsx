@@ -1,4 +1,5 @@
-import { idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";

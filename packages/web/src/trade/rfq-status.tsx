@@ -1,4 +1,4 @@
-import type { Rfq } from "@touchmark/client";
+import type { Rfq } from "@touchmark/state";
 import { Badge, type Tone } from "../ui/badge.tsx";
 
 const STATUSES: Readonly<Record<Rfq["status"], readonly [label: string, tone: Tone]>> = {

@@ -1,5 +1,7 @@
 import { getBestPrice, matchMakers } from "@touchmark/api";
-import { type Bid, equalBytes, type Id, ignoreDenial, rfqs } from "@touchmark/client";
+import { ignoreDenial } from "@touchmark/client";
+import { equalBytes, type Id } from "@touchmark/core";
+import { type Bid, rfqs } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
 import type { Me } from "../account/account.ts";

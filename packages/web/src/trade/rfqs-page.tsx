@@ -1,5 +1,6 @@
-import { idToText, Nanos, type Rfq, rfqs } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { idToText, Nanos } from "@touchmark/core";
+import { type Rfq, rfqs } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { MessageSquareQuote, Plus } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";

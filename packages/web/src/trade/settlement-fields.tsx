@@ -1,5 +1,6 @@
 /** how a ruling or an agreement divides an order's money. */
-import { idToText, type Ruling } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import type { Ruling } from "@touchmark/state";
 import { parsePercent } from "@touchmark/tasks/trade";
 import { Checkbox, TextField } from "../ui/forms/fields.tsx";
 import type { Bind } from "../ui/forms/use-form.ts";

@@ -1,6 +1,7 @@
 /** A message with files, which only the buyer, the maker and the arbiters can read. */
-import { type Id, PARTY_DOCUMENTS_MAX } from "@touchmark/client";
-import { type Statement } from "@touchmark/tasks/trade";
+import type { Id } from "@touchmark/core";
+import { PARTY_DOCUMENTS_MAX } from "@touchmark/state";
+import type { Statement } from "@touchmark/tasks/trade";
 import { TextArea } from "../ui/forms/fields.tsx";
 import type { Bind } from "../ui/forms/use-form.ts";
 import { AttachmentField } from "./attachment-field.tsx";

@@ -1,4 +1,5 @@
-import { exactTimeText, type Nanos } from "@touchmark/client";
+import { exactTimeText } from "@touchmark/client/text";
+import type { Nanos } from "@touchmark/core";
 
 const NANOS_PER_MS = 1_000_000n;
 const ABSOLUTE = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "short" });

@@ -1,14 +1,8 @@
 /** N-162: challenges a seal's chip, and shows the result on the passport. */
 
-import {
-  bytesToHex,
-  equalBytes,
-  type Id,
-  InputError,
-  idToText,
-  publicSeals,
-  publicUnits,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
+import { publicSeals, publicUnits } from "@touchmark/state";
 import { checkSeal, type WorkflowClient } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import { useRoute } from "preact-iso";

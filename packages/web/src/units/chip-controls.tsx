@@ -1,5 +1,5 @@
 /** Moves software chips into and out of this browser. */
-import { bytesToHex } from "@touchmark/client";
+import { bytesToHex } from "@touchmark/core";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

@@ -1,19 +1,16 @@
 /** The software chips that the page can use. Two copies of a chip look like a clone, so a chip moves between holders. */
 import {
   admitChipRecord,
-  bytesToHex,
   type ChipRecord,
   DEFAULT_CHIP_TYPE,
-  equalBytes,
-  hexToBytes,
   InputError,
   newChipRecord,
   parseChipRecord,
   type SealChip,
   SoftwareChip,
-  seals,
-  sealUids,
 } from "@touchmark/client";
+import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
+import { seals, sealUids } from "@touchmark/state";
 import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import { DURABLE } from "../account/database.ts";
 import { isDevnet } from "../network/devnet.ts";

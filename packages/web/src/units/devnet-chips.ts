@@ -1,5 +1,8 @@
 /** The devnet's chips. They stay in the devnet's files, and the devnet service passes on each challenge. */
-import { bytesToHex, type ChipResponse, hexToBytes, type SealChip } from "@touchmark/client";
+
+import type { SealChip } from "@touchmark/client";
+import { bytesToHex, hexToBytes } from "@touchmark/core";
+import type { ChipResponse } from "@touchmark/state";
 import { callEquipment } from "../network/devnet.ts";
 
 /** The service writes bytes in hexadecimal. */

@@ -1,17 +1,9 @@
 /** How machines, jobs, inspections, seals and quantities appear. */
 
-import {
-  formatMeasurement,
-  type Id,
-  idToText,
-  type Job,
-  type Machine,
-  type PublicUnit,
-  parseMeasurement,
-  publicMachines,
-  shortId,
-} from "@touchmark/client";
-import { type Found, type UnitSeal } from "@touchmark/tasks";
+import { formatMeasurement, parseMeasurement, shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { type Job, type Machine, type PublicUnit, publicMachines } from "@touchmark/state";
+import type { Found, UnitSeal } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";

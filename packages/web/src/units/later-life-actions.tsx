@@ -1,7 +1,8 @@
 /** What the owner of a unit can do in its later life: claim, remanufacture, refurbish and recycle. */
 
-import { designVersions, formatMeasurement, parseMeasurement, type Unit } from "@touchmark/client";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
+import { designVersions, type Unit } from "@touchmark/state";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import { formatTolerance } from "@touchmark/tasks/production";
 import {

@@ -1,8 +1,8 @@
 /** The actions that need chips. Each asks for the chip files first if some are out of reach. */
 
-import { equalBytes } from "@touchmark/client";
-import { type UnitSeal } from "@touchmark/tasks";
-import { type SealedUnit } from "@touchmark/tasks/production";
+import { equalBytes } from "@touchmark/core";
+import type { UnitSeal } from "@touchmark/tasks";
+import type { SealedUnit } from "@touchmark/tasks/production";
 import { attachSeals, findBlankSeals } from "@touchmark/tasks/units";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";

@@ -1,5 +1,6 @@
-import { bytesToHex, hexToBytes, publicSeals, publicUnits, sealUids } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { bytesToHex, hexToBytes } from "@touchmark/core";
+import { publicSeals, publicUnits, sealUids } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { issueSeals } from "@touchmark/tasks/units";
 import { Nfc, Plus } from "lucide-preact";
 import { useState } from "preact/hooks";

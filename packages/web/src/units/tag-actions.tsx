@@ -1,7 +1,9 @@
 /** N-614: activates an NFC seal, or confirms its receipt, with a tap. */
 
-import { equalBytes, type Id, idToText, ignoreDenial, orders, units } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { ignoreDenial } from "@touchmark/client";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { orders, units } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { activateByTap, receiveByTap } from "@touchmark/tasks/units";
 import { Nfc } from "lucide-preact";
 import { useState } from "preact/hooks";

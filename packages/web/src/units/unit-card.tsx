@@ -1,6 +1,7 @@
 /** One unit that the viewer owns, holds or is offered. */
 
-import { type Id, idToText, orders, type Unit, units } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import { orders, type Unit, units } from "@touchmark/state";
 import {
   type Found,
   getIfReadable,

@@ -1,5 +1,6 @@
-import { idToText, type Unit, units } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { idToText } from "@touchmark/core";
+import { type Unit, units } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { Package } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";

@@ -1,4 +1,5 @@
-import { type FileSource, InputError, type Mesh, readMesh } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type FileSource, type Mesh, readMesh } from "@touchmark/client/files";
 import { ArrowDown, ArrowLeft, ArrowRight, ArrowUp, ZoomIn, ZoomOut } from "lucide-preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useLoad } from "../network/use-load.ts";

@@ -1,5 +1,5 @@
 /** Draws a mesh with three.js. Only `model-viewer.tsx` imports this file, on demand, because the library is large. */
-import type { Mesh as Triangles } from "@touchmark/client";
+import type { Mesh as Triangles } from "@touchmark/client/files";
 import {
   BufferAttribute,
   BufferGeometry,

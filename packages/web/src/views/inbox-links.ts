@@ -1,5 +1,6 @@
 import type { InboxAction, InboxItem } from "@touchmark/api";
-import { advances, fileRequests, idToText, receivables, rewardClaims, units } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { advances, fileRequests, receivables, rewardClaims, units } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { cached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";

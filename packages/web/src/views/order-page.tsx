@@ -1,4 +1,6 @@
-import { finalDeadline, idToText, orderTotal, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { finalDeadline, orderTotal } from "@touchmark/state";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";

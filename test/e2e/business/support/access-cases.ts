@@ -1,6 +1,6 @@
 /** For each route: what each kind of caller must get, and the requests with which the crawl covers it. */
 import { excerptKeys } from "@touchmark/api";
-import { parseEntryKey } from "@touchmark/client";
+import { parseEntryKey } from "@touchmark/client/text";
 import { bytesToHex, encode, idToText, must, packList, toId } from "@touchmark/core";
 import {
   accountUsage,

@@ -1,19 +1,11 @@
 /** A devnet in members mode after the demos, with the operator's knowledge of what is on it. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { Api, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { ProofBuilder } from "@touchmark/client/light";
 import {
   Amount,
-  Api,
-  newKey,
-  type Op,
-  op,
-  ProofBuilder,
-  type SignedTransaction,
-  Submitter,
-  signerOf,
-  TransactionBuilder,
-} from "@touchmark/client";
-import {
   addNanos,
   bytesToHex,
   DAY,
@@ -28,6 +20,7 @@ import {
   Nanos,
   ZERO_DIGEST,
 } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import {
   advances,
   agreementSchema,

@@ -3,8 +3,9 @@
 import { setTimeout } from "node:timers/promises";
 import { listBlocks } from "@touchmark/api";
 import type { Actors } from "@touchmark/cli";
-import { balances, type Id, orders } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { Height } from "@touchmark/core";
+import { balances, orders } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 
 const POLL_MS = 300;

@@ -1,7 +1,7 @@
 /** Runs the parts of the NFC tag guide and its verifiers in this process, and taps its software tags. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fromJson, isRejection, toJson } from "@touchmark/client";
+import { fromJson, isRejection, toJson } from "@touchmark/core";
 import { softwareTagSchema, tapSoftwareTag } from "@touchmark/standards";
 import { scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";
 import { readGuide, runMarkdown } from "../../../support/guides/run-page.ts";

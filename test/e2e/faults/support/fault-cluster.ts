@@ -1,7 +1,8 @@
 import { existsSync, mkdtempSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { Api, type Op, op } from "@touchmark/client";
+import { Api, op } from "@touchmark/client";
 import { bytesToHex, HOUR, must, Nanos, toId } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { expect, inject } from "vitest";
 import { bundle } from "../../../../scripts/bundle.ts";
 import { Cluster, PARTIES } from "../../../support/cluster.ts";

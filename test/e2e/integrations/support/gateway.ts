@@ -2,8 +2,11 @@
 
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { Api, readEvents, registry, signerOf, toJson } from "@touchmark/client";
+import { Api, readEvents } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
+import { toJson } from "@touchmark/core";
+import { registry } from "@touchmark/state";
 import { expect } from "vitest";
 import { EXIT } from "../../../../packages/cli/test/support/test-io.ts";
 import { privateDevnet, scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";

@@ -2,9 +2,12 @@
 
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bytesSource, equalBytes, idFromText, isRejection, signerOf, trustGenesis } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import { signerOf } from "@touchmark/client/keys";
+import { trustGenesis } from "@touchmark/client/light";
 import { NATIVE_CRYPTO, readKeyFile } from "@touchmark/client/native";
 import type { StreamHasher } from "@touchmark/core";
+import { equalBytes, idFromText, isRejection } from "@touchmark/core";
 import { WorkflowClient } from "@touchmark/tasks";
 import { addDesignFile } from "@touchmark/tasks/designs";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";

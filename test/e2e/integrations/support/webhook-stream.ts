@@ -2,7 +2,8 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
-import { Amount, op } from "@touchmark/client";
+import { op } from "@touchmark/client";
+import { Amount } from "@touchmark/core";
 import { Webhook } from "standardwebhooks";
 import { expect, onTestFinished } from "vitest";
 import type { TestDevnet } from "../../../support/devnet.ts";

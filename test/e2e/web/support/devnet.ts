@@ -1,18 +1,9 @@
 /** The devnet that the browser tests of one worker share, and the records that they prepare on it. */
 import { randomUUID } from "node:crypto";
-import {
-  Amount,
-  balances,
-  bytesSource,
-  type ChipRecord,
-  DEFAULT_CHIP_TYPE,
-  type Id,
-  idToText,
-  machines,
-  newChipRecord,
-  SoftwareChip,
-} from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { type ChipRecord, DEFAULT_CHIP_TYPE, newChipRecord, SoftwareChip } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import { Amount, type Id, idToText, must } from "@touchmark/core";
+import { balances, machines } from "@touchmark/state";
 import { resolve, type WorkflowClient } from "@touchmark/tasks";
 import { type DesignOptions, publishDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob } from "@touchmark/tasks/production";

@@ -3,19 +3,10 @@
 import { randomUUID } from "node:crypto";
 import { listBlocks } from "@touchmark/api";
 import type { Actors } from "@touchmark/cli";
-import {
-  Amount,
-  advances,
-  bytesSource,
-  bytesToHex,
-  DAY,
-  idToText,
-  type Order,
-  orders,
-  parseMeasurement,
-  rfqs,
-} from "@touchmark/client";
-import { equalBytes, type Id, must } from "@touchmark/core";
+import { bytesSource } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { advances, type Order, orders, rfqs } from "@touchmark/state";
 import {
   type Found,
   resolveVersion,

@@ -1,6 +1,7 @@
 /** The second part of the rewards demo: an RFQ with a bonus for early bids. */
-import { Amount, bids, DAY, Duration, type Id, MILLISECOND, rfqs } from "@touchmark/client";
-import { type PublishedDesign } from "@touchmark/tasks/designs";
+import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
+import { bids, rfqs } from "@touchmark/state";
+import type { PublishedDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
 import { awardedOrder, placeBid, publishRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";

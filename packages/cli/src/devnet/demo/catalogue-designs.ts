@@ -1,6 +1,6 @@
 /** The designs in the demo's catalogue. No title is one that the guides publish. */
 
-import type { ThumbnailOptions } from "@touchmark/client";
+import type { ThumbnailOptions } from "@touchmark/client/files";
 import type { DesignOptions } from "@touchmark/tasks/designs";
 import {
   controlKnob,

@@ -1,7 +1,8 @@
 /** Fills a devnet's catalogue with designs and makers' offers, once in its life. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, DAY, Duration, type Id, parseMaterial, parseTolerances } from "@touchmark/client";
+import { parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { publishOffer } from "@touchmark/tasks/trade";
 import { writeDurably } from "../../terminal/files.ts";

@@ -1,19 +1,8 @@
 /** FI-4, FI-5, FI-14: the supply-chain finance demo. Alice buys from Otto, whose suppliers are Bob, Carol and Dave. */
 
-import {
-  Amount,
-  balances,
-  DAY,
-  Duration,
-  type Id,
-  invoices,
-  type Op,
-  op,
-  orderOutcomes,
-  receivables,
-  SECOND,
-  TransactionError,
-} from "@touchmark/client";
+import { op, TransactionError } from "@touchmark/client";
+import { Amount, DAY, Duration, type Id, SECOND } from "@touchmark/core";
+import { balances, invoices, type Op, orderOutcomes, receivables } from "@touchmark/state";
 import {
   acceptAdvance,
   acceptReceivable,
@@ -116,7 +105,12 @@ async function pass(
   actors: Actors,
   from: Person,
   to: Person,
-  offer: { readonly receivable: Id<"rcv">; readonly amount?: Amount; readonly price?: Amount; readonly recourse?: boolean },
+  offer: {
+    readonly receivable: Id<"rcv">;
+    readonly amount?: Amount;
+    readonly price?: Amount;
+    readonly recourse?: boolean;
+  },
 ): Promise<Id<"rcv">> {
   const [seller, { price }, input] = [await actors.as(from), offer, { ...offer, to: actors.account(to) }];
   const offered = await (price === undefined

@@ -1,17 +1,9 @@
 /** A manufacturer and two suppliers trade in a private channel, and disclose one finished unit. */
 import { randomBytes } from "node:crypto";
-import {
-  Amount,
-  balances,
-  channelPools,
-  DAY,
-  Duration,
-  type Id,
-  NodePassportSource,
-  parseMeasurement,
-  readDisclosure,
-  reportOf,
-} from "@touchmark/client";
+import { NodePassportSource, readDisclosure, reportOf } from "@touchmark/client/light";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { balances, channelPools } from "@touchmark/state";
 import { issueCertificate } from "@touchmark/tasks/certification";
 import {
   type ChannelClients,

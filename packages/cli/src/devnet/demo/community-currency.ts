@@ -1,5 +1,7 @@
 /** A second currency, which the validators' operators license by vote. */
-import { Amount, balances, currencies, formatMoney, proposals } from "@touchmark/client";
+import { formatMoney } from "@touchmark/client/text";
+import { Amount } from "@touchmark/core";
+import { balances, currencies, proposals } from "@touchmark/state";
 import { hashFile } from "@touchmark/tasks/files";
 import { openProposal, voteOnProposal, waitForProposal } from "@touchmark/tasks/governance";
 import { attestReserves, mintMoney } from "@touchmark/tasks/payments";

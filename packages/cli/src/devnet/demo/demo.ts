@@ -1,4 +1,5 @@
-import { type Api, formatMoney, TransactionError } from "@touchmark/client";
+import { type Api, TransactionError } from "@touchmark/client";
+import { formatMoney } from "@touchmark/client/text";
 import { CliError, EXIT } from "../../terminal/errors.ts";
 import type { Output } from "../../terminal/output.ts";
 import type { Actors } from "../actors.ts";

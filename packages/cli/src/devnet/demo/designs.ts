@@ -1,15 +1,8 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
 import { searchDesigns } from "@touchmark/api";
-import {
-  Amount,
-  DAY,
-  Duration,
-  digestOfSource,
-  type Id,
-  parseMaterial,
-  parseMeasurement,
-  parseTolerances,
-} from "@touchmark/client";
+import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { issueCertificate } from "@touchmark/tasks/certification";
 import {

@@ -1,19 +1,9 @@
 /** Three unattended makers compete for an assembly. The winner buys its parts from the other two. */
 
-import {
-  Amount,
-  balances,
-  DAY,
-  Duration,
-  type Id,
-  idToText,
-  MILLISECOND,
-  orders,
-  parseMaterial,
-  parseMeasurement,
-  parseTolerances,
-  rfqs,
-} from "@touchmark/client";
+import { parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, DAY, Duration, type Id, idToText, MILLISECOND } from "@touchmark/core";
+import { balances, orders, rfqs } from "@touchmark/state";
 import { memoryStore, type WorkflowClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";

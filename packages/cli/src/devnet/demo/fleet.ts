@@ -1,18 +1,10 @@
 /** The fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
 
 import { getUnitMaintenance } from "@touchmark/api";
-import {
-  DAY,
-  Duration,
-  type Id,
-  MINUTE,
-  newKey,
-  op,
-  type PlannedMeter,
-  SECOND,
-  type Signer,
-  signerOf,
-} from "@touchmark/client";
+import { op } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
+import type { PlannedMeter } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import {

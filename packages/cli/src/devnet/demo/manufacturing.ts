@@ -1,4 +1,4 @@
-import { Amount, type Id } from "@touchmark/client";
+import { Amount, type Id } from "@touchmark/core";
 import { ThreadFormatter } from "../../units/thread-formatter.ts";
 import { giveMoney } from "../faucet.ts";
 import { assignDemoGtins } from "../gtins.ts";

@@ -5,7 +5,7 @@ import {
   type Point,
   renderThumbnail,
   type ThumbnailOptions,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
 import {
   drilledSquare,
   FULL_TURN,

@@ -1,5 +1,7 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
-import { Amount, DAY, Duration, type Id, MILLISECOND, readAllBytes, type SealChip } from "@touchmark/client";
+import type { SealChip } from "@touchmark/client";
+import { readAllBytes } from "@touchmark/client/files";
+import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
 import { issueCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
 import { finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";

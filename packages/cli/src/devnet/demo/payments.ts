@@ -4,16 +4,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { balancesResponse } from "@touchmark/api";
-import {
-  Amount,
-  type Api,
-  ApiError,
-  bytesToHex,
-  ClientError,
-  Height,
-  type Txid,
-  toJson,
-} from "@touchmark/client";
+import { type Api, ApiError, ClientError } from "@touchmark/client";
+import { Amount, bytesToHex, Height, type Txid, toJson } from "@touchmark/core";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { CliError, EXIT } from "../../terminal/errors.ts";
 import type { Row } from "../../terminal/output.ts";

@@ -1,24 +1,10 @@
 /** The power-by-the-hour demo. A customer pays for the hours that a generator runs, and tries to pay for fewer. */
-import {
-  Amount,
-  balances,
-  contracts,
-  DAY,
-  Duration,
-  equalBytes,
-  type Id,
-  InputError,
-  Nanos,
-  newKey,
-  type Op,
-  op,
-  SECOND,
-  type Signer,
-  signerOf,
-  units,
-  verifyRightOfUse,
-} from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { InputError, op } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { verifyRightOfUse } from "@touchmark/client/light";
+import { Amount, DAY, Duration, equalBytes, type Id, Nanos, SECOND, type Signer } from "@touchmark/core";
+import { balances, contracts, type Op, units } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import {
   acceptContract,
   acceptContractReturn,

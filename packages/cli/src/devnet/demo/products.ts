@@ -1,13 +1,8 @@
 /** Small designs and inspected stock units, for demos that begin where manufacturing ends. */
 import { randomBytes } from "node:crypto";
-import {
-  Amount,
-  digestOfSource,
-  type Id,
-  parseMaterial,
-  parseMeasurement,
-  parseTolerances,
-} from "@touchmark/client";
+import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, type Id } from "@touchmark/core";
 import { type DesignOptions, type PublishedDesign, publishDesign } from "@touchmark/tasks/designs";
 import { finishJob, inspectUnits, openAndStartJob, serialPrefixOf } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";

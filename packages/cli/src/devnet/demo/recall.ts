@@ -1,16 +1,10 @@
 /** The recall demo. A supplier recalls one lot after splits and merges, and remedies the units. */
 import { completionOf, getRecallProgress, listDiversions } from "@touchmark/api";
-import {
-  Amount,
-  DAY,
-  equalBytes,
-  holds,
-  type Id,
-  InputError,
-  parseMeasurement,
-  recallFunds,
-  verifyAuthenticity,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { verifyAuthenticity } from "@touchmark/client/light";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, DAY, equalBytes, type Id } from "@touchmark/core";
+import { holds, recallFunds } from "@touchmark/state";
 import { hashFile } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot, splitLot } from "@touchmark/tasks/production";

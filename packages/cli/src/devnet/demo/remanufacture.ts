@@ -1,22 +1,11 @@
 /** The remanufacture demo follows one pump impeller from its first sale into the material of a new one. */
-import {
-  Amount,
-  type CoreCharge,
-  DAY,
-  Duration,
-  formatMeasurement,
-  type Id,
-  idToText,
-  lots,
-  op,
-  parseMeasurement,
-  Quantity,
-  readAllBytes,
-  recycledShareText,
-  TransactionError,
-  unhonouredWarranties,
-} from "@touchmark/client";
-import { type PublishedDesign } from "@touchmark/tasks/designs";
+import { op, TransactionError } from "@touchmark/client";
+import { readAllBytes } from "@touchmark/client/files";
+import { recycledShareText } from "@touchmark/client/light";
+import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
+import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
+import { type CoreCharge, lots, unhonouredWarranties } from "@touchmark/state";
+import type { PublishedDesign } from "@touchmark/tasks/designs";
 import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";

@@ -1,5 +1,7 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
-import { Amount, DAY, Duration, digestOfSource, type Id, type RewardWork, rewards } from "@touchmark/client";
+import { digestOfSource } from "@touchmark/client/files";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { type RewardWork, rewards } from "@touchmark/state";
 import { type PublishedDesign, publishKit } from "@touchmark/tasks/designs";
 import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";

@@ -1,5 +1,5 @@
 /** Builds closed triangle meshes for the demo's models, and writes them as STL. Lengths are in millimetres. */
-import type { Mesh, Point } from "@touchmark/client";
+import type { Mesh, Point } from "@touchmark/client/files";
 
 type Triangle = readonly [Point, Point, Point];
 export type Solid = readonly Triangle[];

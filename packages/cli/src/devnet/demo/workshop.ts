@@ -1,4 +1,4 @@
-import type { Id } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import type { Actors } from "../actors.ts";
 import { addGauge, addPrinter, setUpProgramme, setUpStandard, supplyMaterial } from "../equipment.ts";
 

@@ -1,5 +1,6 @@
 /** One connection to a broker. A message is acknowledged only after it is on disk. */
-import { InputError, Nanos } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { Nanos } from "@touchmark/core";
 import { connect, type IConnackPacket, type IPublishPacket, type MqttClient } from "mqtt";
 import { errorText } from "../../common/error-text.ts";
 import type { InputContext, Item } from "../../common/input.ts";

@@ -1,5 +1,5 @@
 /** Turns the payload of a message into observations. */
-import type { Nanos } from "@touchmark/client";
+import type { Nanos } from "@touchmark/core";
 import type { Item, Observation } from "../../common/input.ts";
 import { parseTimestamp, timeFromMs } from "../../common/time.ts";
 import type { Subscription } from "./settings.ts";

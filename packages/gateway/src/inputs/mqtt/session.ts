@@ -1,6 +1,6 @@
 /** What the gateway knows about its session on the broker. It is the input's position. */
 import { createHash } from "node:crypto";
-import { integer, list, text, tuple, type ValueOf } from "@touchmark/client";
+import { integer, list, text, tuple, type ValueOf } from "@touchmark/core";
 import { fromStored, toStored } from "../../buffer/stored-json.ts";
 import { FILTER_BYTES_MAX, FILTERS_MAX } from "./settings.ts";
 

@@ -1,6 +1,7 @@
 /** The `mtconnect` input: an agent, an adapter log or a saved stream. */
 import { statSync } from "node:fs";
-import { type ConfigSection, Duration, HOUR, MILLISECOND } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { Duration, HOUR, MILLISECOND } from "@touchmark/core";
 import { parseXml } from "@touchmark/standards";
 import type { Input } from "../../common/input.ts";
 import { readAgent } from "./agent-input.ts";

@@ -1,5 +1,5 @@
 /** What adapter logs and agent streams have in common. */
-import type { Nanos } from "@touchmark/client";
+import type { Nanos } from "@touchmark/core";
 import type { Malformed } from "../../common/input.ts";
 
 const CONDITION_STATES = ["NORMAL", "WARNING", "FAULT", "UNAVAILABLE"] as const;

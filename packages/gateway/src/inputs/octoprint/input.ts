@@ -1,7 +1,9 @@
 /** The `octoprint` input: prints the machine's jobs on a 3D printer that OctoPrint controls. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ConfigSection, Duration, JOB_UNITS_MAX, MILLISECOND, MINUTE, SECOND } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
 import { readEncryptionKeys } from "@touchmark/client/native";
+import { Duration, MILLISECOND, MINUTE, SECOND } from "@touchmark/core";
+import { JOB_UNITS_MAX } from "@touchmark/state";
 import type { ConfigureInput } from "../../common/input.ts";
 import { readSecret } from "../../common/setting-files.ts";
 import { OctoPrintApi } from "./api.ts";

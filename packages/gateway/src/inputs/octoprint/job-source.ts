@@ -1,15 +1,9 @@
 /** The machine's jobs and their G-code, from the ledger. */
-import {
-  attachments,
-  bytesToHex,
-  type Digest,
-  type EncryptionKeyPair,
-  equalBytes,
-  files,
-  type Id,
-  InputError,
-  shortId,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
+import { bytesToHex, type Digest, equalBytes, type Id } from "@touchmark/core";
+import { attachments, files } from "@touchmark/state";
 import { memoryStore, WorkflowClient } from "@touchmark/tasks";
 import { fetchFile } from "@touchmark/tasks/files";
 import { startJob } from "@touchmark/tasks/production";

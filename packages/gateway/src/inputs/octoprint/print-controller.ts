@@ -1,5 +1,7 @@
 /** Prints the machine's jobs one piece at a time, and records each print. */
-import { equalBytes, type Id, InputError, idToText, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { errorText } from "../../common/error-text.ts";
 import type { InputContext, Item, MachineJob } from "../../common/input.ts";
 import { now } from "../../common/time.ts";

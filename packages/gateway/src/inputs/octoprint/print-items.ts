@@ -1,5 +1,5 @@
 /** The steps, telemetry and conditions that record a print. */
-import { bytesToHex, Nanos } from "@touchmark/client";
+import { bytesToHex, Nanos } from "@touchmark/core";
 import type { Condition, Item } from "../../common/input.ts";
 import { now, timeFromMs } from "../../common/time.ts";
 import type { Printer } from "./api.ts";

@@ -10,7 +10,7 @@ import {
   text,
   tuple,
   type ValueOf,
-} from "@touchmark/client";
+} from "@touchmark/core";
 import { fromStored, toStored } from "../../buffer/stored-json.ts";
 
 export const REJECTED_FILES_MAX = 100;

@@ -1,5 +1,5 @@
 /** Fills the time between a variable's last stored value and a live value from the server's history. */
-import type { Nanos } from "@touchmark/client";
+import type { Nanos } from "@touchmark/core";
 import { isAt, type Mark, markOf } from "./position.ts";
 import type { Sample } from "./sample.ts";
 

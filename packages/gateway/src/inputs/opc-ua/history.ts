@@ -1,5 +1,5 @@
 /** Reads raw values with the HistoryRead service (OPC 10000-11). */
-import { MILLISECOND, type Nanos } from "@touchmark/client";
+import { MILLISECOND, type Nanos } from "@touchmark/core";
 import {
   type ClientSession,
   HistoryData,

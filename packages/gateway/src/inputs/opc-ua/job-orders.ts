@@ -1,5 +1,5 @@
 /** Finds steps in the `JobOrderList` of ISA-95 Job Control (OPC 10031-4) and Machinery Jobs (OPC 40001-3). */
-import { idFromText, isRejection, type Nanos } from "@touchmark/client";
+import { idFromText, isRejection, type Nanos } from "@touchmark/core";
 import type { Item } from "../../common/input.ts";
 import { numberField, textField } from "../../common/json-field.ts";
 

@@ -1,4 +1,4 @@
-import type { Nanos } from "@touchmark/client";
+import type { Nanos } from "@touchmark/core";
 
 /** Merges streams that are each in time order. Each stream keeps its order, and an earlier stream wins a tie. */
 export async function* mergeByTime<T extends { readonly time: Nanos }>(

@@ -1,5 +1,5 @@
 /** The last stored value of each variable, from which the input resumes. */
-import { Nanos } from "@touchmark/client";
+import { Nanos } from "@touchmark/core";
 import { storageName } from "@touchmark/tasks";
 import { listField, textField } from "../../common/json-field.ts";
 import type { Sample } from "./sample.ts";

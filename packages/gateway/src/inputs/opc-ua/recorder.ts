@@ -1,5 +1,6 @@
 /** Turns the values of a subscription into the gateway's items, and commits them with their position. */
-import { type Nanos, timeToText } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import type { Nanos } from "@touchmark/core";
 import type { ClientSession, DataValue } from "node-opcua-client";
 import type { InputContext, Item } from "../../common/input.ts";
 import { catchUp, type PossibleGap, withShortChanges } from "./catch-up.ts";

@@ -1,5 +1,5 @@
 /** Converts OPC UA data values to the gateway's values. */
-import { Nanos } from "@touchmark/client";
+import { Nanos } from "@touchmark/core";
 import { DataType, type DataValue, LocalizedText, type Variant, VariantArrayType } from "node-opcua-client";
 import type { Value } from "../../common/input.ts";
 import { now, timeFromMs } from "../../common/time.ts";

@@ -1,6 +1,7 @@
 /** The keys of an `opc-ua` input in the configuration file. */
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { type ConfigSection, Duration, HOUR, MILLISECOND } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { Duration, HOUR, MILLISECOND } from "@touchmark/core";
 import { readSecret, readSettingFile } from "../../common/setting-files.ts";
 import type { Identity } from "./identity.ts";
 import { parseNodeAddress, type Variable } from "./variables.ts";

@@ -1,5 +1,5 @@
 /** Inbox rules for service contracts. */
-import { nextContractStep } from "@touchmark/client";
+import { nextContractStep } from "@touchmark/api";
 import { type Contract, contractReadingOf, periodEnd, rightsOfUse } from "@touchmark/state";
 import { type InboxContext, isMe, type Task, task } from "./rule.ts";
 

@@ -13,7 +13,7 @@ import {
   uploadChunk,
   uploadChunkDigest,
 } from "@touchmark/api";
-import type { StoredFile } from "@touchmark/client";
+import type { StoredFile } from "@touchmark/client/files";
 import { bytesToHex, equalBytes, type Id, idToText, isRejection, Nanos } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import {

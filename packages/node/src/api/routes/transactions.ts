@@ -10,7 +10,7 @@ import {
   TRANSACTION_EVENTS_MAX,
   type TransactionResponse,
 } from "@touchmark/api";
-import { statusOfCode } from "@touchmark/client";
+import { statusOfCode } from "@touchmark/client/light";
 import { bytesToHex, type IdKind, idToText, type Txid, toId } from "@touchmark/core";
 import type { RefusalRecord, Transaction } from "@touchmark/state";
 import type { FoundTransaction } from "../../execution/chain-reader.ts";

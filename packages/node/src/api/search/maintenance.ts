@@ -1,6 +1,6 @@
 /** Which units need service, and when the others will. */
 import { MAINTENANCE_ITEMS_MAX, type Maintenance, type MaintenanceItem } from "@touchmark/api";
-import { meterStatuses } from "@touchmark/client";
+import { meterStatuses } from "@touchmark/client/light";
 import { DAY, equalBytes, type Id, idToText, MILLISECOND, must, Nanos, SECOND } from "@touchmark/core";
 import {
   hasOwnMeter,

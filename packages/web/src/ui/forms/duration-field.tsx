@@ -1,4 +1,5 @@
-import { DAY, Duration, HOUR, InputError, MINUTE } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
 import type { ComponentChildren } from "preact";
 import { Field } from "./fields.tsx";
 

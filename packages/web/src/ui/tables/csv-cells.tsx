@@ -2,7 +2,7 @@
  * Turns table cells into CSV values. A cell may read names and currencies from the node, so it is rendered
  * outside the page and read when its loads have ended. An element can replace its text with `data-csv`.
  */
-import { shortIdText } from "@touchmark/client";
+import { shortIdText } from "@touchmark/client/text";
 import { render } from "preact";
 import { LoadTracker, type TrackedLoad } from "../../network/use-load.ts";
 import { shortHex } from "../hex.tsx";

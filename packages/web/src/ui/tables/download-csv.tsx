@@ -1,5 +1,6 @@
 /** The "Download CSV" action of every table and list. */
-import { csvLines, eachPage, type PageReader } from "@touchmark/client";
+import { eachPage, type PageReader } from "@touchmark/client";
+import { csvLines } from "@touchmark/client/text";
 import { Download } from "lucide-preact";
 import { Button } from "../button.tsx";
 import { download } from "../download.ts";

@@ -1,0 +1,156 @@
+/** Reads a 3MF file, and measures the objects that its build places. */
+
+import type { FileSource } from "../file-source.ts";
+import { BoundingBox, geometryOf, type Point } from "./geometry.ts";
+import { checkMeshSize, type MeshBuilder } from "./mesh.ts";
+import type { Geometry } from "./metadata.ts";
+import { ModelDefect, quote } from "./model-defect.ts";
+import { IDENTITY, type ModelObject, ModelPart, type Placement, type Transform } from "./three-mf-model.ts";
+import { attributeOf, parseXmlPart, requireAttribute } from "./xml-part.ts";
+import { partKey, ZipArchive } from "./zip-archive.ts";
+
+const MODEL_RELATIONSHIP = "http://schemas.microsoft.com/3dmanufacturing/2013/01/3dmodel";
+const PRINT_TICKET_RELATIONSHIP = "http://schemas.microsoft.com/3dmanufacturing/2013/01/printticket";
+const CONTENT_TYPES = "/[content_types].xml";
+
+const NESTING_MAX = 32;
+/** A few nested components can multiply into billions of copies. These two limits bound the work. */
+const COPIES_MAX = 200_000;
+const PLACED_VERTICES_MAX = 100_000_000;
+
+/** Returns undefined for a well-formed file that requires an extension that this reader cannot measure. */
+export async function readThreeMf(source: FileSource, preview?: MeshBuilder): Promise<Geometry | undefined> {
+  const archive = await ZipArchive.open(source);
+  await parseXmlPart(archive, CONTENT_TYPES, { open: () => undefined });
+  const rootKey = await readRelationships(archive, "/", MODEL_RELATIONSHIP);
+  if (rootKey === undefined) throw new ModelDefect("the archive names no 3D model");
+  if (archive.has(relationshipsKeyOf(rootKey)))
+    await readRelationships(archive, rootKey, PRINT_TICKET_RELATIONSHIP);
+  const usage = { vertices: 0, records: 0, triangles: preview && 0 };
+  const root = new ModelPart(rootKey, usage);
+  await parseXmlPart(archive, rootKey, root);
+  const parts = new Map([[rootKey, root]]);
+  // The production extension lets the root part, and no other, place objects from other parts.
+  const placements = [...root.items, ...[...root.objects.values()].flatMap((it) => it.components)];
+  for (const { part: key } of root.isMeasurable ? placements : []) {
+    if (parts.has(key)) continue;
+    const part = new ModelPart(key, usage);
+    parts.set(key, part);
+    await parseXmlPart(archive, key, part);
+  }
+  await archive.checkUnread();
+  if (![...parts.values()].every((it) => it.isMeasurable)) return undefined;
+  const geometry = measureBuild(parts, root.items);
+  if (preview === undefined) return geometry;
+  checkMeshSize(geometry.triangles);
+  collectTriangles(parts, root.items, preview);
+  return geometry;
+}
+
+function relationshipsKeyOf(key: string): string {
+  const name = key.lastIndexOf("/") + 1;
+  return `${key.slice(0, name)}_rels/${key.slice(name)}.rels`;
+}
+
+/** Checks that a part's relationships stay inside the archive. Returns the only target of the given type. */
+async function readRelationships(
+  archive: ZipArchive,
+  key: string,
+  type: string,
+): Promise<string | undefined> {
+  const root = "https://archive.invalid";
+  let found: string | undefined;
+  await parseXmlPart(archive, relationshipsKeyOf(key), {
+    open(element) {
+      if (element.local !== "Relationship") return;
+      const target = requireAttribute(element, "Target");
+      const url = URL.parse(target, root + key);
+      if (url?.origin !== root || attributeOf(element, "TargetMode") === "External")
+        throw new ModelDefect(`${quote(target)} is outside the archive`);
+      const targetKey = partKey(url.pathname);
+      if (!archive.has(targetKey)) throw new ModelDefect(`the archive has no part ${quote(target)}`);
+      if (attributeOf(element, "Type") !== type) return;
+      if (found !== undefined) throw new ModelDefect(`only one relationship may have the type ${type}`);
+      found = targetKey;
+    },
+  });
+  return found;
+}
+
+type Parts = ReadonlyMap<string, ModelPart>;
+
+/** Visits every copy of an object that the placements produce. */
+function visitCopies(
+  parts: Parts,
+  items: readonly Placement[],
+  visit: (object: ModelObject, transform: Transform) => void,
+): void {
+  let copies = 0;
+  const place = ({ part, objectId, transform: local }: Placement, outer: Transform, depth: number) => {
+    if (depth > NESTING_MAX)
+      throw new ModelDefect(`components contain themselves or are nested more than ${NESTING_MAX} deep`);
+    if (++copies > COPIES_MAX) throw new ModelDefect(`components expand to more than ${COPIES_MAX} copies`);
+    const object = parts.get(part)?.objects.get(objectId);
+    if (object === undefined)
+      throw new ModelDefect(`the build uses object ${objectId}, which is not defined`);
+    if (object.type === "other")
+      throw new ModelDefect(`the build uses object ${objectId}, whose type is "other"`);
+    // Supports are removed after printing, so they are not part of the product.
+    if (object.type === "support" || object.type === "solidsupport") return;
+    const transform = compose(local, outer);
+    if (object.surface.triangles > 0 || object.hasBeams) visit(object, transform);
+    for (const component of object.components) place(component, transform, depth + 1);
+  };
+  for (const item of items) place(item, IDENTITY, 0);
+}
+
+function measureBuild(parts: Parts, items: readonly Placement[]): Geometry {
+  // Count first, so that an oversized build is rejected before any vertex is transformed.
+  let vertices = 0;
+  visitCopies(parts, items, (object) => {
+    vertices += object.vertexCount;
+    if (vertices > PLACED_VERTICES_MAX)
+      throw new ModelDefect(`components expand to more than ${PLACED_VERTICES_MAX} vertices`);
+  });
+  if (vertices === 0) throw new ModelDefect("the build has no triangles");
+  const box = new BoundingBox();
+  let triangles = 0;
+  let volume: number | undefined = 0;
+  visitCopies(parts, items, (object, transform) => {
+    for (let i = 0; i < object.vertexCount; i++) box.add(...apply(transform, object.vertex(i), 1));
+    triangles += object.surface.triangles;
+    const own = object.hasBeams ? undefined : object.surface.volume;
+    volume =
+      volume === undefined || own === undefined ? undefined : volume + own * Math.abs(determinant(transform));
+  });
+  return geometryOf(box, triangles, volume);
+}
+
+function collectTriangles(parts: Parts, items: readonly Placement[], preview: MeshBuilder): void {
+  visitCopies(parts, items, (object, transform) => {
+    const corner = (at: number) => apply(transform, object.vertex(object.corners[at] ?? 0), 1);
+    for (let at = 0; at < object.corners.length; at += 3)
+      preview.add(corner(at), corner(at + 1), corner(at + 2));
+  });
+}
+
+/** `weight` is 1 for a position, and 0 for a direction, which is not translated. */
+function apply([i, j, k, origin]: Transform, [x, y, z]: Point, weight: 0 | 1): Point {
+  return [
+    x * i[0] + y * j[0] + z * k[0] + weight * origin[0],
+    x * i[1] + y * j[1] + z * k[1] + weight * origin[1],
+    x * i[2] + y * j[2] + z * k[2] + weight * origin[2],
+  ];
+}
+
+function compose([i, j, k, origin]: Transform, outer: Transform): Transform {
+  return [apply(outer, i, 0), apply(outer, j, 0), apply(outer, k, 0), apply(outer, origin, 1)];
+}
+
+function determinant([i, j, k]: Transform): number {
+  return (
+    i[0] * (j[1] * k[2] - j[2] * k[1]) +
+    i[1] * (j[2] * k[0] - j[0] * k[2]) +
+    i[2] * (j[0] * k[1] - j[1] * k[0])
+  );
+}

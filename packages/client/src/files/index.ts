@@ -1,0 +1,68 @@
+/** Transfers, encrypts and decrypts files, and reads design models and their metadata. */
+
+export type { Point } from "./catalogue/geometry.ts";
+export { IMAGE_BYTES_MAX, imageBlob, imageMediaType } from "./catalogue/image.ts";
+export type { Mesh } from "./catalogue/mesh.ts";
+export {
+  type DesignImage,
+  type DesignMetadata,
+  type Dimensions,
+  encodeMetadata,
+  type Geometry,
+  METADATA_BYTES_MAX,
+  METADATA_IMAGES_MAX,
+  METADATA_MEDIA_TYPE,
+  parseMetadata,
+} from "./catalogue/metadata.ts";
+export { type Model, readMesh, readModel } from "./catalogue/read-model.ts";
+export {
+  characteristicOf,
+  dimensionOutside,
+  formatRange,
+  formatShare,
+  type Material,
+  PIECES,
+  parseMaterial,
+  parseShare,
+  parseTolerances,
+  type Tolerance,
+} from "./catalogue/specification.ts";
+export { type Colour, renderThumbnail, type ThumbnailOptions } from "./catalogue/thumbnail.ts";
+export { type WaitForCopiesOptions, waitForCopies } from "./copies.ts";
+export { decryptBytes, decryptStream, encryptBytes, encryptStream } from "./custody/age.ts";
+export { type CustodianOutcome, collectShares } from "./custody/collect-shares.ts";
+export {
+  type EncryptionKeyPair,
+  encryptionKeyPairOf,
+  identityFromText,
+  identityToText,
+  newEncryptionKeyPair,
+  recipientFromText,
+  recipientToText,
+} from "./custody/encryption-keys.ts";
+export {
+  combineShares,
+  decryptOwnerCopy,
+  decryptShare,
+  defaultThreshold,
+  type EncryptedShare,
+  encryptOwnerCopy,
+  type Release,
+  receiveShare,
+  respondWith,
+  type ShareBinding,
+  type ShareOutcome,
+  splitKey,
+} from "./custody/shares.ts";
+export { type DownloadOptions, downloadFile } from "./download.ts";
+export {
+  blobSource,
+  bytesSource,
+  digestOfSource,
+  type FileInput,
+  type FileSource,
+  readAllBytes,
+} from "./file-source.ts";
+export { memorySpool, type Spool } from "./spool.ts";
+export type { StoredFile, TransferOptions } from "./transfer.ts";
+export { type UploadOptions, uploadFile } from "./upload.ts";

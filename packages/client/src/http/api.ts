@@ -1,0 +1,289 @@
+/**
+ * N-81: an HTTP client for one node, built on `fetch`. Every response is validated before use, because the
+ * server may be faulty, malicious or not a Touchmark node at all.
+ */
+
+import {
+  type BalancesResponse,
+  type BatchResponse,
+  type BlockResponse,
+  type CopiesResponse,
+  createToken,
+  type EventsProofResponse,
+  getBlock,
+  getChallenge,
+  getEntryProofs,
+  getEventsProof,
+  getFileCopies,
+  getParticipant,
+  getReceiptProof,
+  getReputation,
+  getStatus,
+  getTransaction,
+  getTxidsProof,
+  listBalances,
+  listRecords,
+  listShares,
+  type Page,
+  type ParticipantResponse,
+  type ProofResponse,
+  type ReceiptProofResponse,
+  type ReputationResponse,
+  type SharesResponse,
+  STREAM_TYPE,
+  type StatusResponse,
+  type SubmitResponse,
+  signInDigest,
+  streamEvents,
+  submitBatch,
+  submitTransaction,
+  type TokenResponse,
+  type TransactionResponse,
+  type TxidsProofResponse,
+  transactionResponse,
+  type UploadChunk,
+  type UploadResponse,
+  uploadChunk,
+} from "@touchmark/api";
+import {
+  bytesToHex,
+  equalBytes,
+  type Height,
+  ID_BYTES,
+  type Id,
+  idToText,
+  type Nanos,
+  portableHasher,
+  type Txid,
+  toId,
+} from "@touchmark/core";
+import type { ListedEntity } from "@touchmark/state";
+import type { AsyncSigner } from "../keys/keys.ts";
+import { Authorizer, discard, type TokenSource, UNAUTHORIZED } from "./authorizer.ts";
+import { withoutUnknownKinds } from "./custom-kinds.ts";
+import {
+  type CallOptions,
+  LightApi,
+  type LightApiOptions,
+  type OpenResponse,
+  type PageOptions,
+  type Request,
+  requestOf,
+} from "./light-api.ts";
+
+export interface ApiOptions extends LightApiOptions {
+  /** The timeout for requests that wait for finality. */
+  readonly waitTimeoutMs?: number;
+  /** Needed to read private records from a node in members mode, and for every request to a channel's node. */
+  readonly credentials?: Credentials | undefined;
+}
+
+export type Credentials =
+  /** A participant's key, or a session key with the `read` scope. The client signs in when necessary. */
+  | { readonly signer: AsyncSigner }
+  /** An API key from this node's operator. */
+  | { readonly apiKey: string }
+  /** For callers that cache tokens or unlock their key on demand. See `Api.signIn`. */
+  | { readonly tokens: TokenSource };
+
+export type Wait = "received" | "final";
+
+/** N-115: reads records as of a past height. The default is the current state. */
+export interface AsOfOptions {
+  readonly height?: Height | undefined;
+}
+
+/** N-181: a chunk of a file, with the signature of a key that acts for the file's owner. */
+export interface SignedChunk extends UploadChunk {
+  readonly key: Uint8Array;
+  readonly signature: Uint8Array;
+}
+
+/** Longer than the 30 seconds that a node waits for finality before it reports the current status. */
+const WAIT_TIMEOUT_MS = 40_000;
+
+export interface ListingOptions {
+  /** Only entities related to this id. Not supported for participants, currencies and proposals. */
+  readonly of?: string;
+  /** Only entities with this status. Not supported for participants, currencies and proposals. */
+  readonly status?: string;
+  /** The `next` value of the previous page. */
+  readonly after?: string;
+  readonly limit?: number;
+}
+
+/** `call` reaches every endpoint. A method exists where a call needs further checks or options, or is common. */
+export class Api extends LightApi {
+  private readonly waitTimeoutMs: number;
+  readonly #apiKey: string | undefined;
+  readonly #authorizer: Authorizer | undefined;
+  /** N-492: set once the node has demanded credentials for a request that needs none on a main chain. */
+  #isChannelNode = false;
+
+  constructor(options: ApiOptions) {
+    super(options);
+    this.waitTimeoutMs = options.waitTimeoutMs ?? WAIT_TIMEOUT_MS;
+    const { credentials } = options;
+    if (credentials === undefined) return;
+    if ("apiKey" in credentials) this.#apiKey = credentials.apiKey;
+    else if ("tokens" in credentials) this.#authorizer = new Authorizer(credentials.tokens);
+    else
+      this.#authorizer = new Authorizer(async () =>
+        bytesToHex((await this.signIn(credentials.signer)).token),
+      );
+  }
+
+  /** N-165: obtains a token that is valid only on this node. With `credentials`, this happens automatically. */
+  async signIn(signer: AsyncSigner): Promise<TokenResponse> {
+    const issued = await this.call(getChallenge);
+    const host = new URL(this.url).hostname.replace(/^\[(.*)\]$/, "$1");
+    const signature = await signer.sign(signInDigest(portableHasher, issued, host));
+    const body = { challenge: issued.challenge, key: signer.publicKey, signature };
+    return await this.call(createToken, { body });
+  }
+
+  /** Submits a signed transaction. This is idempotent: the same bytes are the same transaction. */
+  async submit(
+    { txid, bytes }: { readonly txid: Txid; readonly bytes: Uint8Array },
+    { wait, signal }: CallOptions & { readonly wait: Wait },
+  ): Promise<SubmitResponse> {
+    const timeoutMs = wait === "final" ? this.waitTimeoutMs : this.timeoutMs;
+    const result = await this.call(submitTransaction, { body: bytes, wait, timeoutMs, signal });
+    this.checkTxid(result.txid, txid);
+    return result;
+  }
+
+  /** Submits several transactions and returns one result for each, in order. */
+  async batch(
+    transactions: readonly { readonly bytes: Uint8Array }[],
+    { wait = "received", signal }: CallOptions & { readonly wait?: Wait } = {},
+  ): Promise<BatchResponse> {
+    const body = transactions.map((it) => it.bytes);
+    const result = await this.call(submitBatch, { body, wait, timeoutMs: this.waitTimeoutMs, signal });
+    if (result.transactions.length !== transactions.length)
+      throw this.malformed("expected one result per transaction");
+    return result;
+  }
+
+  async transaction(txid: Txid, { signal }: CallOptions = {}): Promise<TransactionResponse> {
+    const request = requestOf(getTransaction, { txid, signal });
+    const result = await this.json(transactionResponse, request, withoutUnknownKinds);
+    this.checkTxid(result.txid, txid);
+    return result;
+  }
+
+  status({ signal }: CallOptions = {}): Promise<StatusResponse> {
+    return this.call(getStatus, { signal });
+  }
+
+  /** Returns a block with one page of its transactions. */
+  async block(
+    height: Height,
+    options: CallOptions & { from?: number; limit?: number } = {},
+  ): Promise<BlockResponse> {
+    const result = await this.call(getBlock, { height, ...options });
+    if (result.height !== height) throw this.malformed("got a different height");
+    return result;
+  }
+
+  /** N-48: returns one page of entities. With a status filter, more pages may follow a short one. */
+  list<K, V>(
+    entity: ListedEntity<K, V>,
+    options: CallOptions & ListingOptions = {},
+  ): Promise<Page<{ readonly id: K; readonly record: V }>> {
+    return this.call(listRecords(entity), options);
+  }
+
+  /** Looks up a participant by account id or public key. */
+  async participant(
+    idOrKey: Id<"acct"> | Uint8Array,
+    options: CallOptions & AsOfOptions = {},
+  ): Promise<ParticipantResponse> {
+    const isId = idOrKey.length === ID_BYTES;
+    const id = isId ? idToText("acct", toId("acct", idOrKey)) : bytesToHex(idOrKey);
+    const result = await this.call(getParticipant, { id, ...options });
+    if (isId && !equalBytes(result.id, idOrKey)) throw this.malformed("got a different participant");
+    return result;
+  }
+
+  /** RP-1: a participant's reputation as a maker and as a buyer. */
+  async reputation(id: Id<"acct">, options: CallOptions & AsOfOptions = {}): Promise<ReputationResponse> {
+    const result = await this.call(getReputation, { id, ...options });
+    if (!equalBytes(result.id, id)) throw this.malformed("got a different participant");
+    return result;
+  }
+
+  async balances(id: Id<"acct">, options: PageOptions & AsOfOptions = {}): Promise<BalancesResponse> {
+    const result = await this.call(listBalances, { id, ...options });
+    if (!equalBytes(result.account, id)) throw this.malformed("got a different account");
+    return result;
+  }
+
+  /** N-452: returns the unverified proofs of several state entries under one state root. */
+  async proofs(keys: readonly Uint8Array[], { signal }: CallOptions = {}): Promise<readonly ProofResponse[]> {
+    const { finality, entries } = await this.call(getEntryProofs, { body: keys, signal });
+    return entries.map((it) => ({ ...it, height: finality.height, stateRoot: finality.stateRoot, finality }));
+  }
+
+  /** Returns the unverified proof of a transaction's receipt. Use `proveOutcome` to verify it. */
+  receiptProof(txid: Txid, { signal }: CallOptions = {}): Promise<ReceiptProofResponse> {
+    return this.call(getReceiptProof, { txid, signal });
+  }
+
+  /** Returns the unverified txids of the blocks from a height, or from the last block before a time. */
+  txidsProof(
+    options: CallOptions & { from?: number; since?: Nanos; limit?: number },
+  ): Promise<TxidsProofResponse> {
+    return this.call(getTxidsProof, options);
+  }
+
+  /** Returns one unverified page of events with their proof. Use `readVerifiedEvents` to verify it. */
+  eventsProof(options: CallOptions & { from: number; receipt: number }): Promise<EventsProofResponse> {
+    return this.call(getEventsProof, options);
+  }
+
+  /** Opens the raw event stream. Use `readEvents` to parse it. */
+  async feed(from: string | undefined, signal: AbortSignal): Promise<ReadableStream<Uint8Array>> {
+    const request = requestOf(streamEvents, { from, signal });
+    const { body } = (await this.send(request, STREAM_TYPE)).response;
+    if (body === null) throw this.malformed("the event stream has no body");
+    return body;
+  }
+
+  /** Sends one chunk. Use `uploadFile` for a whole file. */
+  uploadChunk(
+    { file: id, bytes: body, offset, key, signature }: SignedChunk,
+    { signal }: CallOptions = {},
+  ): Promise<UploadResponse> {
+    const timeoutMs = this.waitTimeoutMs;
+    return this.call(uploadChunk, { id, offset, key, signature, body, timeoutMs, signal });
+  }
+
+  /** F-3: how many validators hold a file. The count has no proof. */
+  fileCopies(id: Id<"file">, { signal }: CallOptions = {}): Promise<CopiesResponse> {
+    return this.call(getFileCopies, { id, signal });
+  }
+
+  /** N-195: the unverified responses of one custodian to a request. Use `fetchFile` to verify them. */
+  shares(id: Id<"freq">, custodian: Id<"acct">, { signal }: CallOptions = {}): Promise<SharesResponse> {
+    return this.call(listShares, { id, custodian, signal });
+  }
+
+  protected override async authorized(
+    { sendsToken }: Request,
+    attempt: (token: string | undefined) => Promise<OpenResponse>,
+  ): Promise<OpenResponse> {
+    if (sendsToken === "never") return await attempt(undefined);
+    if (sendsToken === "ifRequired" && !this.#isChannelNode) {
+      const anonymous = await attempt(undefined);
+      if (anonymous.response.status !== UNAUTHORIZED) return anonymous;
+      await discard(anonymous.response);
+      this.#isChannelNode = true;
+    }
+    return await (this.#authorizer?.send(attempt) ?? attempt(this.#apiKey));
+  }
+
+  private checkTxid(txid: Txid, expected: Txid): void {
+    if (!equalBytes(txid, expected)) throw this.malformed("got a different transaction");
+  }
+}

@@ -1,0 +1,290 @@
+/**
+ * N-81: the HTTP transport, with the few endpoints that a passport needs. `Api` adds sign-in and other
+ * endpoints, whose schemas are much larger.
+ */
+
+import {
+  BYTES_TYPE,
+  type CallInput,
+  type Endpoint,
+  getFileContent,
+  getProof,
+  getThread,
+  JSON_TYPE,
+  type JsonResponse,
+  listSetChanges,
+  type Parameters,
+  type ProofResponse,
+  type SetChangesResponse,
+  type ThreadResponse,
+  urlOf,
+} from "@touchmark/api";
+import {
+  concatBytes,
+  type Epoch,
+  equalBytes,
+  fromJson,
+  type Id,
+  isRejection,
+  type Schema,
+} from "@touchmark/core";
+import { ApiError, ClientError, parseProblemDetails } from "../errors.ts";
+import { discard } from "./authorizer.ts";
+
+export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+
+export interface LightApiOptions {
+  /** For example `http://127.0.0.1:7702`. */
+  readonly url: string;
+  readonly fetch?: Fetch;
+  readonly timeoutMs?: number;
+}
+
+export interface CallOptions {
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface PageOptions extends CallOptions {
+  /** The `next` value of the previous page. */
+  readonly after?: string;
+  readonly limit?: number;
+}
+
+export interface RequestOptions extends CallOptions {
+  readonly timeoutMs?: number | undefined;
+}
+
+export interface Request extends RequestOptions {
+  readonly method?: Endpoint["method"];
+  /** The path with its query string. */
+  readonly path: string;
+  /** Raw bytes, or JSON text. */
+  readonly body?: Uint8Array<ArrayBuffer> | string | undefined;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly sendsToken?: Endpoint["sendsToken"];
+}
+
+/** The input is optional if the endpoint requires no parameter. */
+type CallArguments<Input> = Partial<Input> extends Input ? [input?: Input] : [input: Input];
+
+export function requestOf(endpoint: Endpoint, input: object): Request {
+  const { signal, timeoutMs, body, ...parameters }: RequestOptions & { readonly body?: unknown } = input;
+  const { method, sendsToken } = endpoint;
+  const path = urlOf(endpoint, parameters);
+  return { method, path, body: endpoint.body?.write(body), sendsToken, signal, timeoutMs };
+}
+
+/** A response whose body has not been read yet. */
+export interface OpenResponse {
+  readonly response: Response;
+  /** Classifies a network failure as an abort, a timeout or a connection error. */
+  readonly networkError: (cause: unknown) => ClientError;
+}
+
+const TIMEOUT_MS = 10_000;
+const RESPONSE_BYTES_MAX = 32 * 1024 * 1024;
+const ERROR_BYTES_MAX = 16 * 1024;
+const NO_SIGNAL = new AbortController().signal;
+
+const PROBLEM_TYPE = "application/problem+json";
+
+/** Validates a node URL, which must have no path, query or credentials. */
+function parseOrigin(url: string): string {
+  const parsed = URL.canParse(url) ? new URL(url) : undefined;
+  const isPlain =
+    parsed !== undefined && parsed.pathname === "/" && parsed.search === "" && parsed.username === "";
+  if (!isPlain || !/^https?:$/.test(parsed.protocol)) throw new ClientError("ADDRESS_INVALID", url);
+  return parsed.origin;
+}
+
+export class LightApi {
+  readonly url: string;
+  protected readonly timeoutMs: number;
+  private readonly fetch: Fetch;
+
+  constructor(options: LightApiOptions) {
+    this.url = parseOrigin(options.url);
+    this.fetch = options.fetch ?? ((to, init) => fetch(to, init));
+    this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
+  }
+
+  /** Calls an endpoint of `@touchmark/api` and validates the response against its schema. It verifies no proof. */
+  call<P extends Parameters, Q extends Parameters, B, T>(
+    endpoint: Endpoint<P, Q, B, JsonResponse<T>>,
+    ...[input]: CallArguments<NoInfer<CallInput<P, Q, B>> & RequestOptions>
+  ): Promise<T> {
+    return this.json(endpoint.response.schema, requestOf(endpoint, input ?? {}));
+  }
+
+  /** Returns the unverified proof of a state entry. Use `LightClient` to verify it. */
+  async proof(key: Uint8Array, { signal }: CallOptions = {}): Promise<ProofResponse> {
+    const result = await this.call(getProof, { key, signal });
+    if (!equalBytes(result.key, key)) throw this.malformed("got the proof of a different entry");
+    return result;
+  }
+
+  /** N-86: validator set changes from this epoch onwards. */
+  setChanges(from: Epoch, { signal }: CallOptions = {}): Promise<SetChangesResponse> {
+    return this.call(listSetChanges, { from, signal });
+  }
+
+  /** Returns one unverified page of a unit's digital thread. Use `readThread` for a verified one. */
+  async thread(unit: Id<"unit">, { signal, after, limit }: PageOptions = {}): Promise<ThreadResponse> {
+    const result = await this.call(getThread, { id: unit, after, limit, signal });
+    if (!equalBytes(result.unit, unit)) throw this.malformed("got a different unit");
+    return result;
+  }
+
+  /** Opens a file's unverified bytes from an offset. Use `downloadFile` to verify them. */
+  async fileContent(
+    id: Id<"file">,
+    offset: number,
+    signal: AbortSignal,
+  ): Promise<ReadableStream<Uint8Array>> {
+    const path = urlOf(getFileContent, { id });
+    const headers = offset === 0 ? {} : { range: `bytes=${offset}-` };
+    const { response } = await this.send({ path, headers, signal }, BYTES_TYPE);
+    if (response.body !== null && response.status === (offset === 0 ? 200 : 206)) return response.body;
+    await discard(response);
+    throw this.malformed(`${path}: status ${response.status} for the bytes from ${offset}`);
+  }
+
+  /** Sends a request and validates the JSON response. Use `call` for the endpoints of a node. */
+  async json<T>(schema: Schema<T>, request: Request, prepare = (json: unknown) => json): Promise<T> {
+    const result = fromJson(schema, prepare(await this.unvalidated(request)));
+    if (isRejection(result)) throw this.malformed(`${request.path}: ${result}`);
+    return result;
+  }
+
+  /** Like `json`, for a caller that only displays the response or validates it itself. */
+  async unvalidated(request: Request): Promise<unknown> {
+    return await this.readJson(await this.send(request, JSON_TYPE), RESPONSE_BYTES_MAX);
+  }
+
+  protected async send(request: Request, accepts: string): Promise<OpenResponse> {
+    const open = await this.authorized(request, (token) => this.attempt(request, accepts, token));
+    const { response } = open;
+    const type = response.headers.get("content-type")?.split(";")[0]?.trim().toLowerCase();
+    if (!response.ok) throw await this.readError(open, type);
+    if (type !== accepts) {
+      await discard(response);
+      throw this.malformed(`${request.path}: unexpected content type ${describeType(type)}`);
+    }
+    return open;
+  }
+
+  /** Sends no credentials. `Api` overrides this. */
+  protected authorized(
+    _: Request,
+    attempt: (token: string | undefined) => Promise<OpenResponse>,
+  ): Promise<OpenResponse> {
+    return attempt(undefined);
+  }
+
+  private async attempt(request: Request, accepts: string, token: string | undefined): Promise<OpenResponse> {
+    const { method = "GET", path, body, timeoutMs = this.timeoutMs } = request;
+    const caller = request.signal ?? NO_SIGNAL;
+    // An event stream or a download has no overall timeout. Its reader applies an idle timeout instead.
+    const signal = accepts === JSON_TYPE ? AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]) : caller;
+    const networkError = (cause: unknown) => {
+      const fault = certificateFaultOf(cause);
+      if (fault !== undefined) return new ClientError("TLS_CERTIFICATE", this.url, fault, { cause });
+      const code = signal.aborted ? "NODE_TIMEOUT" : "NODE_UNREACHABLE";
+      return new ClientError(caller.aborted ? "ABORTED" : code, this.url, undefined, { cause });
+    };
+    const init: RequestInit = {
+      method,
+      headers: {
+        ...request.headers,
+        accept: `${accepts}, ${PROBLEM_TYPE}`,
+        ...(body === undefined ? {} : { "content-type": typeof body === "string" ? JSON_TYPE : BYTES_TYPE }),
+        ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
+      },
+      redirect: "error",
+      credentials: "omit",
+      cache: "no-store",
+      signal,
+      ...(body === undefined ? {} : { body }),
+    };
+    try {
+      return { response: await this.fetch(this.url + path, init), networkError };
+    } catch (cause) {
+      throw networkError(cause);
+    }
+  }
+
+  private async readError(open: OpenResponse, type: string | undefined): Promise<Error> {
+    const { response } = open;
+    const { status } = response;
+    const retryAfterMs = parseRetryAfter(response.headers.get("retry-after"));
+    if (type !== PROBLEM_TYPE) {
+      await discard(response);
+      // An error in another format probably comes from a proxy. Treat 5xx and 429 as retryable.
+      if (status < 500 && status !== 429)
+        return this.malformed(`status ${status} with content type ${describeType(type)}`);
+      return new ApiError(
+        { code: "GATEWAY", status, title: `status ${status}`, detail: this.url },
+        retryAfterMs,
+      );
+    }
+    const details = parseProblemDetails(await this.readJson(open, ERROR_BYTES_MAX), status);
+    return details === undefined ? this.malformed(`status ${status}`) : new ApiError(details, retryAfterMs);
+  }
+
+  private async readJson({ response, networkError }: OpenResponse, bytesMax: number): Promise<unknown> {
+    const chunks: Uint8Array[] = [];
+    let length = 0;
+    try {
+      for await (const chunk of chunksOf(response.body)) {
+        length += chunk.length;
+        // Leaving the loop cancels the transfer.
+        if (length > bytesMax) throw new ClientError("RESPONSE_TOO_LARGE", this.url);
+        chunks.push(chunk);
+      }
+    } catch (cause) {
+      throw cause instanceof ClientError ? cause : networkError(cause);
+    }
+    try {
+      return JSON.parse(
+        new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(concatBytes(...chunks)),
+      );
+    } catch (cause) {
+      throw this.malformed("the body is not valid JSON", cause);
+    }
+  }
+
+  protected malformed(detail: string, cause?: unknown): ClientError {
+    return new ClientError("RESPONSE_MALFORMED", this.url, detail, { cause });
+  }
+}
+
+/** Safari cannot iterate over a stream. Leaving the loop early cancels the transfer. */
+export async function* chunksOf(body: ReadableStream<Uint8Array> | null): AsyncGenerator<Uint8Array> {
+  if (body === null) return;
+  const reader = body.getReader();
+  try {
+    for (let next = await reader.read(); !next.done; next = await reader.read()) yield next.value;
+  } finally {
+    // A stream that failed has already thrown its error from `read`.
+    await reader.cancel().catch(() => undefined);
+  }
+}
+
+/** N-143: the OpenSSL code if `fetch` rejected the server's certificate. Browsers do not reveal the reason. */
+function certificateFaultOf(error: unknown): string | undefined {
+  const cause = error instanceof Error ? error.cause : undefined;
+  const code = cause instanceof Error && "code" in cause ? String(cause.code) : "";
+  return /CERT|UNABLE_TO_VERIFY/.test(code) ? code : undefined;
+}
+
+/** Truncates an untrusted content type for an error message. */
+function describeType(type: string | undefined): string {
+  return type === undefined ? "(none)" : type.slice(0, 64);
+}
+
+const SECONDS = /^\d{1,6}$/;
+
+/** Supports only the seconds form of Retry-After. The date form depends on clocks being in sync. */
+function parseRetryAfter(header: string | null): number | undefined {
+  return header !== null && SECONDS.test(header) ? Number(header) * 1_000 : undefined;
+}

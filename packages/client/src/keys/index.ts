@@ -1,0 +1,19 @@
+/** Signing keys and the format of key files. */
+
+export {
+  decryptKeyFile,
+  encryptKeyFile,
+  isKeyFileEncrypted,
+  KEY_FILE_BYTES_MAX,
+  type KeyFile,
+  type KeyFileCrypto,
+  parseKeyFile,
+  publicKeyOfFile,
+} from "./key-file.ts";
+export { type AsyncSigner, keyFromSeed, newKey, newLedgerSecret, SEED_BYTES, signerOf } from "./keys.ts";
+export {
+  importWebCryptoKey,
+  newWebCryptoKey,
+  type WebCryptoKey,
+  webCryptoSigner,
+} from "./web-crypto-signer.ts";

@@ -1,0 +1,189 @@
+/** N-481: builds a disclosure from a channel's node and a main-chain node. It publishes nothing. */
+
+import type { StateExcerpt } from "@touchmark/api";
+import { assert, concatBytes, equalBytes, type Id, type Json, utf8Length } from "@touchmark/core";
+import {
+  accreditations,
+  certificates,
+  channelAnchors,
+  channelLink,
+  channels,
+  type DisclosureSubject,
+  jobPeriods,
+  ledgerHead,
+  numberOfKey,
+  participants,
+  publicJobs,
+  publicLots,
+  publicSeals,
+  publicUnits,
+  type Recall,
+  recallCounts,
+  recalledParts,
+  recallMarks,
+  recalls,
+  remedies,
+  SINGLETON_KEY,
+  sealSlots,
+  standards,
+  versions,
+} from "@touchmark/state";
+import { InputError } from "../../errors.ts";
+import { type ProvenReader, verifyAuthenticity } from "../authenticity.ts";
+import { PORTABLE_CRYPTO } from "../light-client.ts";
+import { NodePassportSource } from "../passport-source.ts";
+import { fetchSetChanges } from "../set-changes.ts";
+import type { LightCrypto } from "../trusted-set.ts";
+import { readContents } from "./contents.ts";
+import { decodeEntry, type ExcerptNode, proveReads } from "./excerpts.ts";
+import { type Finding, resultOf, unitFindings } from "./findings.ts";
+import {
+  DISCLOSED_EVENTS_MAX,
+  DISCLOSED_TITLE_BYTES_MAX,
+  type DisclosureExtra,
+  disclosureProofToJson,
+  type Evidence,
+} from "./formats.ts";
+import { type VerifiedDisclosure, verifyEvidence } from "./verification.ts";
+
+export interface DisclosureRequest {
+  readonly subject: DisclosureSubject;
+  /** The default is none. */
+  readonly include?: readonly DisclosureExtra[] | undefined;
+  /** A name for the product. It is shown as unverified. */
+  readonly title?: string | undefined;
+}
+
+export interface PreparedDisclosure {
+  readonly evidence: Evidence;
+  /** What a reader will see. */
+  readonly verified: VerifiedDisclosure;
+  /** The main-chain entries that verify the evidence. */
+  readonly main: StateExcerpt;
+}
+
+/** The authenticity check is shared with the main chain's passport. This list prevents a read that is added there from disclosing more. */
+const DISCLOSABLE: ReadonlySet<number | undefined> = new Set(
+  [
+    ...[ledgerHead, versions, channelLink, participants],
+    ...[publicUnits, publicJobs, publicLots, publicSeals, sealSlots],
+    ...[certificates, standards, accreditations],
+    ...[recalls, recallCounts, recallMarks, recalledParts, remedies, jobPeriods],
+  ].map((it) => it.number),
+);
+
+/** Includes the recalls that are withdrawn or do not cover the subject. Only their records can prove that. */
+export function revealedRecalls({ entries }: StateExcerpt): readonly Recall[] {
+  return entries.flatMap(({ key, value }) =>
+    numberOfKey(key) === recalls.number && value !== undefined ? [decodeEntry(recalls, value)] : [],
+  );
+}
+
+function listsOtherUnits({ source }: Recall, subject: DisclosureSubject): boolean {
+  return source.kind === "units" && source.ids.some((it) => !equalBytes(it, subject.id));
+}
+
+function requireDisclosable({ excerpt, thread, include }: Evidence, subject: DisclosureSubject): void {
+  assert(
+    excerpt.entries.every((it) => DISCLOSABLE.has(numberOfKey(it.key))),
+    "a disclosure has only entries of the listed keyspaces",
+  );
+  if (!include.includes("units") && revealedRecalls(excerpt).some((it) => listsOtherUnits(it, subject)))
+    throw new InputError(
+      `a recall of this ${subject.kind} lists the ids of other units`,
+      "A disclosure cannot leave out a recall. Use --include units to reveal those ids.",
+    );
+  if (thread.length > DISCLOSED_EVENTS_MAX)
+    throw new InputError(
+      `the unit has ${thread.length} events, and a disclosure holds at most ${DISCLOSED_EVENTS_MAX}`,
+      "Disclose its certificates instead.",
+    );
+}
+
+/** A report lists the omitted records, but its reader would still be misled by a good result. */
+async function requireNoHiddenDefect(
+  channel: NodePassportSource,
+  subject: DisclosureSubject,
+  shown: readonly Finding[],
+): Promise<void> {
+  const isSound = (findings: readonly Finding[]) => ["vouched", "unverified"].includes(resultOf(findings));
+  if (!isSound(shown)) return;
+  const all =
+    subject.kind === "unit"
+      ? unitFindings(await verifyAuthenticity(channel, { unit: subject.id }))
+      : (await readInChannel(channel, channel, subject, ["materials"])).findings;
+  if (isSound(all)) return;
+  throw new InputError(
+    `the disclosure would hide that the ${subject.kind}'s result is "${resultOf(all)}"`,
+    "The cause is a lot or another unit. Reveal it with --include materials or --include units.",
+  );
+}
+
+function readInChannel(
+  source: NodePassportSource,
+  state: ProvenReader,
+  subject: DisclosureSubject,
+  include: readonly DisclosureExtra[],
+) {
+  const contentsSource = {
+    chain: source.chain,
+    read: state.read.bind(state),
+    thread: async (unit: Id<"unit">) => (await source.thread(unit)).items,
+    memberName: () => Promise.resolve(undefined),
+  };
+  return readContents(contentsSource, subject, include);
+}
+
+/** The channel's id, if the main chain can verify the channel's current validators. */
+async function anchoredChannel(main: ExcerptNode, channel: ExcerptNode): Promise<Id<"chan">> {
+  const { value: link } = await channel.light.read(channelLink, SINGLETON_KEY);
+  if (link === undefined)
+    throw new InputError("this chain is not a channel", "Its records are public already.");
+  const [{ value: record }, { value: anchor }] = await Promise.all([
+    main.light.read(channels, link.id),
+    main.light.read(channelAnchors, link.id),
+  ]);
+  if (record === undefined || anchor === undefined || record.status === "PROPOSED")
+    throw new InputError("the channel has not opened on the main chain", "Every founder must join it first.");
+  if (!equalBytes(concatBytes(...anchor.validators), concatBytes(...channel.light.trusted.validators)))
+    throw new InputError(
+      "the main chain does not have the channel's current validators",
+      `Run \`touchmark channel relay ${record.name}\`, then repeat the command.`,
+    );
+  return link.id;
+}
+
+/** Collects the proofs and verifies them as a reader would. */
+export async function prepareDisclosure(
+  main: ExcerptNode,
+  channel: ExcerptNode,
+  { subject, include: chosen = [], title }: DisclosureRequest,
+  crypto: LightCrypto = PORTABLE_CRYPTO,
+): Promise<PreparedDisclosure> {
+  if (title !== undefined && (title === "" || utf8Length(title) > DISCLOSED_TITLE_BYTES_MAX))
+    throw new InputError("invalid title", `Use 1 to ${DISCLOSED_TITLE_BYTES_MAX} bytes.`);
+  const include = [...new Set(chosen)];
+  const id = await anchoredChannel(main, channel);
+  const source = new NodePassportSource(channel.api, channel.light);
+  const { excerpt, result: contents } = await proveReads(channel, (state) =>
+    readInChannel(source, state, subject, include),
+  );
+  const evidence = { include, title, excerpt, thread: contents.thread ?? [] };
+  requireDisclosable(evidence, subject);
+  await requireNoHiddenDefect(source, subject, contents.findings);
+  const { chain } = main.light;
+  const proven = await proveReads(main, (state) =>
+    verifyEvidence({ chain, read: state.read }, { channel: id, subject }, evidence, crypto),
+  );
+  return { evidence, verified: proven.result, main: proven.excerpt };
+}
+
+/** The self-contained proof file. */
+export async function disclosureProofOf(
+  { api, light }: ExcerptNode,
+  { evidence, verified: { channel, subject }, main }: PreparedDisclosure,
+): Promise<Json> {
+  const changes = await fetchSetChanges(api, main.finality.epoch);
+  const { chainId } = light.chain;
+  return disclosureProofToJson({ chainId, channel: channel.id, subject, changes, main, evidence });
+}

@@ -1,0 +1,161 @@
+/** The light client: reads state, digital threads, passports and disclosures, and verifies their proofs. */
+
+export { readAttachment } from "./attachments.ts";
+export {
+  type Authenticity,
+  type AuthenticityCode,
+  type AuthenticityOptions,
+  type AuthenticityReason,
+  type AuthenticityResult,
+  type AuthenticitySubject,
+  type ChipChallenge,
+  isTap,
+  type ProvenReader,
+  parseSubject,
+  subjectToText,
+  verifyAuthenticity,
+} from "./authenticity.ts";
+export { certificateVerifier } from "./certificate-verifier.ts";
+export { readAnchoredSet } from "./channel-checkpoint.ts";
+export {
+  isPublicEvent,
+  type ProvenThread,
+  readThread,
+  type ThreadMismatch,
+  type ThreadSource,
+  verifyThread,
+} from "./digital-thread.ts";
+export {
+  type DisclosureRequest,
+  disclosureProofOf,
+  type PreparedDisclosure,
+  prepareDisclosure,
+  revealedRecalls,
+} from "./disclosure/evidence.ts";
+export type { ExcerptNode } from "./disclosure/excerpts.ts";
+export type { DisclosureResult } from "./disclosure/findings.ts";
+export {
+  DISCLOSURE_EXTRAS,
+  type DisclosureExtra,
+  disclosureProofToJson,
+  EVIDENCE_BYTES_MAX,
+  type Evidence,
+  evidenceToJson,
+  parseDisclosureProof,
+} from "./disclosure/formats.ts";
+export { isDisclosureProof, parseDisclosureId } from "./disclosure/recognition.ts";
+export { type DisclosureReport, type ReportRow, type ReportSection, reportOf } from "./disclosure/report.ts";
+export {
+  readDisclosure,
+  type VerifiedDisclosure,
+  verifyDisclosureProof,
+  withCurrentStatus,
+} from "./disclosure/verification.ts";
+export {
+  findCompanyPrefix,
+  findLotByGtin,
+  findUnitByGtin,
+  type GtinSource,
+  lotGtin,
+  unitGtin,
+} from "./gtins.ts";
+export { verifyHeaders } from "./headers.ts";
+export {
+  type LaterLife,
+  type LaterLifeWarranty,
+  type LaterLifeWork,
+  readLaterLife,
+  recycledShareText,
+} from "./later-life.ts";
+export {
+  HEAD_KEY,
+  LightClient,
+  type LightOptions,
+  PORTABLE_CRYPTO,
+  type Proven,
+  type ReadOptions,
+  refreshTrust,
+  trustGenesis,
+} from "./light-client.ts";
+export {
+  type ProvenOutcome,
+  proveExpiry,
+  proveOutcome,
+  proveReceipt,
+  proveReceiptSummary,
+  statusOfCode,
+  type Validity,
+} from "./outcomes.ts";
+export { provenName } from "./participant-names.ts";
+export {
+  findPassportUnit,
+  type NodeFailure,
+  type Passport,
+  type PassportOptions,
+  readPassport,
+} from "./passport.ts";
+export type {
+  PassportCertificate,
+  PassportDesign,
+  PassportEvent,
+  PassportInspection,
+  PassportLot,
+  PassportMachine,
+  PassportMaterial,
+  PassportParty,
+  PassportRecall,
+  PassportSeal,
+  PassportService,
+  PassportUsage,
+  Product,
+  RelatedUnit,
+} from "./passport-product.ts";
+export { exportPassport, PassportProof } from "./passport-proof.ts";
+export { NodePassportSource, type PassportApi, type PassportSource } from "./passport-source.ts";
+export { ProofBuilder } from "./proof-builder.ts";
+export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
+export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
+export { isUnrepaired, type UnitRecall } from "./recalls.ts";
+export {
+  type ChallengeAnswer,
+  fetchRightOfUse,
+  RIGHT_CHALLENGE_BYTES_MAX,
+  type RightOfUseCheck,
+  type VerifiedRight,
+  verifyRightOfUse,
+} from "./right-of-use.ts";
+export type { LightSource } from "./set-changes.ts";
+export {
+  STATIC_CONFIG_ID,
+  STATIC_NODES_MAX,
+  type StaticPassportConfig,
+  staticPassportConfig,
+} from "./static-passport.ts";
+export {
+  type Checkpoint,
+  jsonTrustStore,
+  memoryTrustStore,
+  type TrustPoint,
+  type TrustState,
+  type TrustStorage,
+  type TrustStore,
+  trustPoint,
+  trustState,
+  WITNESSES_MAX,
+  type Witnesses,
+  withSharedStore,
+  witnesses,
+} from "./trust-point.ts";
+export type { LightCrypto } from "./trusted-set.ts";
+export { designTitle, disclosureUrl, labelOf, labelSvg, passportUrl, type UnitLabel } from "./unit-label.ts";
+export {
+  FAULT_TEXT,
+  type MeterPoint,
+  type MeterStatus,
+  meterHistory,
+  meterStatuses,
+  readUsage,
+  type Usage,
+} from "./usage.ts";
+export { readVerifiedEvents, type VerifiedFeedOptions } from "./verified-events.ts";
+export { WEB_CONFIG_PATH, type WebConfig, webConfig } from "./web-config.ts";

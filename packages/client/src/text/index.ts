@@ -1,0 +1,43 @@
+/** Parses and formats money, times, measurements and operations, and writes CSV. */
+
+export { type CsvColumn, csvColumns } from "./csv/columns.ts";
+export { csvLines } from "./csv/writer.ts";
+export { extensionOf, formatSize, mediaTypeOf, SIZE_FORMAT, sizeFromText } from "./file-text.ts";
+export {
+  parseGtin,
+  parseGtinReference,
+  requireGs1Text,
+  requirePrefixFormat,
+  serialAfter,
+} from "./gtin-text.ts";
+export {
+  formatMeasurement,
+  formatTotals,
+  type Measurement,
+  measurementIn,
+  type NamedMeasurement,
+  parseMeasurement,
+  parseNamedMeasurement,
+  quantityIn,
+  storageUnitOf,
+} from "./measurements.ts";
+export { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "./money.ts";
+export {
+  type OperationField,
+  type OperationText,
+  type OperationTextCode,
+  operationTexts,
+  opFromJson,
+  opFromTexts,
+} from "./operation-text.ts";
+export { formatParameter, parseParameter } from "./parameter-text.ts";
+export { entityOfId, entityOfKind, isAccessError, type Units, unitsOf } from "./record-fields.ts";
+export { shortId, shortIdText } from "./short-id.ts";
+export {
+  describeEntry,
+  type EntryDescription,
+  parseEntryKey,
+  projectionKeyOf,
+  shapeOfEntry,
+} from "./state-entries.ts";
+export { durationInWords, exactTimeText, TIME_FORMAT, timeFromText, timeToText } from "./time-text.ts";

@@ -1,0 +1,127 @@
+/**
+ * Quantities and measurements as people write them, such as `1.5kg` and `40.02mm`. The ledger stores
+ * a whole number and a unit name. Conversion is exact: a value is never rounded.
+ */
+
+import { Quantity } from "@touchmark/core";
+import type { MeterValues } from "@touchmark/state";
+import { ClientError } from "../errors.ts";
+
+/** The value is `digits` × 10^-`decimals` of `unit`. The unit is empty if the text had none. */
+export interface Measurement {
+  readonly digits: bigint;
+  readonly decimals: number;
+  readonly unit: string;
+}
+
+/** For example `width=40.02mm`. */
+export interface NamedMeasurement {
+  readonly name: string;
+  readonly measurement: Measurement;
+}
+
+/** Units that convert to each other, as powers of ten of the first. New records use the first. */
+const UNIT_FAMILIES: readonly Readonly<Record<string, number>>[] = [
+  { um: 0, nm: -3, mm: 3, cm: 4, m: 6 },
+  { mg: 0, ug: -3, g: 3, kg: 6, t: 9 },
+  { ul: 0, ml: 3, l: 6 },
+  { mC: 0, C: 3 },
+  { mdeg: 0, deg: 3 },
+  { mN: 0, N: 3, kN: 6 },
+  { Pa: 0, kPa: 3, bar: 5, MPa: 6, GPa: 9 },
+];
+/** The units that output prefers, from the largest of each family to the smallest. */
+const DISPLAY_UNITS = ["mm", "kg", "g", "l", "ml", "C", "deg", "kN", "N", "MPa", "kPa"];
+
+const MEASUREMENT = /^([+-]?\d{1,20})(?:\.(\d{1,20}))? ?([A-Za-zµμ°%][\w%/]{0,15})?$/;
+
+function familyOf(unit: string): Readonly<Record<string, number>> | undefined {
+  return UNIT_FAMILIES.find((family) => Object.hasOwn(family, unit));
+}
+
+/** The power of ten that converts `from` to `to`, or undefined if they have different dimensions. */
+function exponentBetween(from: string, to: string): number | undefined {
+  if (from === to) return 0;
+  const family = familyOf(from);
+  if (family === undefined || family !== familyOf(to)) return undefined;
+  return (family[from] ?? 0) - (family[to] ?? 0);
+}
+
+function canonicalUnit(unit: string): string {
+  if (unit === "°") return "deg";
+  return unit
+    .replace(/^[µμ]/, "u")
+    .replace(/^°/, "")
+    .replace(/^([um]?)L$/, "$1l");
+}
+
+function decimalText(digits: bigint, decimals: number): string {
+  const text = String(digits < 0n ? -digits : digits).padStart(decimals + 1, "0");
+  const fraction = text.slice(text.length - decimals).replace(/0+$/, "");
+  return `${digits < 0n ? "-" : ""}${text.slice(0, text.length - decimals)}${fraction && `.${fraction}`}`;
+}
+
+function invalid({ digits, decimals, unit }: Measurement, detail: string): ClientError {
+  return new ClientError("MEASUREMENT_INVALID", `${decimalText(digits, decimals)}${unit}`, detail);
+}
+
+/** Parses a decimal number with an optional unit. Throws MEASUREMENT_INVALID. */
+export function parseMeasurement(text: string): Measurement {
+  const [, whole, fraction = "", unit = ""] = MEASUREMENT.exec(text.trim()) ?? [];
+  if (whole === undefined) throw new ClientError("MEASUREMENT_INVALID", `"${text}"`);
+  return { digits: BigInt(whole + fraction), decimals: fraction.length, unit: canonicalUnit(unit) };
+}
+
+/** Parses `NAME=VALUE`. Throws MEASUREMENT_INVALID. */
+export function parseNamedMeasurement(text: string): NamedMeasurement {
+  const at = text.lastIndexOf("=");
+  if (at < 1) throw new ClientError("MEASUREMENT_INVALID", `"${text}"`, "expected NAME=VALUE");
+  return { name: text.slice(0, at), measurement: parseMeasurement(text.slice(at + 1)) };
+}
+
+/** The unit in which a new record stores values written in `unit`: `um` for `mm`, and `mg` for `kg`. */
+export function storageUnitOf(unit: string): string {
+  return Object.keys(familyOf(unit) ?? {})[0] ?? unit;
+}
+
+/**
+ * Converts to a whole number of a record's unit. Only a count, such as `pcs`, may leave its unit out: `40`
+ * could mean millimetres or micrometres. Throws MEASUREMENT_INVALID.
+ */
+export function measurementIn(measurement: Measurement, unit: string): number {
+  const family = familyOf(unit);
+  const isCount = measurement.unit === "" && family === undefined;
+  const exponent = isCount ? 0 : exponentBetween(measurement.unit, unit);
+  if (exponent === undefined) {
+    const units = family === undefined ? unit : Object.keys(family).join(", ");
+    throw invalid(measurement, units === "" ? "expected no unit" : `expected the unit ${units}`);
+  }
+  const shift = exponent - measurement.decimals;
+  const factor = 10n ** BigInt(Math.abs(shift));
+  if (shift < 0 && measurement.digits % factor !== 0n)
+    throw invalid(measurement, `the smallest step is 1${unit}`);
+  const value = Number(shift < 0 ? measurement.digits / factor : measurement.digits * factor);
+  if (!Number.isSafeInteger(value)) throw invalid(measurement, "the value is too large");
+  return value;
+}
+
+/** Like `measurementIn`, for a quantity of material, which must be positive. */
+export function quantityIn(measurement: Measurement, unit: string): Quantity {
+  if (measurement.digits <= 0n) throw invalid(measurement, "expected more than zero");
+  return Quantity.of(measurementIn(measurement, unit));
+}
+
+/** Formats a record's value in a familiar unit, so that `parseMeasurement` reads it back exactly. */
+export function formatMeasurement(value: number, unit: string): string {
+  const choices = DISPLAY_UNITS.flatMap((name) => {
+    const decimals = exponentBetween(name, unit);
+    return decimals === undefined || decimals < 0 ? [] : [{ name, decimals }];
+  });
+  const chosen = choices.find(({ decimals }) => Math.abs(value) >= 10 ** decimals) ?? choices.at(-1);
+  return `${decimalText(BigInt(value), chosen?.decimals ?? 0)}${chosen?.name ?? unit}`;
+}
+
+/** For example "4,600 hours, 310 cycles". */
+export function formatTotals(totals: MeterValues): string {
+  return totals.map(({ meter, value }) => `${value.toLocaleString("en-GB")} ${meter}`).join(", ");
+}

@@ -1,0 +1,37 @@
+/** Decimal money. The ledger counts minor units, such as cents. */
+import { Amount } from "@touchmark/core";
+import { InputError } from "../errors.ts";
+
+export interface CurrencyFormat {
+  readonly code: string;
+  readonly decimals: number;
+}
+
+const DECIMAL = /^(\d+)(?:\.(\d+))?$/;
+
+/** Parses text such as "2.50". An amount that the currency cannot represent is an error, and is never rounded. */
+export function parseMoney(text: string, { code, decimals }: CurrencyFormat): Amount {
+  const [, whole, fraction = ""] = DECIMAL.exec(text) ?? [];
+  const subject = `invalid amount ${JSON.stringify(text)}`;
+  const example = decimals === 0 ? "12" : `12.${"5".padEnd(decimals, "0")}`;
+  if (whole === undefined)
+    throw new InputError(subject, `Write a number such as ${example}, without a sign or separators.`);
+  if (/[1-9]/.test(fraction.slice(decimals)))
+    throw new InputError(subject, `${code} has ${decimals} decimal places, as in ${example}.`);
+  const minorUnits = Number(whole + fraction.slice(0, decimals).padEnd(decimals, "0"));
+  if (Amount.is(minorUnits)) return minorUnits;
+  throw new InputError(subject, `The maximum is ${formatMoney(Amount.max, { code, decimals })}.`);
+}
+
+/** Formats minor units as a number, such as "2.50". */
+export function formatDecimal(minorUnits: number, decimals: number): string {
+  const digits = `${Math.abs(minorUnits)}`.padStart(decimals + 1, "0");
+  const point = digits.length - decimals;
+  const fraction = decimals === 0 ? "" : `.${digits.slice(point)}`;
+  return `${minorUnits < 0 ? "-" : ""}${digits.slice(0, point)}${fraction}`;
+}
+
+/** Formats minor units with the currency code, such as "2.50 EUR". */
+export function formatMoney(minorUnits: number, { code, decimals }: CurrencyFormat): string {
+  return `${formatDecimal(minorUnits, decimals)} ${code}`;
+}
