@@ -62,7 +62,7 @@ export {
   tapResponse,
 } from "./seals/taps/protocol.ts";
 export { findTappedSeal, requestAttestation, requestPeerAttestation } from "./seals/taps/verifier-api.ts";
-export { type FailureDetails, failureDetails, TransactionError } from "./submission/failure.ts";
+export { type FailureDetails, failureDetails, previewError, TransactionError } from "./submission/failure.ts";
 export {
   isSafeToSignAgain,
   type Outcome,
@@ -82,6 +82,7 @@ export {
 export {
   type BuilderOptions,
   buildTransaction,
+  DEFAULT_VALIDITY,
   describeTransaction,
   type FieldsOf,
   isOpOf,

@@ -4,14 +4,18 @@ import { VALIDATORS_MAX, validatorKey } from "@touchmark/consensus";
 import {
   binary,
   boolean,
+  bytesToHex,
   Height,
+  type IdKind,
   idSchema,
+  idToText,
   integer,
   list,
   Nanos,
   optional,
   packList,
   text,
+  toId,
   trailing,
   tuple,
   txidSchema,
@@ -23,6 +27,7 @@ import {
   countSchema,
   envelopeSchema,
   OPS_MAX,
+  type RefusalRecord,
   registry,
   TRANSACTION_BYTES_MAX,
 } from "@touchmark/state";
@@ -198,3 +203,18 @@ export const getTransaction = get("/v1/transactions/{txid}", {
   response: jsonResponse("The transaction.", transactionResponse),
   problems: ["TRANSACTION_NOT_FOUND", "NODE_BUSY", "NODE_UNRESPONSIVE"],
 });
+
+/** A receipt stores an id as bytes. The name of the detail gives its kind. */
+const DETAIL_ID_KINDS: ReadonlyMap<string, IdKind> = new Map([
+  ["account", "acct"],
+  ["participant", "acct"],
+  ["lot", "lot"],
+  ["unit", "unit"],
+  ["standard", "stnd"],
+] as const);
+
+export function detailText({ name, value: { value } }: RefusalRecord["data"][number]): string {
+  if (!(value instanceof Uint8Array)) return String(value);
+  const kind = DETAIL_ID_KINDS.get(name);
+  return kind === undefined ? bytesToHex(value) : idToText(kind, toId(kind, value));
+}

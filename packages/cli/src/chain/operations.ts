@@ -2,26 +2,22 @@ import { createHash } from "node:crypto";
 import { fingerprintOf, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
 import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
 import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
+import { type Op } from "@touchmark/state";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
 import { fullId } from "../session/ids.ts";
 import { Journal } from "../session/journal.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
-import type { Session, SessionOf } from "../session/session.ts";
+import { type Session, type SessionOf } from "../session/session.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import {
-  checkName,
-  parseDuration,
-  parseId,
-  parseInteger,
-  requiredOption,
-  withExample,
-} from "../terminal/flags.ts";
+import { checkName, parseDuration, parseId, parseInteger, requiredOption, withExample } from "../terminal/flags.ts";
 import { describeNoun, group } from "../terminal/groups.ts";
 import { printProofOutcome } from "./proof-outcome.ts";
+import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
+import { reportDryRun } from "../session/dry-run.ts";
+import { withInvocation } from "../session/invocation.ts";
 
 /** Generates one command per ledger operation from its schema. */
 
@@ -34,7 +30,7 @@ export interface SubmitFlags {
   readonly spread?: string;
   readonly once?: string;
   /** Print the signed transaction instead of sending it. */
-  readonly dryRun?: boolean;
+  readonly signOnly?: boolean;
 }
 
 const ONCE_KEY_MAX = 128;
@@ -76,13 +72,13 @@ export async function signAndSubmit(
   options: SubmitFlags,
   request: string = fingerprintOf([op]),
 ): Promise<void> {
-  const { once, dryRun } = options;
+  const { once, signOnly } = options;
   const [signing, submitOptions] = [parseSigningFlags(options), parseSubmitFlags(session, options)];
   if (once !== undefined) checkName("--once key", once, ONCE_KEY_MAX);
   const sender = await session.publicKey(options.as);
   const chain = options.chain ?? (await session.chainId());
   const sign = (ops: readonly Op[]) => session.sign(ops, { ...signing, chain });
-  if (dryRun === true) {
+  if (signOnly === true) {
     session.out.value("transaction", bytesToHex((await sign([op])).bytes));
     return;
   }
@@ -104,6 +100,14 @@ export async function signAndSubmit(
       "the same request was sent without --once, and its outcome is not known yet",
       "Run the command without --once to learn that outcome. Nothing new was signed.",
     );
+  if (session.isDryRun) {
+    const isResent = (await outbox.get(once ?? fingerprint)) !== undefined;
+    return await withInvocation(session, {}, async ({ client, out }) => {
+      const from = { sender: hexToBytes(sender) ?? new Uint8Array(), for: signing.for };
+      const result = isResent ? ALREADY_SIGNED : await preview(client, [op], from);
+      reportDryRun(out, session.isJson, { ops: [op], preview: result });
+    });
+  }
   const services = { outbox, submitter: await session.submitter() };
   const outcome = await submitOnce(
     services,

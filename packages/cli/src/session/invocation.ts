@@ -6,14 +6,8 @@ import { signerOf } from "@touchmark/client/keys";
 import { directorySpool, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
-import {
-  resolveParticipant,
-  type Summary,
-  type TaskReport,
-  WorkflowClient,
-  type WorkflowOptions,
-} from "@touchmark/tasks";
-import type { Command } from "commander";
+import { resolveParticipant, type Summary, type TaskReport, WorkflowClient, type WorkflowOptions, DryRunStop } from "@touchmark/tasks";
+import { type Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, commandPath, parseDuration, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
@@ -22,8 +16,12 @@ import { ProgressLine, paint } from "../terminal/terminal.ts";
 import { Journal } from "./journal.ts";
 import { refusalError } from "./refusals.ts";
 import { RENAMED } from "./renamed.ts";
-import type { Session, SessionOf } from "./session.ts";
+import { type Session, type SessionOf } from "./session.ts";
 import { suggestedCommand } from "./suggestions.ts";
+import { randomUUID } from "node:crypto";
+import { rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 
 export interface SigningFlags {
   readonly as?: string;
@@ -54,6 +52,7 @@ export class Invocation {
   readonly client: WorkflowClient;
   private readonly flags: SigningFlags;
   private readonly progress: ProgressLine;
+  private readonly spoolDirectory: string;
   private readonly finished = new Set<string>();
 
   constructor(session: Session, flags: SigningFlags, options: Pick<WorkflowOptions, "trusted" | "for">) {
@@ -61,6 +60,9 @@ export class Invocation {
     this.session = session;
     this.flags = flags;
     this.progress = new ProgressLine(io);
+    this.spoolDirectory = session.isDryRun
+      ? join(tmpdir(), `touchmark-${randomUUID()}`)
+      : join(home, "spool");
     this.client = new WorkflowClient({
       ...options,
       apis,
@@ -75,7 +77,9 @@ export class Invocation {
         open: (name) => Journal.workflow(journalHome, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),
       },
-      spool: directorySpool(join(home, "spool")),
+      spool: directorySpool(this.spoolDirectory),
+      preview: true,
+      dryRun: session.isDryRun,
       confirm: (summary) => this.confirm(summary),
       onProgress: (progress) => this.progress.show(progress),
       onWarning: (message) => this.warn(message),
@@ -193,6 +197,7 @@ export class Invocation {
   async close(): Promise<void> {
     const { io, journalHome } = this.session;
     this.progress.clear();
+    if (this.session.isDryRun) rmSync(this.spoolDirectory, { recursive: true, force: true });
     if ((await io.flush()) !== undefined) return;
     for (const name of this.finished) Journal.workflow(journalHome, name).remove();
   }
@@ -202,12 +207,12 @@ export class Invocation {
   }
 
   private async confirm(summary: Summary): Promise<boolean> {
-    const { io, isJson } = this.session;
+    const { io, isJson, isDryRun } = this.session;
     this.progress.clear();
-    const isAsked = this.flags.yes !== true;
+    const isAsked = this.flags.yes !== true && !isDryRun;
     // The question goes to standard error, so its summary must too, in case standard output is redirected.
     if (!isJson) (isAsked ? io.err : io.out)(formatSummary(io, summary));
-    else if (isAsked) io.err(`${JSON.stringify({ summary })}\n`);
+    else if (isAsked || isDryRun) io.err(`${JSON.stringify({ summary })}\n`);
     const answer = isAsked ? await io.confirm("Continue?") : true;
     if (answer !== undefined) return answer;
     throw new CliError(
@@ -269,7 +274,7 @@ export function onRead<Args extends readonly unknown[]>(
   );
 }
 
-/** Like `onRead`, for a command that signs. It adds the flags --as, --for, --yes and --once. */
+/** Like `onRead`, for a command that signs. It adds the flags --as, --for, --yes, --once and --dry-run. */
 export function onWrite<Args extends readonly unknown[]>(
   command: Command,
   sessionOf: SessionOf,
@@ -279,8 +284,14 @@ export function onWrite<Args extends readonly unknown[]>(
     .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)")
     .option("--for <participant>", "Act for this participant under a delegation")
     .option("-y, --yes", "Do not ask for confirmation")
-    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice");
-  return onRead(command, sessionOf, handler);
+    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice")
+    .option(...DRY_RUN_FLAG);
+  return onRead(command, sessionOf, (cli, ...args: Args) =>
+    handler(cli, ...args).catch((error: unknown) => {
+      if (!(error instanceof DryRunStop)) throw error;
+      reportDryRun(cli.out, cli.session.isJson, error);
+    }),
+  );
 }
 
 function withoutLast<Args extends readonly unknown[]>(args: [...Args, Command]): Args;

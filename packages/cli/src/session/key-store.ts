@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { type EncryptionKeyPair, newEncryptionKeyPair } from "@touchmark/client/files";
+import { signerOf } from "@touchmark/client/keys";
 import {
   createDirectory,
   currentEncryptionKey,
@@ -15,7 +16,7 @@ import { bytesToHex, type SecretKey } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { writeDurably } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";
-import type { Io } from "../terminal/io.ts";
+import { type Io } from "../terminal/io.ts";
 
 /** Marks a home as the directory of a devnet. */
 export const DEVNET_FILE = "devnet.json";
@@ -25,6 +26,8 @@ const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";
 export interface KeyStoreOptions {
   readonly home: string;
   readonly passphraseFile: string | undefined;
+  /** Keeps new keys in memory only. */
+  readonly isDryRun?: boolean;
 }
 
 interface WriteOptions {
@@ -36,10 +39,12 @@ export class KeyStore {
   private readonly directory: string;
   private readonly io: Io;
   private readonly passphraseFile: string | undefined;
+  private readonly isDryRun: boolean;
   /** A command can both sign in and sign a transaction, but asks for the passphrase only once. */
   private readonly unlocked = new Map<string, Promise<SecretKey>>();
 
-  constructor(io: Io, { home, passphraseFile }: KeyStoreOptions) {
+  constructor(io: Io, { home, passphraseFile, isDryRun = false }: KeyStoreOptions) {
+    this.isDryRun = isDryRun;
     this.io = io;
     this.directory = join(home, "keys");
     this.passphraseFile = passphraseFile;
@@ -65,7 +70,9 @@ export class KeyStore {
   }
 
   async publicKey(name: string): Promise<string> {
-    return bytesToHex(await readPublicKey(this.path(name)));
+    const path = this.path(name);
+    const unlocked = this.isDryRun ? await this.unlocked.get(path) : undefined;
+    return bytesToHex(unlocked === undefined ? await readPublicKey(path) : signerOf(unlocked).publicKey);
   }
 
   read(name: string): Promise<SecretKey> {
@@ -78,8 +85,9 @@ export class KeyStore {
   }
 
   /** The newest encryption key of a signing key. Creates one if there is none. */
-  encryptionKey(name: string): Promise<EncryptionKeyPair> {
-    return currentEncryptionKey(encryptionKeyPathOf(this.path(name)));
+  async encryptionKey(name: string): Promise<EncryptionKeyPair> {
+    if (this.isDryRun) return (await this.encryptionKeys(name)).at(-1) ?? newEncryptionKeyPair();
+    return await currentEncryptionKey(encryptionKeyPathOf(this.path(name)));
   }
 
   /** Reads a key file outside the store, such as a node's validator key. */
@@ -101,9 +109,11 @@ export class KeyStore {
   async writeFile(path: string, secret: SecretKey, { isPlain }: WriteOptions, label = path): Promise<void> {
     // A devnet's keys protect nothing, so there is no prompt for a passphrase.
     const isTestKey = this.isDevnet && this.configuredPassphrase() === undefined;
-    const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(label);
-    createDirectory(dirname(path));
-    await writeKeyFile(path, secret, passphrase);
+    if (!this.isDryRun) {
+      const passphrase = isPlain || isTestKey ? undefined : await this.newPassphrase(label);
+      createDirectory(dirname(path));
+      await writeKeyFile(path, secret, passphrase);
+    }
     this.unlocked.set(path, Promise.resolve(secret));
   }
 

@@ -1,11 +1,5 @@
 /** Turns a failed transaction into an error with its details and the fix. */
-import {
-  ApiError,
-  ClientError,
-  type FailureDetails,
-  InputError,
-  type TransactionError,
-} from "@touchmark/client";
+import { ApiError, ClientError, type FailureDetails, InputError, type TransactionError } from "@touchmark/client";
 import { idFromText, isRejection } from "@touchmark/core";
 import { channelLink, SINGLETON_KEY } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
@@ -16,6 +10,8 @@ type Details = FailureDetails["details"];
 
 /** If the details name a currency, these are amounts of it. */
 const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
+
+const NOT_SIGNED = "This transaction was not signed, because a preview found the refusal.";
 
 /** `client` turns ids into names and minor units into decimal money. */
 export async function refusalError(error: TransactionError, client: WorkflowClient): Promise<CliError> {
@@ -31,7 +27,9 @@ export async function refusalError(error: TransactionError, client: WorkflowClie
   const values = Object.entries(readable).map(([name, value]) => `${name}: ${formatTime(value)}`);
   const subject = operation === undefined ? "" : `the ledger refused ${operation}. `;
   const text = `${subject}${message}${values.length === 0 ? "" : ` (${values.join(", ")})`}`;
-  return new CliError(code, EXIT.refused, text, commandAdvice(code, readable) ?? advice, error);
+  const fix = commandAdvice(code, readable) ?? advice;
+  const isSigned = error.outcome.txid !== undefined;
+  return new CliError(code, EXIT.refused, text, isSigned ? fix : `${fix}\n${NOT_SIGNED}`.trim(), error);
 }
 
 async function isClosedChannel(client: WorkflowClient): Promise<boolean> {

@@ -1,12 +1,13 @@
 /** Connects a relayer to a chain's nodes. */
 
-import type { Api } from "@touchmark/client";
-import { ApiError, BusyRetries, buildTransaction, Submitter, systemTimer } from "@touchmark/client";
+import { type Api, ApiError, BusyRetries, buildTransaction, Submitter, systemTimer } from "@touchmark/client";
 import { LightClient } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { ReadableChain, RelayChain, RelaySource } from "./relay-chain.ts";
+import { type Op } from "@touchmark/state";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { type ReadableChain, type RelayChain, type RelaySource } from "./relay-chain.ts";
+import { DryRunStop } from "../runtime/dry-run.ts";
+import { preview } from "../runtime/preview.ts";
 
 function sourceOf(api: Api, signal: AbortSignal): RelaySource {
   // A round with many transfers needs more proofs than a node's rate limit allows at once.
@@ -63,6 +64,11 @@ export class NodeChain implements RelayChain {
     const { chainId, signal, options } = this.client;
     const { review, timeoutMs } = options;
     const ops = [op];
+    if (options.dryRun === true)
+      throw new DryRunStop(
+        ops,
+        await preview(this.client, ops, { sender: await this.client.publicKey(), for: undefined }),
+      );
     const chosen = await review?.({ ops, signer: undefined, refusal: undefined });
     const signer = chosen ?? (await this.client.signer());
     const transaction = await buildTransaction({ chainId, signer }, ops);

@@ -1,5 +1,6 @@
 import {
   busy,
+  detailText,
   getTransaction,
   listTransactions,
   Problem,
@@ -11,15 +12,15 @@ import {
   type TransactionResponse,
 } from "@touchmark/api";
 import { statusOfCode } from "@touchmark/client/light";
-import { bytesToHex, type IdKind, idToText, type Txid, toId } from "@touchmark/core";
-import type { RefusalRecord, Transaction } from "@touchmark/state";
-import type { FoundTransaction } from "../../execution/chain-reader.ts";
+import { type Txid } from "@touchmark/core";
+import { type RefusalRecord, type Transaction } from "@touchmark/state";
+import { type FoundTransaction } from "../../execution/chain-reader.ts";
 import { customKindsField } from "../custom-kinds.ts";
 import { cursorFromText } from "../event-feed.ts";
 import { recentTransactions } from "../recent-transactions.ts";
 import { type Route, rawRoute, reply, route } from "../router.ts";
 import { type Service, titleOf } from "../service.ts";
-import type { Viewer } from "../viewer.ts";
+import { type Viewer } from "../viewer.ts";
 
 export const SUBMIT_ROUTES: readonly Route[] = [
   rawRoute(submitTransaction, async (service, { query, body, client }) => {
@@ -34,23 +35,8 @@ export const SUBMIT_ROUTES: readonly Route[] = [
   })),
 ];
 
-/** A receipt stores an id as bytes. The name of the detail gives its kind. */
-const DETAIL_ID_KINDS: ReadonlyMap<string, IdKind> = new Map([
-  ["account", "acct"],
-  ["participant", "acct"],
-  ["lot", "lot"],
-  ["unit", "unit"],
-  ["standard", "stnd"],
-] as const);
-
-function detailText(name: string, value: RefusalRecord["data"][number]["value"]["value"]): string {
-  if (!(value instanceof Uint8Array)) return String(value);
-  const kind = DETAIL_ID_KINDS.get(name);
-  return kind === undefined ? bytesToHex(value) : idToText(kind, toId(kind, value));
-}
-
 function failureOf({ code, opIndex, data }: RefusalRecord): TransactionResponse["failure"] {
-  const details = data.map(({ name, value }) => ({ name, value: detailText(name, value.value) }));
+  const details = data.map((it) => ({ name: it.name, value: detailText(it) }));
   return { code, title: titleOf(code), opIndex, details };
 }
 
