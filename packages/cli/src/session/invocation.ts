@@ -22,8 +22,9 @@ import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
+import { type ChipFlags, loadChips } from "./chips.ts";
 
-export interface SigningFlags {
+export interface SigningFlags extends ChipFlags {
   readonly as?: string;
   readonly for?: string;
   readonly once?: string;
@@ -73,6 +74,7 @@ export class Invocation {
         signer: () => this.signer(session.keyName(flags.as)),
       },
       localKey: (publicKey) => this.signerIfUnlocked(publicKey),
+      chips: () => loadChips(session, flags),
       store: {
         open: (name) => Journal.workflow(journalHome, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),

@@ -1,13 +1,12 @@
 /** Flags and lookups that the commands for machines, material, jobs, units and seals share. */
 
 import { InputError } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
-import { findUnitByGtin } from "@touchmark/client/light";
+import { type FileInput } from "@touchmark/client/files";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Machine, machines, type Order, orders, type PublicUnit } from "@touchmark/state";
 import { type Found, resolve, resolveStandard, resolveUnit } from "@touchmark/tasks";
-import type { DocumentResult } from "@touchmark/tasks/files";
-import type { TransferOffer } from "@touchmark/tasks/payments";
+import { type DocumentResult } from "@touchmark/tasks/files";
+import { type TransferOffer } from "@touchmark/tasks/payments";
 import { type Command, Option } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput } from "../terminal/files.ts";
@@ -110,22 +109,7 @@ export async function findUnit(
   flags: UnitFlags = {},
 ): Promise<Found<"unit", PublicUnit>> {
   const maker = flags.maker === undefined ? undefined : await cli.participant(flags.maker);
-  return await resolveUnit(cli.client, maker === undefined ? await followDigitalLink(cli, text) : text, {
-    maker,
-  });
-}
-
-/** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
-async function followDigitalLink({ client }: Invocation, text: string): Promise<string> {
-  const link = /^https?:\/\//.test(text) && (await import("@touchmark/standards")).serialisedGtinIn(text);
-  if (!link) return text;
-  const unit = await findUnitByGtin(client, link);
-  if (unit !== undefined) return idToText("unit", unit);
-  throw new InputError(
-    `no unit has the GTIN ${link.gtin} and the serial number ${link.serial}`,
-    "Check that you are using the right network. If you are, do not accept the item as genuine.",
-    "NOT_FOUND",
-  );
+  return await resolveUnit(cli.client, text, { maker });
 }
 
 export interface UnitsFlags extends UnitFlags {

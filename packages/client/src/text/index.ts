@@ -2,6 +2,13 @@
 
 export { type CsvColumn, csvColumns } from "./csv/columns.ts";
 export { csvLines } from "./csv/writer.ts";
+export {
+  type DigitalLink,
+  parseDigitalLinkPath,
+  type SerialisedGtin,
+  serialisedGtinIn,
+  URI_CHARACTERS_MAX,
+} from "./digital-link.ts";
 export { extensionOf, formatSize, mediaTypeOf, SIZE_FORMAT, sizeFromText } from "./file-text.ts";
 export {
   parseGtin,

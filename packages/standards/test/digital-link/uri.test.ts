@@ -1,7 +1,8 @@
+import { parseDigitalLinkPath, serialisedGtinIn } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { baseUrlOf } from "../../src/digital-link/uri.ts";
-import { digitalLinkPath, parseDigitalLinkPath, serialisedGtinIn, unitUrl } from "../../src/index.ts";
+import { digitalLinkPath, unitUrl } from "../../src/index.ts";
 
 const GTIN = "09521234000013";
 const id = toId("unit", new Uint8Array(20).fill(7));

@@ -1,6 +1,6 @@
 /** Everything that a workflow needs to act for one participant. */
 
-import { type Api, ApiError, buildTransaction, ClientError, failureDetails, InputError, isSafeToSignAgain, requireValidOps, Submitter, submitOnce, systemTimer, TransactionError, previewError } from "@touchmark/client";
+import { type Api, ApiError, buildTransaction, ClientError, failureDetails, InputError, isSafeToSignAgain, requireValidOps, Submitter, submitOnce, systemTimer, TransactionError, previewError, type SealChip } from "@touchmark/client";
 import { memorySpool, type Spool } from "@touchmark/client/files";
 import { type AsyncSigner } from "@touchmark/client/keys";
 import { type LightCrypto, LightClient, ProofBuilder, type Proven, type ReadOptions, type TrustPoint, withSharedStore } from "@touchmark/client/light";
@@ -62,8 +62,10 @@ export interface WorkflowOptions {
   readonly crypto?: (LightCrypto & { readonly hasher: StreamHasher }) | undefined;
   /** Not needed for reading. */
   readonly key?: AsyncSigner | LockedKey | undefined;
-  /** Unlocks a local key by its public key. A replaced participant key still opens its copies of file keys. */
+  /** Unlocks a local key by its public key: a machine's, or a replaced one that still opens copies of file keys. */
   readonly localKey?: ((publicKey: Uint8Array) => Promise<AsyncSigner | undefined>) | undefined;
+  /** The seal chips that the host can scan. The default is none. */
+  readonly chips?: (() => Promise<readonly SealChip[]>) | undefined;
   /** The participant to act for, under a delegation. */
   readonly for?: Id<"acct"> | undefined;
   /** The default is in memory, so an interrupted process cannot resume and loses its bid salts. */
@@ -284,6 +286,10 @@ export class WorkflowClient {
   /** Throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
   async confirm(summary: Summary): Promise<void> {
     if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
+  }
+
+  async chips(): Promise<readonly SealChip[]> {
+    return (await this.options.chips?.()) ?? [];
   }
 
   progress(progress: Progress): void {

@@ -3,10 +3,10 @@ import { signal } from "@preact/signals";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
+import { type Op } from "@touchmark/state";
 import { type Progress, WorkflowClient } from "@touchmark/tasks";
 import { sessionOfKey } from "@touchmark/tasks/identity";
-import type { Chain } from "../network/chains.ts";
+import { type Chain } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
 import { useConnection } from "./account.ts";
@@ -140,6 +140,8 @@ class Task {
       apis: [nodeApi(chain, async (need) => (await tokens(need)) ?? (await ownTokens(need)))],
       key: { publicKey: () => client.publicKey(), signer: () => signer.signer(on) },
       spool: databaseSpool(ownerOn(chain.trusted.chainId, idToText("acct", id))),
+      chips: async () => (await import("./chips.ts")).chipsInReach(),
+      localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),
       signal: this.stopped.signal,
       preview: true,
       confirm: (summary) => signer.confirm(summary),

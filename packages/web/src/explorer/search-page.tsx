@@ -1,8 +1,7 @@
 import { findUnitByGtin } from "@touchmark/client/light";
-import { entityOfId } from "@touchmark/client/text";
+import { entityOfId, serialisedGtinIn } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
-import { serialisedGtinIn } from "@touchmark/standards";
-import type { WorkflowClient } from "@touchmark/tasks";
+import { type WorkflowClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
 import { useEffect } from "preact/hooks";

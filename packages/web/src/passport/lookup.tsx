@@ -1,5 +1,6 @@
 import { parseDisclosureId, parseSubject } from "@touchmark/client/light";
-import { digitalLinkPath, serialisedGtinIn } from "@touchmark/standards";
+import { serialisedGtinIn } from "@touchmark/client/text";
+import { digitalLinkPath } from "@touchmark/standards";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";

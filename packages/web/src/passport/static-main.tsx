@@ -5,8 +5,9 @@ import {
   type StaticPassportConfig,
   staticPassportConfig,
 } from "@touchmark/client/light";
+import { serialisedGtinIn } from "@touchmark/client/text";
 import { fromJson, idToText, isRejection } from "@touchmark/core";
-import { serialisedGtinIn, unitUrl } from "@touchmark/standards";
+import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { withTrustStore } from "../network/trust-store.ts";
@@ -14,7 +15,7 @@ import { Notice } from "../ui/notice.tsx";
 import { applyTheme } from "../ui/theme.tsx";
 import { Frame } from "./frame.tsx";
 import { PassportRouter } from "./passport-router.tsx";
-import type { Site } from "./site.ts";
+import { type Site } from "./site.ts";
 import { SourcePicker } from "./source-picker.tsx";
 
 function siteOf({ trusted, nodes: [node] }: StaticPassportConfig): Site {
