@@ -3,10 +3,9 @@ import { ApiError, ClientError } from "@touchmark/client";
 import { type Authenticity, FAULT_TEXT, isTap, unitGtin } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { participantName, versionTitle, type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
-import { readUnitUsage } from "@touchmark/tasks/service";
-import type { Session } from "../session/session.ts";
+import { type Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 

@@ -4,8 +4,8 @@ import { FAULT_TEXT, type MeterPoint, meterHistory, readThread } from "@touchmar
 import { formatTotals, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
-import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
-import { readServiceHistory, readUnitUsage, revokeService } from "@touchmark/tasks/service";
+import { getIfReadable, type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
+import { readServiceHistory, revokeService } from "@touchmark/tasks/service";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
@@ -25,15 +25,7 @@ import { Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { DueTable, formatCount, UnitLink } from "./due-table.tsx";
-import {
-  Authorise,
-  BindDevice,
-  CertifyTotals,
-  RecordService,
-  ReportDamage,
-  type Subject,
-  SubmitReadings,
-} from "./unit-actions.tsx";
+import { Authorise, BindDevice, CertifyTotals, RecordService, ReportDamage, type Subject, SubmitReadings } from "./unit-actions.tsx";
 
 const SERVICES_SHOWN = 25;
 const CHART_STEPS = 60;

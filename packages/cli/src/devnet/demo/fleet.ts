@@ -4,22 +4,10 @@ import { getUnitMaintenance } from "@touchmark/api";
 import { op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
-import type { PlannedMeter } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import { type PlannedMeter } from "@touchmark/state";
+import { type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
-import {
-  authoriseService,
-  bindMeter,
-  certifyTotals,
-  declareServicePlan,
-  readServiceHistory,
-  readUnitUsage,
-  recordService,
-  reportDamage,
-  type SignedReading,
-  signReading,
-  submitReading,
-} from "@touchmark/tasks/service";
+import { authoriseService, bindMeter, certifyTotals, declareServicePlan, readServiceHistory, recordService, reportDamage, type SignedReading, signReading, submitReading } from "@touchmark/tasks/service";
 import { changeUnit, installUnit } from "@touchmark/tasks/units";
 import { MAINTENANCE_COLUMNS, maintenanceRow } from "../../service/service.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
