@@ -1,6 +1,7 @@
 /** A description that the user gives either as a sentence or as a file. */
 
-import { type FileInput, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { type FileInput } from "@touchmark/client/files";
 import { field } from "../fields/field.ts";
 import { type Values } from "../runtime/field.ts";
 import { textDocument } from "./documents.ts";

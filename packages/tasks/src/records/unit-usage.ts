@@ -1,6 +1,8 @@
 /** The metered usage of units. */
 
-import { durationInWords, InputError, readUsage, shortId, type Usage } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { readUsage, type Usage } from "@touchmark/client/light";
+import { durationInWords, shortId } from "@touchmark/client/text";
 import { Duration, type Id, Nanos, SECOND } from "@touchmark/core";
 import {
   hasOwnMeter,
