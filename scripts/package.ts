@@ -30,6 +30,7 @@ const PACKAGES = [
   "integrations",
   "gateway",
   "node",
+  "devnet",
   "cli",
 ] as const;
 type Package = (typeof PACKAGES)[number];

@@ -18,6 +18,7 @@ const ALL_ENTRIES = [
   "integrations",
   "gateway",
   "node",
+  "devnet",
   "cli",
   "web",
 ] as const;
@@ -57,8 +58,20 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["gateway", ["core", "state", "api", "client", "client/native", "tasks", "standards"]],
   [
     "cli",
-    ["core", "state", "api", "client", "client/native", "tasks", "standards", "integrations", "gateway"],
+    [
+      "core",
+      "state",
+      "api",
+      "client",
+      "client/native",
+      "tasks",
+      "standards",
+      "integrations",
+      "gateway",
+      "devnet",
+    ],
   ],
+  ["devnet", ["core", "state", "api", "client", "client/native", "tasks"]],
   ["web", ["core", "state", "api", "client", "tasks", "standards"]],
   // An example stands for a package outside this repository.
   ["examples", ["core", "consensus", "state"]],

@@ -5,6 +5,7 @@ export { adminSocketPath, readLine, sendAdminRequest } from "./admin-socket.ts";
 export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";
 export { directorySpool } from "./directory-spool.ts";
+export { hasCode, writeDurably } from "./durable-files.ts";
 export {
   addEncryptionKey,
   currentEncryptionKey,
@@ -12,11 +13,14 @@ export {
   readEncryptionKeys,
 } from "./encryption-key-file.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
+export { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "./home.ts";
+export { Journal } from "./journal.ts";
 export { readKeyFile, readPublicKey, writeKeyFile } from "./key-file.ts";
 export { NATIVE_CRYPTO } from "./light-crypto.ts";
 export { moduleLabel, readSavedModules, requireListed, saveModule } from "./module-directory.ts";
 export { ModuleError } from "./module-error.ts";
 export { loadedModules, loadModules } from "./module-loader.ts";
 export { type ModulePackage, readModulePackage } from "./module-package.ts";
+export { type NodeHost, nodeEnv, runNodeCommand, stopSignal } from "./node-process.ts";
 export { pathSource } from "./path-source.ts";
 export { saveStream } from "./save-stream.ts";

@@ -18,15 +18,8 @@ export { applies, currencyOfRecord, type Entries, viewerOf } from "./runtime/inp
 export { getIfReadable } from "./runtime/ledger-reads.ts";
 export * from "./runtime/preview.ts";
 export * from "./runtime/receipt.ts";
-export {
-  type BuildStep,
-  isStepKey,
-  RUN_REQUEST_KEY,
-  type Run,
-  type StepOptions,
-  storageName,
-} from "./runtime/run.ts";
-export { memoryStore, type WorkflowStore } from "./runtime/store.ts";
+export { type BuildStep, isStepKey, type Run, type StepOptions, storageName } from "./runtime/run.ts";
+export { memoryStore } from "./runtime/store.ts";
 export * from "./runtime/summary.ts";
 export {
   type AnyTask,

@@ -1,4 +1,4 @@
-import { publishProduct } from "@touchmark/cli";
+import { publishProduct } from "@touchmark/devnet";
 import { Amount, idToText } from "@touchmark/core";
 import { rfqs } from "@touchmark/state";
 import { cancelRfq, placeOrder, receiveOrder } from "@touchmark/tasks/trade";

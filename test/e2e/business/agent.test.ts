@@ -1,6 +1,7 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
+
 import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
-import { publishProduct } from "@touchmark/cli";
+import { publishProduct } from "@touchmark/devnet";
 import { Api, ApiError } from "@touchmark/client";
 import { Amount, DAY, Duration, type Id, idToText, must, SECOND } from "@touchmark/core";
 import { numberOfKey, orders, rfqs } from "@touchmark/state";
@@ -8,14 +9,7 @@ import { memoryStore } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { repriceDesign } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
-import {
-  cancelRfq,
-  type OrderInput,
-  placeOrder,
-  publishRfq,
-  readOrderParts,
-  receiveOrder,
-} from "@touchmark/tasks/trade";
+import { cancelRfq, type OrderInput, placeOrder, publishRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { afterAll, expect, test, vi } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { provenBalance, waitFor } from "./support/agent.ts";

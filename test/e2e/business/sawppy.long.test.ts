@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Actors, equipMaker, giveMoney } from "@touchmark/cli";
+import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
 import { bytesSource, parseMaterial, readModel } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, idToText, must, SECOND } from "@touchmark/core";

@@ -3,7 +3,7 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
-import { giveMoney } from "@touchmark/cli";
+import { giveMoney } from "@touchmark/devnet";
 import { Api, op } from "@touchmark/client";
 import { trustGenesis } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";

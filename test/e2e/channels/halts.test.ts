@@ -1,26 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
-import { type Actors, nodeHome } from "@touchmark/cli";
+import { type Actors, nodeHome } from "@touchmark/devnet";
 import { Amount, bytesToHex } from "@touchmark/core";
 import { runNode } from "@touchmark/node";
-import {
-  type Action,
-  balances,
-  channelAnchors,
-  channelOutboxes,
-  channelPools,
-  channels,
-  currencies,
-  SINGLETON_KEY,
-  validatorSet,
-} from "@touchmark/state";
-import {
-  type ChannelClients,
-  depositToChannel,
-  Relayer,
-  withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+import { type Action, balances, channelAnchors, channelOutboxes, channelPools, channels, currencies, SINGLETON_KEY, validatorSet } from "@touchmark/state";
+import { type ChannelClients, depositToChannel, Relayer, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { openProposal, voteOnProposal } from "@touchmark/tasks/governance";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";

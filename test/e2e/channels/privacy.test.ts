@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { type Actors, nodeHome } from "@touchmark/cli";
+import { type Actors, nodeHome } from "@touchmark/devnet";
 import { Api, op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { writeKeyFile } from "@touchmark/client/native";

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Actors } from "@touchmark/cli";
+import { type Actors } from "@touchmark/devnet";
 import { idToText, must } from "@touchmark/core";
 import { units } from "@touchmark/state";
 import { resolveUnit } from "@touchmark/tasks";

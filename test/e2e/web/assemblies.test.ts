@@ -1,4 +1,4 @@
-import { makeStock, publishProduct } from "@touchmark/cli";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { idToText } from "@touchmark/core";
 import { test } from "vitest";
 import { openTab, visit } from "./support/browser.ts";

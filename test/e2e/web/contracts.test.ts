@@ -1,4 +1,4 @@
-import { makeStock, publishProduct } from "@touchmark/cli";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { verifyRightOfUse } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import { makeStock, publishProduct } from "@touchmark/cli";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
 import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-import { makeStock, publishProduct } from "@touchmark/cli";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText, must, toJson } from "@touchmark/core";
 import { signedReadingSchema, signReading } from "@touchmark/tasks/service";

@@ -1,7 +1,7 @@
 /** A devnet in the test's process, with the devnet's participants and setup, and a clock that the test controls. */
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { Actors, apiUrl, createDevnet, type Devnet, setUp } from "@touchmark/cli";
+import { Actors, apiUrl, createDevnet, type Devnet, setUp } from "@touchmark/devnet";
 import { genesisParameter, systemTimer } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { encryptionKeyPathOf, readEncryptionKeys, readKeyFile } from "@touchmark/client/native";

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Api, ClientError, InputError } from "@touchmark/client";
-import { readPublicKey } from "@touchmark/client/native";
+import { readPublicKey, writeDurably } from "@touchmark/client/native";
 import { equalBytes, idToText, type Json } from "@touchmark/core";
 import { type Channel } from "@touchmark/state";
 import { participantName, storageName } from "@touchmark/tasks";
@@ -18,7 +18,7 @@ import { parseRole } from "../session/roles.ts";
 import { type Session, type SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson, writeDurably } from "../terminal/files.ts";
+import { readJson } from "../terminal/files.ts";
 import { collect, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { objectOf } from "../terminal/output.ts";

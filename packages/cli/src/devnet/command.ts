@@ -9,25 +9,12 @@ import { withInvocation } from "../session/invocation.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../session/session.ts";
 import { toCliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
-import { Actors } from "./actors.ts";
-import { DevnetChannel } from "./channel.ts";
-import { DEMOS } from "./demo/all.ts";
-import type { Demo } from "./demo/demo.ts";
-import { runManufacturingDemo } from "./demo/manufacturing.ts";
-import {
-  ACCESS_MODES,
-  type Access,
-  CURRENCY,
-  existingDevnet,
-  openDevnet,
-  openFollower,
-} from "./devnet-home.ts";
-import { giveMoney } from "./faucet.ts";
-import { NodeProcesses } from "./node-processes.ts";
-import { withOperatorApis } from "./operator-apis.ts";
-import { DevnetService } from "./service.ts";
-import { setUp } from "./setup.ts";
+import { Actors, DevnetChannel, DEMOS, type Demo, runManufacturingDemo, ACCESS_MODES, type Access, CURRENCY, existingDevnet, openDevnet, openFollower, giveMoney, NodeProcesses, withOperatorApis, DevnetService, setUp, type DemoOutput } from "@touchmark/devnet";
 import { printWelcome, saveNetwork } from "./welcome.ts";
+import { statementRows } from "../contracts/contract-output.ts";
+import { MAINTENANCE_COLUMNS, maintenanceRow } from "../service/service.ts";
+import { Output } from "../terminal/output.ts";
+import { ThreadFormatter } from "../units/thread-formatter.ts";
 
 const VALIDATORS_MAX = 31;
 const PORT_BASE_MIN = 1_024;
@@ -164,17 +151,19 @@ async function runDevnet(
     const selection = saveNetwork(session, devnet);
     if (!signal.aborted) await setUp(actors);
     if (!signal.aborted && channel.exists) await channel.start();
-    const unit = await runDemos({ actors, out, channel }, nodes, demo).catch((error: unknown) => {
-      // Users may have changed what the demo needs, and their network must still start.
-      const failure = exit === true || signal.aborted ? undefined : toCliError(error);
-      if (failure === undefined) throw error;
-      out.note(
-        "",
-        `The demo stopped: ${failure.message}.`,
-        `To start again from an empty ledger, delete ${directory}.`,
-      );
-      return undefined;
-    });
+    const unit = await runDemos({ actors, out: demoOutput(out), channel }, nodes, demo).catch(
+      (error: unknown) => {
+        // Users may have changed what the demo needs, and their network must still start.
+        const failure = exit === true || signal.aborted ? undefined : toCliError(error);
+        if (failure === undefined) throw error;
+        out.note(
+          "",
+          `The demo stopped: ${failure.message}.`,
+          `To start again from an empty ledger, delete ${directory}.`,
+        );
+        return undefined;
+      },
+    );
     printWelcome(session, devnet, { selection, unit });
     if (exit !== true) await watch(session, nodes, signal);
     failed.throwIfAborted();
@@ -190,6 +179,21 @@ async function runDevnet(
   }
   await stop();
   out.note("", STOPPED);
+}
+
+function demoOutput(out: Output): DemoOutput {
+  return {
+    note: (...lines) => out.note(...lines),
+    record: (row) => out.record(row),
+    list: (columns, rows, emptyMessage) => out.list(columns, rows, emptyMessage),
+    thread: async ({ api, options }, unit) =>
+      out.note(...(await new ThreadFormatter(api, options.trusted).lines(unit))),
+    maintenance: (items) => out.list(MAINTENANCE_COLUMNS, items.map(maintenanceRow), ""),
+    async statements(client, terms, statements) {
+      const rows = await statementRows(client, terms, statements);
+      out.list(Object.keys(rows[0] ?? {}), rows, "No statements.");
+    },
+  };
 }
 
 /** Returns the unit that the manufacturing demo made, if it ran. */

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { TransactionError } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
-import { directorySpool, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
+import { directorySpool, KeyFileError, NATIVE_CRYPTO, Journal } from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
 import { resolveParticipant, type Summary, type TaskReport, WorkflowClient, type WorkflowOptions, DryRunStop } from "@touchmark/tasks";
@@ -13,7 +13,6 @@ import { checkName, commandPath, parseDuration, withExample } from "../terminal/
 import { group } from "../terminal/groups.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
-import { Journal } from "./journal.ts";
 import { refusalError } from "./refusals.ts";
 import { RENAMED } from "./renamed.ts";
 import { type Session, type SessionOf } from "./session.ts";

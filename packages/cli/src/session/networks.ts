@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type Witnesses, witnesses as witnessesSchema } from "@touchmark/client/light";
 import { closestMatch, fromJson, isRejection, type Json, toJson } from "@touchmark/core";
 import { usageError } from "../terminal/errors.ts";
-import { writeDurably } from "../terminal/files.ts";
+import { writeDurably } from "@touchmark/client/native";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject, objectOf } from "../terminal/output.ts";
 

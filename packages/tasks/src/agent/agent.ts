@@ -3,21 +3,19 @@
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 
-import type { InboxItem } from "@touchmark/api";
-import { getInbox } from "@touchmark/api";
-import { InputError } from "@touchmark/client";
+import { type InboxItem, getInbox } from "@touchmark/api";
+import { InputError, type WorkflowStore } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { needsRekey, rekeyFile } from "../files/rekey.ts";
-import type { MachineKeys } from "../production/machines.ts";
+import { type MachineKeys } from "../production/machines.ts";
 import { WorkflowClient, type WorkflowOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
-import type { WorkflowStore } from "../runtime/store.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";
-import type { AgentContext, AgentEvent } from "./context.ts";
+import { type AgentContext, type AgentEvent } from "./context.ts";
 import { advanceOrder } from "./fulfilment.ts";
-import type { AgentPolicy } from "./policy.ts";
+import { type AgentPolicy } from "./policy.ts";
 import { Declined } from "./pricing.ts";
 
 export interface AgentOptions {

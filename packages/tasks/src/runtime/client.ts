@@ -1,6 +1,6 @@
 /** Everything that a workflow needs to act for one participant. */
 
-import { type Api, ApiError, buildTransaction, ClientError, failureDetails, InputError, isSafeToSignAgain, requireValidOps, Submitter, submitOnce, systemTimer, TransactionError, previewError, type SealChip } from "@touchmark/client";
+import { type Api, ApiError, buildTransaction, ClientError, failureDetails, InputError, isSafeToSignAgain, requireValidOps, Submitter, submitOnce, systemTimer, TransactionError, previewError, type SealChip, RUN_REQUEST_KEY, type WorkflowStore } from "@touchmark/client";
 import { memorySpool, type Spool } from "@touchmark/client/files";
 import { type AsyncSigner } from "@touchmark/client/keys";
 import { type LightCrypto, LightClient, ProofBuilder, type Proven, type ReadOptions, type TrustPoint, withSharedStore } from "@touchmark/client/light";
@@ -9,8 +9,8 @@ import { addNanos, type Duration, type Id, MILLISECOND, Nanos, portableHasher, t
 import { type BusinessTime, currencies, type Entity, isCurrencyCode, type Keyspace, keys, machines, type Op, PARAMETERS, type ParameterName, type ParameterValue, parameters, pausedUpTo, pauses, SINGLETON_KEY, sessions, type VersionSchedule, versionSchedule, versions, storeKey } from "@touchmark/state";
 import { keyText } from "./ids.ts";
 import { StepReceipt } from "./receipt.ts";
-import { type BuildStep, RUN_REQUEST_KEY, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
-import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
+import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import { getOrCreate, memoryStore } from "./store.ts";
 import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { preview } from "./preview.ts";
 

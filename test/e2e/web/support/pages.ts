@@ -2,18 +2,12 @@
 
 import { randomUUID } from "node:crypto";
 import { listBlocks } from "@touchmark/api";
-import type { Actors } from "@touchmark/cli";
+import { type Actors } from "@touchmark/devnet";
 import { bytesSource } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { advances, type Order, orders, rfqs } from "@touchmark/state";
-import {
-  type Found,
-  resolveVersion,
-  sealsOnUnits,
-  versionFiles,
-  type WorkflowClient,
-} from "@touchmark/tasks";
+import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
@@ -21,7 +15,7 @@ import { registerLot } from "@touchmark/tasks/production";
 import { openRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
 import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
-import type { Page } from "playwright-core";
+import { type Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
 

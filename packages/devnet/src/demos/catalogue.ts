@@ -1,12 +1,13 @@
 /** Fills a devnet's catalogue with designs and makers' offers, once in its life. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { publishOffer } from "@touchmark/tasks/trade";
-import { writeDurably } from "../../terminal/files.ts";
-import type { Actors } from "../actors.ts";
+import { writeDurably } from "@touchmark/client/native";
+import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { CATALOGUE, type CatalogueDesign } from "./catalogue-designs.ts";

@@ -1,18 +1,12 @@
 /** Gives a new devnet's participants their money, machines, material and seals. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount } from "@touchmark/core";
 import { issueSeals } from "@touchmark/tasks/units";
-import { writeDurably } from "../terminal/files.ts";
-import type { Actors } from "./actors.ts";
-import {
-  addGauge,
-  addPrinter,
-  chipsNamed,
-  setUpProgramme,
-  setUpStandard,
-  supplyMaterial,
-} from "./equipment.ts";
+import { writeDurably } from "@touchmark/client/native";
+import { type Actors } from "./actors.ts";
+import { addGauge, addPrinter, chipsNamed, setUpProgramme, setUpStandard, supplyMaterial } from "./equipment.ts";
 import { coverWithReserves, mint } from "./faucet.ts";
 import { confirmPrefixes } from "./gtins.ts";
 

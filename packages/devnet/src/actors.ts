@@ -1,14 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Api } from "@touchmark/client";
+import { Api, InputError } from "@touchmark/client";
 import { bytesSource, type FileInput } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { type TrustPoint, trustGenesis } from "@touchmark/client/light";
-import { NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
-import type { Id, SecretKey, Signer } from "@touchmark/core";
+import { NATIVE_CRYPTO, readKeyFile, writeKeyFile, Journal } from "@touchmark/client/native";
+import { type Id, type SecretKey, type Signer, idFromText, isRejection } from "@touchmark/core";
 import { memoryStore, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
-import { Journal } from "../session/journal.ts";
-import { parseId } from "../terminal/flags.ts";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
 
 /** Runs public workflows as a devnet's participants, with verified submissions and without confirmation. */
@@ -29,7 +27,7 @@ export class Actors {
   }
 
   account(name: string): Id<"acct"> {
-    return parseId("acct", this.devnet.accounts[name] ?? name);
+    return accountId(this.devnet.accounts[name] ?? name);
   }
 
   /** The key with this name, which is created if necessary. */
@@ -74,4 +72,10 @@ export class Actors {
 
 export function sampleFile(name: string, text: string): FileInput {
   return { name, source: bytesSource(new TextEncoder().encode(text)) };
+}
+
+export function accountId(text: string): Id<"acct"> {
+  const id = idFromText("acct", text);
+  if (!isRejection(id)) return id;
+  throw new InputError(`invalid id ${JSON.stringify(text)}`, "Expected an id that starts with acct1.");
 }
