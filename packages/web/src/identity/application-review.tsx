@@ -1,23 +1,16 @@
 /** A registrar checks an application and approves it. */
 
-import { InputError } from "@touchmark/client";
 import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
-import {
-  approveRegistration,
-  checkApproval,
-  type KeyRequestOf,
-  verifyKeyRequest,
-} from "@touchmark/tasks/identity";
+import { type WorkflowClient } from "@touchmark/tasks";
+import { approveRegistration, checkApproval, type KeyRequestOf, verifyKeyRequest } from "@touchmark/tasks/identity";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
-import { ActionForm } from "../account/action-controls.tsx";
 import { findHolder } from "../account/connection.ts";
-import type { Application } from "../account/database.ts";
+import { type Application } from "../account/database.ts";
 import { storedKey } from "../account/stored-keys.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
-import { ButtonLink } from "../ui/button.tsx";
+import { ButtonLink, Button } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -25,17 +18,10 @@ import { requestOf } from "./application-link.ts";
 import { countryName } from "./countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
 import { RolesField } from "./roles.tsx";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { Form } from "../ui/forms/fields.tsx";
 
 type Request = KeyRequestOf<"registration">;
-
-/** The SDK's advice for these errors names command-line flags. */
-const ADVICE: Readonly<Record<string, string>> = {
-  WRONG_CHAIN: "Ask the applicant to apply on this network.",
-  POSSESSION_UNPROVEN: "Do not approve it. Ask the applicant to send it again.",
-  NOT_YOURS: "Pass it on, or ask the applicant to choose you as the registrar.",
-  DIGEST_MISMATCH: "Ask the applicant for a new application with a register number.",
-  DUPLICATE: "Ask the applicant to choose another name.",
-};
 
 interface Checked {
   readonly request: Request;
@@ -45,16 +31,11 @@ interface Checked {
 
 async function check(client: WorkflowClient, application: Application): Promise<Checked> {
   const request = requestOf(application);
-  try {
-    verifyKeyRequest(client, request);
-    const holder = await findHolder(client, request.key);
-    const isApproved = holder !== undefined && equalBytes(holder.record.legalDigest, request.legalDigest);
-    if (!isApproved) await checkApproval(client, { request, roles: [] });
-    return { request, approvedAs: isApproved ? holder.id : undefined };
-  } catch (error) {
-    if (!(error instanceof InputError)) throw error;
-    throw Object.assign(error, { advice: ADVICE[error.code] ?? error.advice });
-  }
+  verifyKeyRequest(client, request);
+  const holder = await findHolder(client, request.key);
+  const isApproved = holder !== undefined && equalBytes(holder.record.legalDigest, request.legalDigest);
+  if (!isApproved) await checkApproval(client, { request });
+  return { request, approvedAs: isApproved ? holder.id : undefined };
 }
 
 function Approved({ request, participant }: { readonly request: Request; readonly participant: Id<"acct"> }) {
@@ -84,13 +65,9 @@ function ApprovalForm({
 }) {
   const [roles, setRoles] = useState(application.roles);
   const { name, country, legalId, key } = request;
+  const start = useStartTask();
   return (
-    <ActionForm
-      title="Approve the application"
-      success={`${name} is now a participant.`}
-      submitLabel="Approve"
-      run={(client) => approveRegistration(client, { request, roles })}
-    >
+    <Form onSubmit={() => start(approveRegistration, {}, { provide: () => ({ request, roles }) })}>
       <Details
         items={[
           ["Name", <bdi>{name}</bdi>],
@@ -109,7 +86,12 @@ function ApprovalForm({
         value={roles}
         onChange={setRoles}
       />
-    </ActionForm>
+      <div>
+        <Button submit variant="primary">
+          Approve
+        </Button>
+      </div>
+    </Form>
   );
 }
 
