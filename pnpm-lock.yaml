@@ -86,6 +86,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@touchmark/devnet':
+        specifier: workspace:*
+        version: link:../packages/devnet
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node
@@ -159,6 +162,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/devnet':
+        specifier: workspace:*
+        version: link:../devnet
       '@touchmark/gateway':
         specifier: workspace:*
         version: link:../gateway
@@ -256,6 +262,24 @@ importers:
       vitest:
         specifier: 5.1.1
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/devnet:
+    dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
+      '@touchmark/client':
+        specifier: workspace:*
+        version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+      '@touchmark/tasks':
+        specifier: workspace:*
+        version: link:../tasks
 
   packages/gateway:
     dependencies:
@@ -560,6 +584,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../packages/core
+      '@touchmark/devnet':
+        specifier: workspace:*
+        version: link:../packages/devnet
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node

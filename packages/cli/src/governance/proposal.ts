@@ -2,8 +2,17 @@
 
 import { timeToText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { proposals } from "@touchmark/state";
-import { describeAction, findProposal, listParameters, listParkedTimers, listProposals, parkedSubjects, waitForProposal, PROPOSAL_HINT, proposalDetails } from "@touchmark/tasks/governance";
+import {
+  describeAction,
+  findProposal,
+  listParameters,
+  listParkedTimers,
+  listProposals,
+  parkedSubjects,
+  waitForProposal,
+  PROPOSAL_HINT,
+  proposalDetails,
+} from "@touchmark/tasks/governance";
 import { type Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
 import { type SessionOf } from "../session/session.ts";
