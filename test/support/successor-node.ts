@@ -2,7 +2,9 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import { LightApi, proofResponse, setChangesResponse, signerOf } from "@touchmark/client";
+import { proofResponse, setChangesResponse } from "@touchmark/api";
+import { LightApi } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
 import { isValidatorKey } from "@touchmark/consensus";
 import { hexToBytes, type Json, must, toJson } from "@touchmark/core";

@@ -6,7 +6,12 @@ export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";
 export { directorySpool } from "./directory-spool.ts";
 export { hasCode, writeDurably } from "./durable-files.ts";
-export * from "./encryption-key-file.ts";
+export {
+  addEncryptionKey,
+  currentEncryptionKey,
+  encryptionKeyPathOf,
+  readEncryptionKeys,
+} from "./encryption-key-file.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "./home.ts";
 export { Journal } from "./journal.ts";

@@ -1,20 +1,12 @@
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  statSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { bytesToHex, hexToBytes, type Json, type Outbox, type OutboxEntry } from "@touchmark/client";
-import { InputError, inputErrorFrom } from "../src/errors.ts";
+import { type Outbox, type OutboxEntry } from "@touchmark/client";
+import { createDirectory } from "./files.ts";
+import { bytesToHex, hexToBytes, type Json } from "@touchmark/core";
 import { RUN_REQUEST_KEY, type WorkflowStore } from "../src/submission/run-store.ts";
 import { hasCode, writeDurably } from "./durable-files.ts";
-import { createDirectory } from "./files.ts";
+import { InputError, inputErrorFrom } from "../src/errors.ts";
 
 const EXTENSION = ".json";
 /** A process holds a lock for one disk write, so a lock that lasts 10 seconds was left by a crash. */

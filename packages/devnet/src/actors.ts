@@ -1,20 +1,11 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import {
-  Api,
-  bytesSource,
-  type FileInput,
-  type Id,
-  InputError,
-  newKey,
-  type SecretKey,
-  type Signer,
-  signerOf,
-  type TrustPoint,
-  trustGenesis,
-} from "@touchmark/client";
+import { Api, InputError } from "@touchmark/client";
+import { bytesSource, type FileInput } from "@touchmark/client/files";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { type TrustPoint, trustGenesis } from "@touchmark/client/light";
 import { Journal, NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
-import { idFromText, isRejection } from "@touchmark/core";
+import { equalBytes, type Id, idFromText, isRejection, type SecretKey, type Signer } from "@touchmark/core";
 import { memoryStore, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
 
@@ -69,7 +60,9 @@ export class Actors {
 
   /** The key of a printer, whose name ends with "printer". */
   private async printerKey(publicKey: Uint8Array): Promise<Signer | undefined> {
-    const files = readdirSync(join(this.devnet.directory, "keys")).filter((it) => it.endsWith("printer.json"));
+    const files = readdirSync(join(this.devnet.directory, "keys")).filter((it) =>
+      it.endsWith("printer.json"),
+    );
     const signers = await Promise.all(files.map((it) => this.signer(basename(it, ".json"))));
     return signers.find((it) => equalBytes(it.publicKey, publicKey));
   }

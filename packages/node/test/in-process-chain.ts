@@ -3,7 +3,7 @@
  * the file storage and the key custody are real. Each submission gets its block at once, at the time `Date.now()`.
  */
 import { join } from "node:path";
-import type { EncryptionKeyPair } from "@touchmark/client";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { finalDigest, isValidatorIndex, type SubmitResult, validatorsHash } from "@touchmark/consensus";
 import {
   Epoch,

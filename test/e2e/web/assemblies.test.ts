@@ -1,5 +1,5 @@
-import { idToText } from "@touchmark/client";
 import { makeStock, publishProduct } from "@touchmark/devnet";
+import { idToText } from "@touchmark/core";
 import { test } from "vitest";
 import { openTab, visit } from "./support/browser.ts";
 import { button, press } from "./support/controls.ts";

@@ -1,12 +1,12 @@
 /** The web app in a channel with one member, whose main chain is in members mode. */
 import { join } from "node:path";
-import { Amount, bytesSource, bytesToHex, idToText, toId } from "@touchmark/client";
-import { must } from "@touchmark/core";
 import { DevnetChannel } from "@touchmark/devnet";
+import { bytesSource } from "@touchmark/client/files";
+import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { finishJob, startJob, createMachine } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
-import type { Page } from "playwright-core";
+import { type Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";

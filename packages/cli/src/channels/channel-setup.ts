@@ -2,8 +2,10 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Api, type Channel, ClientError, equalBytes, InputError, idToText, type Json } from "@touchmark/client";
+import { Api, ClientError, InputError } from "@touchmark/client";
 import { readPublicKey, writeDurably } from "@touchmark/client/native";
+import { equalBytes, idToText, type Json } from "@touchmark/core";
+import { type Channel } from "@touchmark/state";
 import { participantName, storageName } from "@touchmark/tasks";
 import { type ChannelGenesis, type ChannelInvitation, type ChannelPlan, type ChannelRequest, channelGenesisOf, isRetiredChannelKey, joinChannel, openInvitation, parseInvitation, planChannel, provenPeers, requestChannelMembership, requireChannelName, verifyChannelRequest } from "@touchmark/tasks/channels";
 import { type Command } from "commander";

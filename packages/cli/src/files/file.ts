@@ -2,15 +2,18 @@
 
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { bytesToHex, contentDigestOf, type EncryptionKeyPair, formatSize, idToText, shortId } from "@touchmark/client";
-import { defaultFileName, fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
+import { type EncryptionKeyPair } from "@touchmark/client/files";
 import { addEncryptionKey, saveStream } from "@touchmark/client/native";
+import { formatSize, shortId } from "@touchmark/client/text";
+import { bytesToHex, idToText } from "@touchmark/core";
+import { contentDigestOf } from "@touchmark/state";
+import { defaultFileName, fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
 import { type Command } from "commander";
+import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
+import { type SessionOf } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput } from "../terminal/files.ts";
 import { collect } from "../terminal/flags.ts";
-import { type SessionOf } from "../session/session.ts";
-import { onWrite, defineCommand, type Invocation } from "../session/invocation.ts";
 import { group } from "../terminal/groups.ts";
 
 interface PutFlags {

@@ -1,12 +1,14 @@
 /** Runs a maker unattended. */
 
-import { Duration, HOUR, MILLISECOND, machines, type Signer, shortIdText } from "@touchmark/client";
 import { Journal } from "@touchmark/client/native";
+import { shortIdText } from "@touchmark/client/text";
+import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
+import { machines } from "@touchmark/state";
+import { type WorkflowOptions } from "@touchmark/tasks";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
-import { type MachineKeys } from "@touchmark/tasks/production";
-import type { Command } from "commander";
+import { type Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type SessionOf } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { parseDuration } from "../terminal/flags.ts";

@@ -1,40 +1,26 @@
 /** The commands for machines that use the key store, or that only read. */
-import {
-  type Id,
-  idToText,
-  keys,
-  MACHINE_CONDITIONS_MAX,
-  type Machine,
-  machineConditions,
-  machines,
-  newKey,
-  recipientFromText,
-  recipientToText,
-  shortId,
-} from "@touchmark/client";
-import { issueCertificate } from "@touchmark/tasks/certification";
+
+import { recipientToText } from "@touchmark/client/files";
+import { newKey } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes } from "@touchmark/core";
+import { keys, MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
+import { type AnyTask, performTask, resolve, resolvePreferred } from "@touchmark/tasks";
 import {
   acceptMachine,
-  calibrateMachine,
-  changeMachine,
-  type MachineProfile,
-  type NewMachineKey,
-  offerMachine,
-  registerMachine,
+  certifyMachine,
+  createMachine,
   rotateMachineKey,
   serialPrefixOf,
-  updateMachine,
 } from "@touchmark/tasks/production";
-import { type Command, Option } from "commander";
-import { defineCommand, type Invocation, onRead, onWrite, parsePeriod } from "../session/invocation.ts";
-import { type NewKeyFlags, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import { fileField, findMachine, optionalFile, optionalStandard } from "../session/production.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type Command } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
+import { type SessionOf } from "../session/session.ts";
+import { addTaskCommand } from "../session/task-command.ts";
 import { withCsv } from "../terminal/csv.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { collect, requiredOption } from "../terminal/flags.ts";
+import { CliError, EXIT } from "../terminal/errors.ts";
 import { group } from "../terminal/groups.ts";
-
 
 /** Stores a key named after the machine. An unregistered key of that name is from an interrupted attempt. */
 async function newMachineKey(cli: Invocation, serial: string, isPlain: boolean) {
@@ -50,7 +36,9 @@ async function newMachineKey(cli: Invocation, serial: string, isPlain: boolean) 
 function addKeyTask(program: Command, task: AnyTask, sessionOf: SessionOf): void {
   addTaskCommand(program, task, sessionOf, {
     async run(cli, entries, flags) {
-      const given = { newKey: (serial: string) => newMachineKey(cli, serial, flags["insecurePlainKeys"] === true) };
+      const given = {
+        newKey: (serial: string) => newMachineKey(cli, serial, flags["insecurePlainKeys"] === true),
+      };
       const { report } = await performTask(cli.client, task, entries, given);
       const { record } = await resolve(cli.client, machines, `${report.fields?.["machine"]}`);
       await cli.report({ ...report, fields: { ...report.fields, key: await cli.keyNameOf(record.key) } });
@@ -70,7 +58,12 @@ async function localRecipient(cli: Invocation, text: string): Promise<string> {
   const name = await cli.keyNameOf(record.key);
   if (name !== undefined) return recipientToText((await cli.session.keys.encryptionKey(name)).publicKey);
   const advice = `Run \`touchmark production machine recipient ${shortId("mach", id)}\` on the machine. A certifier passes its output with --recipient.`;
-  throw new CliError("NOT_FOUND", EXIT.notFound, `the key of ${record.serial} is not in your key store`, advice);
+  throw new CliError(
+    "NOT_FOUND",
+    EXIT.notFound,
+    `the key of ${record.serial} is not in your key store`,
+    advice,
+  );
 }
 
 /** The reports that the state keeps, which have a proof. */
@@ -96,22 +89,29 @@ function addConditionsCommands(noun: Command, sessionOf: SessionOf): void {
   });
 }
 
-
 export function addMachineCommands(program: Command, sessionOf: SessionOf): void {
   const noun = group(program, "production machine");
   for (const task of [createMachine, rotateMachineKey, acceptMachine]) addKeyTask(program, task, sessionOf);
   addConditionsCommands(noun, sessionOf);
   const recipient = defineCommand(noun, "recipient <machine>", {
     summary: "Print a machine's public encryption key, for its certifier",
-    details: "Run this on the machine. It creates the key next to the machine's signing key if there is none.",
+    details:
+      "Run this on the machine. It creates the key next to the machine's signing key if there is none.",
     examples: ["production machine recipient mia-printer --as mia-printer"],
   });
-  onRead(recipient, sessionOf, async (cli, name: string) => cli.out.value("recipient", await localRecipient(cli, name)));
+  onRead(recipient, sessionOf, async (cli, name: string) =>
+    cli.out.value("recipient", await localRecipient(cli, name)),
+  );
   addTaskCommand(program, certifyMachine, sessionOf, {
     omit: ["recipient"],
     async run(cli, entries, flags) {
       const key = `${flags["recipient"] ?? (await localRecipient(cli, `${entries["machine"]}`))}`;
-      await cli.report((await performTask(cli.client, certifyMachine, { ...entries, recipient: key })).report);
+      await cli.report(
+        (await performTask(cli.client, certifyMachine, { ...entries, recipient: key })).report,
+      );
     },
-  }).option("--recipient <key>", "The output of `production machine recipient` (default: the machine's key in your key store)");
+  }).option(
+    "--recipient <key>",
+    "The output of `production machine recipient` (default: the machine's key in your key store)",
+  );
 }

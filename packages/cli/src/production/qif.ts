@@ -1,24 +1,8 @@
 /** The flags that give a design the tolerances of a QIF file. */
-import {
-  bytesToHex,
-  type Characteristic,
-  type Id,
-  InputError,
-  idToText,
-  jobs,
-  publicJobs,
-} from "@touchmark/client";
-import type { QifImport } from "@touchmark/standards";
-import { resolve } from "@touchmark/tasks";
-import { formatFailures, verdictOf } from "@touchmark/tasks/production";
-import { type Command, Option } from "commander";
-import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
-import { fileField, findMachine, optionalStandard } from "../session/production.ts";
-import type { SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { type Characteristic } from "@touchmark/state";
+import { Option } from "commander";
+import { type Invocation } from "../session/invocation.ts";
 import { fileInput } from "../terminal/files.ts";
-import { requiredOption } from "../terminal/flags.ts";
 
 export interface QifFlags {
   readonly qif?: string;

@@ -1,12 +1,7 @@
 import { existsSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
-import {
-  bytesToHex,
-  type EncryptionKeyPair,
-  newEncryptionKeyPair,
-  type SecretKey,
-  signerOf,
-} from "@touchmark/client";
+import { type EncryptionKeyPair, newEncryptionKeyPair } from "@touchmark/client/files";
+import { signerOf } from "@touchmark/client/keys";
 import {
   createDirectory,
   currentEncryptionKey,
@@ -19,9 +14,10 @@ import {
   writeDurably,
   writeKeyFile,
 } from "@touchmark/client/native";
+import { bytesToHex, type SecretKey } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName } from "../terminal/flags.ts";
-import type { Io } from "../terminal/io.ts";
+import { type Io } from "../terminal/io.ts";
 
 const EXTENSION = ".json";
 const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";

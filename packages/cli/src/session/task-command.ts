@@ -1,9 +1,10 @@
 /** Renders a task as a command. */
 
-import { bytesSource } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
 import type { AnyField, AnyTask, Entries, Entry } from "@touchmark/tasks";
 import { performTask } from "@touchmark/tasks";
 import { Argument, type Command, Option } from "commander";
+import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";
 import { collect, requiredOption } from "../terminal/flags.ts";

@@ -1,20 +1,23 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { activateSeals, attachSeals, changeSeal, issueSeals, reportSeal, ruleOnSeal } from "@touchmark/tasks/units";
-import { ClientError, DEFAULT_CHIP_TYPE, equalBytes, type Id, InputError, idToText, newChipRecord, type SealChip, SoftwareChip, sealUids, shortId } from "@touchmark/client";
+import { ClientError, DEFAULT_CHIP_TYPE, InputError, type SealChip, newChipRecord, SoftwareChip } from "@touchmark/client";
+import { ChipFile, createDirectory } from "@touchmark/client/native";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { sealUids } from "@touchmark/state";
 import { checkSeal, chipOf, onlyChoice, resolveSeal, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
-import { ChipFile, createDirectory } from "@touchmark/client/native";
+import { activateSeals, attachSeals, changeSeal, issueSeals, reportSeal, ruleOnSeal } from "@touchmark/tasks/units";
 import { type Command, Option } from "commander";
-import { printAuthenticity } from "./authenticity-output.ts";
 import { type ChipFlags, chipDirectory, chipOption, loadChips } from "../session/chips.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
+import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
 import { fileField, findUnit, findUnits, makerOption, type UnitFlags, type UnitsFlags, withUnitsFlags } from "../session/production.ts";
 import { type SessionOf } from "../session/session.ts";
-import { onWrite, defineCommand, type Invocation } from "../session/invocation.ts";
 import { shellQuote } from "../session/suggestions.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
+import { printAuthenticity } from "./authenticity-output.ts";
 
 const ISSUE_COUNT_MAX = 1_000;
 

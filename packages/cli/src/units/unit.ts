@@ -1,12 +1,7 @@
-import {
-  type FieldsOf,
-  formatMeasurement,
-  idToText,
-  parseNamedMeasurement,
-  publicUnits,
-  shortId,
-} from "@touchmark/client";
-import { formatTolerance, inspectUnits } from "@touchmark/tasks/production";
+import { type FieldsOf } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { publicUnits } from "@touchmark/state";
 import { type Acknowledgement } from "@touchmark/tasks/recalls";
 import {
   acceptUnit,
@@ -23,31 +18,22 @@ import {
   reworkUnit,
 } from "@touchmark/tasks/units";
 import { Argument, type Command, Option } from "commander";
-import { defineCommand, onWrite, parsePeriod } from "../session/invocation.ts";
+import { onWrite, parsePeriod } from "../session/invocation.ts";
 import {
   fileField,
-  findMachine,
   findUnit,
-  findUnits,
   makerOption,
   type OfferFlags,
-  optionalFile,
   optionalPrice,
-  optionalStandard,
   parseOffer,
   type UnitFlags,
-  type UnitsFlags,
   withOfferFlags,
-  withUnitsFlags,
 } from "../session/production.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type SessionOf } from "../session/session.ts";
 import { defineUnitTask, type NoteFlags, noteOf, unitTask, withNoteFlags } from "../session/unit-commands.ts";
-import { withCsv } from "../terminal/csv.ts";
 import { fileInput } from "../terminal/files.ts";
-import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
+import { parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-
-
 
 interface TransferFlags extends OfferFlags {
   readonly only?: "ownership" | "custody";

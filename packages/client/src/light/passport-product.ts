@@ -1,5 +1,6 @@
 /** Assembles the product of a passport from public, proven records. Independent reads run in parallel. */
 
+import type { ThreadEntry } from "@touchmark/api";
 import {
   assert,
   bytesToHex,
@@ -54,15 +55,14 @@ import {
   type UnitGtin,
   type Version,
 } from "@touchmark/state";
+import { ClientError } from "../errors.ts";
 import {
   type DesignImage,
   type DesignMetadata,
   METADATA_BYTES_MAX,
   parseMetadata,
-} from "../catalogue/metadata.ts";
-import { ClientError } from "../errors.ts";
-import type { ThreadEntry } from "../light-schemas.ts";
-import { formatTotals } from "../maintenance.ts";
+} from "../files/catalogue/metadata.ts";
+import { formatTotals } from "../text/measurements.ts";
 import type { ProvenThread } from "./digital-thread.ts";
 import { unitGtin } from "./gtins.ts";
 import { type LaterLife, readLaterLife } from "./later-life.ts";

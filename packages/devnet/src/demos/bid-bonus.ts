@@ -1,9 +1,10 @@
 /** The second part of the rewards demo: an RFQ with a bonus for early bids. */
-import { Amount, bids, DAY, Duration, type Id, MILLISECOND, rfqs } from "@touchmark/client";
+import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
+import { bids, rfqs } from "@touchmark/state";
 import { type PublishedDesign } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
 import { awardedOrder, placeBid, publishRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import type { Actors } from "../actors.ts";
+import { type Actors } from "../actors.ts";
 import { COMMUNITY_CURRENCY, communityBalance, formatCommunityMoney as money } from "./community-currency.ts";
 import { type Demo, mismatchError } from "./demo.ts";
 import { equipMaker } from "./products.ts";

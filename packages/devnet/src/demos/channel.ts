@@ -1,33 +1,13 @@
 /** A manufacturer and two suppliers trade in a private channel, and disclose one finished unit. */
 import { randomBytes } from "node:crypto";
-import {
-  Amount,
-  balances,
-  channelPools,
-  DAY,
-  Duration,
-  type Id,
-  NodePassportSource,
-  parseMeasurement,
-  readDisclosure,
-  reportOf,
-} from "@touchmark/client";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { balances, channelPools } from "@touchmark/state";
+import { NodePassportSource, readDisclosure, reportOf } from "@touchmark/client/light";
+import { parseMeasurement } from "@touchmark/client/text";
 import { createCertificate } from "@touchmark/tasks/certification";
-import {
-  type ChannelClients,
-  depositToChannel,
-  disclose,
-  withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+import { type ChannelClients, depositToChannel, disclose, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
-import {
-  acceptLot,
-  finishJob,
-  inspectUnits,
-  transferLot,
-  startJob,
-  createLot,
-} from "@touchmark/tasks/production";
+import { acceptLot, finishJob, inspectUnits, transferLot, startJob, createLot } from "@touchmark/tasks/production";
 import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, installUnit, issueSeals } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";

@@ -1,31 +1,17 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
-import {
-  Amount,
-  DAY,
-  Duration,
-  digestOfSource,
-  type Id,
-  parseMaterial,
-  parseMeasurement,
-  parseTolerances,
-  searchDesigns,
-} from "@touchmark/client";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { searchDesigns } from "@touchmark/api";
 import { type WorkflowClient } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
-import {
-  grantLicence,
-  type PublishDesignInput,
-  type PublishedDesign,
-  publishDesign,
-  publishKit,
-  reviseDesign,
-} from "@touchmark/tasks/designs";
+import { grantLicence, type PublishDesignInput, type PublishedDesign, publishDesign, publishKit, reviseDesign } from "@touchmark/tasks/designs";
 import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { hinge, modelFiles } from "./models.ts";
-import type { Workshop } from "./workshop.ts";
+import { type Workshop } from "./workshop.ts";
 
 export const PASSING_MEASUREMENTS = Object.entries({
   bore: "10.012mm",
@@ -51,7 +37,7 @@ function specification(lengthMm: number, mass: string) {
 
 /** A repeated demo publishes a new version, so the catalogue has no duplicates and the prices are as expected. */
 async function publishOrRevise(client: WorkflowClient, input: PublishDesignInput): Promise<PublishedDesign> {
-  const { items } = await searchDesigns(client.api, { designer: await client.me(), text: input.title });
+  const { items } = await client.api.call(searchDesigns, { designer: await client.me(), q: input.title });
   const design = items.find((it) => it.title === input.title)?.design;
   if (design === undefined) return await publishDesign(client, input);
   return await reviseDesign(client, { ...input, design, retirePrevious: true });
@@ -103,7 +89,7 @@ export async function license(
   allowance: Allowance,
 ): Promise<Id<"licn">> {
   const terms = { ...allowance, grantee: actors.account(maker), validFor: LICENCE_TERM };
-  return (await grantLicence(await actors.as("ben"), { kind: "design", subject: version, ...terms }))
+  return (await grantLicence(await actors.as("ben"), { subject: { kind: "version", id: version }, ...terms }))
     .licence;
 }
 

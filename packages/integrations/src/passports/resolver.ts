@@ -1,14 +1,13 @@
 /** Resolves GS1 Digital Links with proven, anonymous reads. */
 import {
-  type DigitalLink,
   findLotByGtin,
   findUnitByGtin,
-  idToText,
-  parseDigitalLinkPath,
   parseDisclosureId,
   parseSubject,
   passportUrl,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { type DigitalLink, parseDigitalLinkPath } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import {
   chooseLink,
   digitalLinkPath,
@@ -20,9 +19,9 @@ import {
 } from "@touchmark/standards";
 import { type WorkflowClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
-import type { Call, ServerContext } from "../server/integration.ts";
-import type { PassportsConfig } from "./config.ts";
-import type { PassportDocuments } from "./documents.ts";
+import { type Call, type ServerContext } from "../server/integration.ts";
+import { type PassportsConfig } from "./config.ts";
+import { type PassportDocuments } from "./documents.ts";
 import { addPublicRoute } from "./public-route.ts";
 
 const LINKSET_CONTEXT = "https://ref.gs1.org/standards/resolver/linkset-context";

@@ -1,12 +1,9 @@
 /** Describes a ledger event as an EPCIS event. */
-import {
-  bytesToHex,
-  type FeedEvent,
-  type Id,
-  isTraceEvent,
-  parseCursor,
-  type TraceEvent,
-} from "@touchmark/client";
+
+import type { FeedEvent } from "@touchmark/api";
+import { parseCursor } from "@touchmark/client";
+import { bytesToHex, type Id } from "@touchmark/core";
+import { isTraceEvent, type TraceEvent } from "@touchmark/state";
 import { epcisEventHash } from "./event-hash.ts";
 import { type EventOfKind, type LedgerFacts, type Mappings, timestampOf } from "./event-parts.ts";
 import type { JsonObject } from "./json.ts";

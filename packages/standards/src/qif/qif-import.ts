@@ -1,22 +1,32 @@
 /** Records the results of a QIF file as inspections of the units with the same serial numbers. */
+
+import { InputError } from "@touchmark/client";
+import { bytesToHex, type Digest, equalBytes, type Id, idToText, utf8Length } from "@touchmark/core";
 import {
   type Characteristic,
-  type Digest,
   designVersions,
-  equalBytes,
-  type FileInput,
-  type Id,
-  InputError,
-  idToText,
+  jobs,
   type PublicUnit,
   publicJobs,
   publicUnits,
   unitSerials,
-  utf8Length,
-} from "@touchmark/client";
-import { participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
-import { type DocumentResult, documentDigest } from "@touchmark/tasks/files";
+} from "@touchmark/state";
 import {
+  type FieldContext,
+  participantName,
+  type Run,
+  field,
+  resolve,
+  suggest,
+  task,
+  type Values,
+  versionTitle,
+  type WorkflowClient,
+} from "@touchmark/tasks";
+import { documentDigest } from "@touchmark/tasks/files";
+import {
+  formatFailures,
+  INSPECTOR_FIELDS,
   readInspections,
   recordInspectionReport,
   serialPrefixOf,
@@ -42,14 +52,24 @@ async function findPublicJob(text: string, { client }: FieldContext) {
 
 const FIELDS = {
   job: field
-    .record(jobs, { hint: "The title of the job's design, or its id. Leave it out to search all of the maker's units", find: findPublicJob })
+    .record(jobs, {
+      hint: "The title of the job's design, or its id. Leave it out to search all of the maker's units",
+      find: findPublicJob,
+    })
     .optional()
     .positional(),
   qif: field.file("QIF file", "The QIF results file"),
-  qifUnits: field.text("Units", "For a QIF file that states no units, such as in,deg. Leave it out for mm,deg").optional(),
-  maker: field.participant("Maker", "The maker of the units. Leave it out for the job's maker, or you").optional(),
+  qifUnits: field
+    .text("Units", "For a QIF file that states no units, such as in,deg. Leave it out for mm,deg")
+    .optional(),
+  maker: field
+    .participant("Maker", "The maker of the units. Leave it out for the job's maker, or you")
+    .optional(),
   prefix: field
-    .text("Prefix", "Matches the file's serial number 7 with the unit PREFIX-7. With a job, the default is the design's title in capitals")
+    .text(
+      "Prefix",
+      "Matches the file's serial number 7 with the unit PREFIX-7. With a job, the default is the design's title in capitals",
+    )
     .optional(),
   partial: field.flag("Partial", "Record the results that match, even if others do not"),
   ...INSPECTOR_FIELDS,
@@ -57,13 +77,11 @@ const FIELDS = {
 
 type QifImportInput = Values<typeof FIELDS>;
 
-
 interface ImportedInspection extends UnitInspection {
   readonly serial: string;
   /** False if the caller had already recorded this file for the unit. */
   readonly isNew: boolean;
 }
-
 
 async function importQif(client: WorkflowClient, input: QifImportInput, run: Run) {
   const { qif: file, instrument, standard } = input;
@@ -101,7 +119,8 @@ async function importQif(client: WorkflowClient, input: QifImportInput, run: Run
     instrument,
     standard,
   };
-  const stored = pending.length === 0 ? { file: undefined } : await recordInspectionReport(client, run, report);
+  const stored =
+    pending.length === 0 ? { file: undefined } : await recordInspectionReport(client, run, report);
   return { ...stored, digest, inspections, problems };
 }
 
@@ -109,8 +128,12 @@ export const inspectJob = task({
   name: "production.job.inspect",
   title: "Import inspection results",
   summary: "Import inspection results from a QIF file",
-  details: "Each result is recorded for the unit with its serial number, and the file is stored as the report. Importing the same file again records nothing twice.",
-  examples: ['"Wheel hub" --qif results.qif --as ivo', "--qif results.qif --maker mia --prefix WHEEL-HUB --as ivo"],
+  details:
+    "Each result is recorded for the unit with its serial number, and the file is stored as the report. Importing the same file again records nothing twice.",
+  examples: [
+    '"Wheel hub" --qif results.qif --as ivo',
+    "--qif results.qif --maker mia --prefix WHEEL-HUB --as ivo",
+  ],
   input: FIELDS,
   hasTable: true,
   execute: importQif,
@@ -131,7 +154,12 @@ export const inspectJob = task({
           ? "These results are already recorded."
           : `Recorded ${count}: ${added.length - failed.length} passed and ${failed.length} failed.`,
       fields: { file: file && idToText("file", file), digest: bytesToHex(digest) },
-      table: { columns: ["serial", "verdict", "recorded", "out of tolerance"], rows, csvColumns: ["unit"], json: { units: rows, problems } },
+      table: {
+        columns: ["serial", "verdict", "recorded", "out of tolerance"],
+        rows,
+        csvColumns: ["unit"],
+        json: { units: rows, problems },
+      },
       next: failed.slice(0, 1).map((it) => suggest("unit.show", it.unit)),
     };
   },

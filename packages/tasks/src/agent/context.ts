@@ -2,7 +2,6 @@
 
 import { type WorkflowStore } from "@touchmark/client";
 import { decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
-import type { MachineKeys } from "../production/machines.ts";
 import { WorkflowClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { getOrCreate } from "../runtime/store.ts";

@@ -1,10 +1,11 @@
 /** An agent's machines and material. */
 
-import { formatMeasurement, shortId } from "@touchmark/client";
+import { formatMeasurement, shortId } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import { type Job, machines, type Version } from "@touchmark/state";
+import { finishJob } from "../production/job-finish.ts";
 import { usableLots } from "../production/job-plans.ts";
-import { closeJob, finishJob, startJob } from "../production/jobs.ts";
+import { closeJob, startJob } from "../production/jobs.ts";
 import type { Found } from "../records/names.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import type { AgentContext } from "./context.ts";
@@ -72,7 +73,7 @@ export async function runJob(ctx: AgentContext, { id: job, record }: Found<"job"
       await startJob(client, { target: { job } });
       ctx.log("start", `Started job ${name}`);
     }
-    await finishJob(client, { job, });
+    await finishJob(client, { job });
   }
   ctx.log("finish", `Finished job ${name}, which made ${await describeGoods(client, record)}`);
 }

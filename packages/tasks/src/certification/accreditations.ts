@@ -1,7 +1,8 @@
 /** The accreditations of those who certify, audit and test under a standard. */
 
-import type { FileInput } from "@touchmark/client";
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { type Duration, equalBytes, type Id } from "@touchmark/core";
 import {
   accreditationHolders,
@@ -16,7 +17,6 @@ import { requireActingAs, requireOwnRole, requireStatus } from "../records/check
 import { participantName } from "../records/names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-
 
 export const createAccreditation = task({
   name: "certification.accreditation.create",
@@ -47,8 +47,13 @@ export const createAccreditation = task({
 });
 
 const FILTERS = {
-  standard: standardField({ hint: "Needed if the participant is accredited for several" }).optional().hiddenBy("accreditation"),
-  office: field.choice("Office", "Needed if the participant has several", OFFICES).optional().hiddenBy("accreditation"),
+  standard: standardField({ hint: "Needed if the participant is accredited for several" })
+    .optional()
+    .hiddenBy("accreditation"),
+  office: field
+    .choice("Office", "Needed if the participant has several", OFFICES)
+    .optional()
+    .hiddenBy("accreditation"),
 };
 
 async function findAccreditation(text: string, context: FieldContext) {
@@ -71,7 +76,9 @@ async function findAccreditation(text: string, context: FieldContext) {
   const names = { plural: "accreditations", flag: "its id, or with its standard and office" };
   const chosen = onlyChoice(choices, names, (it) => it.label);
   if (chosen !== undefined) return chosen;
-  throw new InputError(`${text} has no such accreditation`, "", "NOT_FOUND", { fix: suggest("certification.accreditation.list") });
+  throw new InputError(`${text} has no such accreditation`, "", "NOT_FOUND", {
+    fix: suggest("certification.accreditation.list"),
+  });
 }
 
 function accreditationFields(statuses: readonly Accreditation["status"][]) {
@@ -122,14 +129,17 @@ export const reinstateAccreditation = task({
   summary: "Lift the suspension of an accreditation",
   examples: ["ivo --standard DEV-1 --as bureau"],
   input: accreditationFields(["SUSPENDED"]),
-  execute: (_, { accreditation }, run) => run.submitOnly(() => op("accreditation.reinstate", { accreditation })),
+  execute: (_, { accreditation }, run) =>
+    run.submitOnly(() => op("accreditation.reinstate", { accreditation })),
   report: "Reinstated the accreditation.",
 });
 
 /** Pass its value to `accreditedStandard`. */
 export const accreditedStandardField = standardField({
   hint: "Needed only if you are accredited for several",
-}).optional().under("Accreditation");
+})
+  .optional()
+  .under("Accreditation");
 
 export async function isAccredited(client: WorkflowClient, offices: readonly Office[], standard: Id<"stnd">) {
   for (const office of offices) {
@@ -154,7 +164,9 @@ export async function accreditedStandard(
     `${await participantName(client, holder)} is not accredited as ${offices.join(" or ")} for ${code ?? "any standard"}`,
     "Ask the standards body for an accreditation.",
     "NOT_ACCREDITED",
-    { fix: { ...suggest("certification.accreditation.create", undefined, values), by: "the standards body" } },
+    {
+      fix: { ...suggest("certification.accreditation.create", undefined, values), by: "the standards body" },
+    },
   );
 }
 
@@ -172,4 +184,3 @@ async function onlyAccreditedStandard(client: WorkflowClient, offices: readonly 
   }
   return onlyChoice([...choices], { plural: "standards", flag: "its code or id" }, ([label]) => label)?.[1];
 }
-

@@ -1,16 +1,18 @@
 /** Certificates, which record that a design version, kit, lot, unit or machine passed or failed a standard. */
 
-import type { FileInput } from "@touchmark/client";
-import { InputError, measurementIn, type NamedMeasurement, op, storageUnitOf } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { measurementIn, type NamedMeasurement, storageUnitOf } from "@touchmark/client/text";
 import type { Duration, Id } from "@touchmark/core";
 import { type CertificateSubject, certificates, standards } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { accreditedStandard } from "./standards.ts";
+import { accreditedStandard } from "./accreditations.ts";
 
-
-const kindField = field.choice("Kind", "The kind of subject", ["design", "kit", "lot", "unit", "machine"]).positional();
+const kindField = field
+  .choice("Kind", "The kind of subject", ["design", "kit", "lot", "unit", "machine"])
+  .positional();
 type Kind = Values<{ kind: typeof kindField }>["kind"];
 
 const SUBJECT_FIELDS = {
@@ -65,7 +67,8 @@ export const createCertificate = task({
     kind: kindField,
     subject: field
       .parsed<CertificateSubject["id"]>("Subject", "Its title, material, serial number or id", {
-        parse: async (text, context) => SUBJECT_FIELDS[await context.valueOf(kindField)].kind.parse([text], context),
+        parse: async (text, context) =>
+          SUBJECT_FIELDS[await context.valueOf(kindField)].kind.parse([text], context),
         display: async (id, context) => {
           const { client } = context;
           const subject = subjectOf(await context.valueOf(kindField), id);
@@ -111,7 +114,8 @@ export const revokeCertificate = task({
   input: {
     certificate: field
       .record(certificates, {
-        where: async (it, { client, isMe }) => it.revokedBy === undefined && (await revokersOf(client, it)).some(isMe),
+        where: async (it, { client, isMe }) =>
+          it.revokedBy === undefined && (await revokersOf(client, it)).some(isMe),
       })
       .positional(),
     reason: field.text("Reason", "Anyone can read it"),
@@ -120,7 +124,8 @@ export const revokeCertificate = task({
     submitWithDocument(client, run, textDocument(text), async (reason) => {
       const record = await client.require(certificates, certificate);
       await requireActingAs(client, await revokersOf(client, record), "revoke this certificate");
-      if (record.revokedBy !== undefined) throw new InputError("the certificate is already revoked", "", "WRONG_STATUS");
+      if (record.revokedBy !== undefined)
+        throw new InputError("the certificate is already revoked", "", "WRONG_STATUS");
       return { readers: "public", ops: op("certificate.revoke", { certificate, reason }) };
     }),
   report: ({ result }) => ({ message: "Revoked the certificate.", fields: fileOutput(result) }),

@@ -1,15 +1,15 @@
 /** Programmes, which certify a supplier's production of one material, and their audits. */
 
-import type { FileInput } from "@touchmark/client";
-import { InputError, type Measurement, op, quantityIn, shortId, storageUnitOf } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { type Measurement, quantityIn, shortId, storageUnitOf } from "@touchmark/client/text";
 import { addNanos, type Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import { audits, type Programme, programmes, standards } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { findRelated } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { accreditedStandard } from "./standards.ts";
-
+import { accreditedStandard } from "./accreditations.ts";
 
 type Statuses = readonly Programme["status"][];
 
@@ -30,7 +30,8 @@ function programmeField(statuses: Statuses, office?: Office) {
     if (office !== undefined) return await isAccredited(client, [office], it.standard);
     return isMe(it.certifier) || isMe((await client.require(standards, it.standard)).body);
   };
-  const display = async (id: Id<"prog">, { client }: FieldContext) => (await client.require(programmes, id)).class;
+  const display = async (id: Id<"prog">, { client }: FieldContext) =>
+    (await client.require(programmes, id)).class;
   return field.record(programmes, { hint: "The programme's material or id", where, display }).positional();
 }
 
@@ -44,7 +45,8 @@ export const createProgramme = task({
     standard: standardField({
       hint: "The standard to be certified under",
       where: async (it, { client, now }) =>
-        it.status === "CURRENT" && hasRole(await client.require(participants, await client.me()), "supplier", now),
+        it.status === "CURRENT" &&
+        hasRole(await client.require(participants, await client.me()), "supplier", now),
     }),
     capacity: measurementField("Capacity", "The most that you will register in total, such as 500kg"),
     validFor: field.duration("Valid for", "How long the programme runs").default("365d"),
@@ -76,8 +78,14 @@ export const createAudit = task({
   input: {
     programme: programmeField(AUDITABLE, "auditor"),
     verdict: verdictField,
-    report: field.file("Report", "It is stored encrypted, for the producer, certifier and standards body").optional(),
-    readers: field.participant("Other readers", "Another reader of the report, such as the future certifier").list().optional().flag("reader"),
+    report: field
+      .file("Report", "It is stored encrypted, for the producer, certifier and standards body")
+      .optional(),
+    readers: field
+      .participant("Other readers", "Another reader of the report, such as the future certifier")
+      .list()
+      .optional()
+      .flag("reader"),
   },
   inbox: ["programme.audit"],
   async execute(client, { programme, verdict, report, readers = [] }, run) {
@@ -92,7 +100,8 @@ export const createAudit = task({
     return { audit: receipt.id("audt", "audit.recorded", "audit"), file };
   },
   async report({ client, input: { programme, verdict }, shown, result }) {
-    const awaitsDecision = verdict === "pass" && (await client.require(programmes, programme)).status === "APPLIED";
+    const awaitsDecision =
+      verdict === "pass" && (await client.require(programmes, programme)).status === "APPLIED";
     const certify = suggest("certification.programme.certify", idToText("prog", programme));
     return {
       message: `Recorded a ${VERDICTS[verdict]} for the ${shown.programme} programme.`,
@@ -120,13 +129,19 @@ async function usableAudit(client: WorkflowClient, id: Id<"prog">, { decidedAt, 
   throw new InputError(
     `programme ${shortId("prog", id)} has no new passed audit`,
     "Ask an accredited auditor for an audit.",
-"AUDIT_MISSING",
-{ fix: { ...suggest("certification.audit.create", idToText("prog", id), { verdict: "pass" }), by: "an auditor" } },
+    "AUDIT_MISSING",
+    {
+      fix: {
+        ...suggest("certification.audit.create", idToText("prog", id), { verdict: "pass" }),
+        by: "an auditor",
+      },
+    },
   );
 }
 
-
-const audit = field.record(audits, { hint: "The audit to rely on. Leave it out for the newest passed one" }).optional();
+const audit = field
+  .record(audits, { hint: "The audit to rely on. Leave it out for the newest passed one" })
+  .optional();
 
 export const certifyProgramme = task({
   name: "certification.programme.certify",
@@ -139,11 +154,16 @@ export const certifyProgramme = task({
     run.submitOnly(async () => {
       const record = await requireProgramme(client, programme, ["APPLIED"]);
       await accreditedStandard(client, ["certifier"], record.standard);
-      return op("programme.certify", { programme, audit: audit ?? (await usableAudit(client, programme, record)) });
+      return op("programme.certify", {
+        programme,
+        audit: audit ?? (await usableAudit(client, programme, record)),
+      });
     }),
   report: ({ shown }) => ({
     message: `Certified the ${shown.programme} programme.`,
-    next: [{ ...suggest("production.lot.create", undefined, { material: shown.programme }), by: "its supplier" }],
+    next: [
+      { ...suggest("production.lot.create", undefined, { material: shown.programme }), by: "its supplier" },
+    ],
   }),
   fixes,
 });
@@ -154,7 +174,11 @@ export const amendProgramme = task({
   summary: "Change the capacity of a programme that you certified",
   details: "An increase needs a new passed audit.",
   examples: ["PETG --capacity 400kg --as certifier"],
-  input: { programme: programmeField(CERTIFIED), capacity: measurementField("Capacity", "The new total, such as 800kg"), audit },
+  input: {
+    programme: programmeField(CERTIFIED),
+    capacity: measurementField("Capacity", "The new total, such as 800kg"),
+    audit,
+  },
   execute: (client, { programme, ...input }, run) =>
     run.submitOnly(async () => {
       const record = await requireProgramme(client, programme, CERTIFIED);
@@ -183,7 +207,10 @@ function sanction(action: "suspend" | "revoke") {
       submitWithDocument(client, run, textDocument(text), async (reason) => {
         const { producer, certifier, body } = await requireProgramme(client, programme, CERTIFIED);
         await requireActingAs(client, [certifier, body], `${action} this programme`);
-        return { readers: [producer, certifier, body], ops: op(`programme.${action}`, { programme, reason }) };
+        return {
+          readers: [producer, certifier, body],
+          ops: op(`programme.${action}`, { programme, reason }),
+        };
       }),
     fixes,
   };
@@ -194,7 +221,10 @@ export const suspendProgramme = task({
   title: "Suspend the programme",
   summary: "Stop new lots under a programme until it is reinstated",
   ...sanction("suspend"),
-  report: ({ shown, result }) => ({ message: `Suspended the ${shown.programme} programme.`, fields: fileOutput(result) }),
+  report: ({ shown, result }) => ({
+    message: `Suspended the ${shown.programme} programme.`,
+    fields: fileOutput(result),
+  }),
 });
 
 export const revokeProgramme = task({
@@ -202,7 +232,10 @@ export const revokeProgramme = task({
   title: "Revoke the programme",
   summary: "Revoke a programme permanently",
   ...sanction("revoke"),
-  report: ({ shown, result }) => ({ message: `Revoked the ${shown.programme} programme.`, fields: fileOutput(result) }),
+  report: ({ shown, result }) => ({
+    message: `Revoked the ${shown.programme} programme.`,
+    fields: fileOutput(result),
+  }),
 });
 
 export const reinstateProgramme = task({

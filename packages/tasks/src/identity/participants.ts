@@ -1,13 +1,14 @@
 /** A registrar manages the roles and the standing of participants. */
 
-import { InputError, op, timeToText } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { hasRole, type Participant, participants, type Role, TRADING_ROLES } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import { WorkflowClient } from "../runtime/client.ts";
-import type { Viewer } from "../runtime/field.ts";
+import { type Viewer } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles } from "./checks.ts";

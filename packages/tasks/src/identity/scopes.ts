@@ -1,6 +1,7 @@
 /** The scope (L-8) of a session or a delegation, from operation names and decimal limits. */
 
-import { InputError, parseMoney } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { parseMoney } from "@touchmark/client/text";
 import { closestMatch, durationToText, fromBech32m, isRejection } from "@touchmark/core";
 import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
 import { field } from "../fields/field.ts";

@@ -1,16 +1,9 @@
 /** Inspects units against the tolerances of their design. */
 
-import type { FileInput } from "@touchmark/client";
-import {
-  ApiError,
-  formatMeasurement,
-  InputError,
-  measurementIn,
-  type NamedMeasurement,
-  NodePassportSource,
-  op,
-  shortId,
-} from "@touchmark/client";
+import { ApiError, InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import { NodePassportSource } from "@touchmark/client/light";
+import { formatMeasurement, measurementIn, type NamedMeasurement, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, isRejection, type Nanos, tuple, validate } from "@touchmark/core";
 import {
   type Characteristic,
@@ -25,7 +18,7 @@ import {
   TRANSACTION_BYTES_MAX,
   units,
 } from "@touchmark/state";
-import { accreditedStandard } from "../certification/standards.ts";
+import { accreditedStandard } from "../certification/accreditations.ts";
 import { type DocumentResult, documentDigest, storeDocument } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
@@ -33,13 +26,14 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 
-
 export const INSPECTOR_FIELDS = {
   instrument: machineField({
     label: "Instrument",
     hint: "Leave it out for your only calibrated one",
     where: (it, { isMe, now }) => isMe(it.owner) && it.kind === "instrument" && isCalibrated(it, now),
-  }).optional().under("Instrument"),
+  })
+    .optional()
+    .under("Instrument"),
   standard: accreditedStandardField,
 };
 
@@ -49,7 +43,6 @@ export interface MeasuredCharacteristic extends Characteristic {
   readonly value: number;
   readonly isWithin: boolean;
 }
-
 
 const FAIL_NOTE = "A failed unit cannot be inspected again until it is reworked.";
 /** Upper bounds on the encoded size of a `job.inspect` without its values, and of one value. */
@@ -109,9 +102,16 @@ export async function chooseInstrument(
     id === undefined
       ? "you have no active, calibrated instrument"
       : "the instrument is not active and calibrated",
-first === undefined ? "Register an instrument, and have an auditor calibrate it." : "Ask an accredited auditor to calibrate it.",
-"NOT_CALIBRATED",
-{ fix: first === undefined ? suggest("production.machine.create", undefined, { type: "instrument" }) : { ...suggest("production.machine.calibrate", idToText("mach", first.id)), by: "an auditor" } },
+    first === undefined
+      ? "Register an instrument, and have an auditor calibrate it."
+      : "Ask an accredited auditor to calibrate it.",
+    "NOT_CALIBRATED",
+    {
+      fix:
+        first === undefined
+          ? suggest("production.machine.create", undefined, { type: "instrument" })
+          : { ...suggest("production.machine.calibrate", idToText("mach", first.id)), by: "an auditor" },
+    },
   );
 }
 
@@ -127,8 +127,14 @@ async function termsOf(client: WorkflowClient, unit: Id<"unit">) {
 }
 
 /** Whether the viewer is the unit's inspector or, if it has none, its maker. A laboratory names the unit itself. */
-async function mayInspect({ quality, maker }: PublicUnit, { client, isMe }: Viewer, id: Id<"unit">): Promise<boolean> {
-  return quality !== "FAIL" && quality !== "CONCESSION" && isMe((await termsOf(client, id))?.inspector ?? maker);
+async function mayInspect(
+  { quality, maker }: PublicUnit,
+  { client, isMe }: Viewer,
+  id: Id<"unit">,
+): Promise<boolean> {
+  return (
+    quality !== "FAIL" && quality !== "CONCESSION" && isMe((await termsOf(client, id))?.inspector ?? maker)
+  );
 }
 
 type InspectedUnit = PublicUnit & { readonly id: Id<"unit"> };
@@ -162,8 +168,8 @@ async function checkInspector(
       throw new InputError(
         `${serial} has already failed an inspection`,
         "Its maker must rework it first, or scrap it.",
-"WRONG_STATUS",
-{ fix: { ...suggest("unit.rework", idToText("unit", id)), by: "its maker" } },
+        "WRONG_STATUS",
+        { fix: { ...suggest("unit.rework", idToText("unit", id)), by: "its maker" } },
       );
     const terms = await termsOf(client, id);
     if (terms?.inspector !== undefined) await requireActingAs(client, [terms.inspector], `inspect ${serial}`);
@@ -173,7 +179,6 @@ async function checkInspector(
   return { readers, standard };
 }
 
-
 export interface UnitInspection {
   readonly unit: Id<"unit">;
   /** One for each characteristic of the unit's design. */
@@ -181,7 +186,6 @@ export interface UnitInspection {
   /** Whether the report states another verdict than the design's tolerances give. */
   readonly isDisputed: boolean;
 }
-
 
 export function verdictOf(results: readonly MeasuredCharacteristic[]): "PASS" | "FAIL" {
   return results.every((it) => it.isWithin) ? "PASS" : "FAIL";
@@ -249,10 +253,20 @@ function inspectionBatches(inspections: readonly UnitInspection[]): readonly (re
 export async function recordInspectionReport(
   client: WorkflowClient,
   run: Run,
-  { document, inspections, ...input }: InspectorOptions & { readonly inspections: readonly UnitInspection[]; readonly document: FileInput },
+  {
+    document,
+    inspections,
+    ...input
+  }: InspectorOptions & { readonly inspections: readonly UnitInspection[]; readonly document: FileInput },
 ): Promise<DocumentResult> {
   const confirm = (remaining: readonly UnitInspection[]) => confirmReport(client, remaining);
-  return await recordInspections(client, run, { ...input, document, defect: undefined }, inspections, confirm);
+  return await recordInspections(
+    client,
+    run,
+    { ...input, document, defect: undefined },
+    inspections,
+    confirm,
+  );
 }
 
 /** The checks and the confirmation cover all units that an earlier attempt has not recorded. */
@@ -290,7 +304,8 @@ export const inspectUnits = task({
   name: "unit.inspect",
   title: "Record an inspection",
   summary: "Record measurements, and compare them with the design's tolerances",
-  details: "With several units, the same measurements are recorded for each. A FAIL is recorded only after confirmation.",
+  details:
+    "With several units, the same measurements are recorded for each. A FAIL is recorded only after confirmation.",
   examples: [
     "WHEEL-HUB-1 --measure width=40.02mm --as ivo",
     '--order "Wheel hub" --measure width=40.02mm --as ivo',
@@ -298,8 +313,13 @@ export const inspectUnits = task({
   ],
   input: {
     ...unitsFields({ where: mayInspect }),
-    measurements: measurementsField("Measurements", "A measured value for each characteristic, such as width=40.02mm"),
-    defect: field.text("Defect", "A defect that you observed, which fails the unit. Anyone can read it").optional(),
+    measurements: measurementsField(
+      "Measurements",
+      "A measured value for each characteristic, such as width=40.02mm",
+    ),
+    defect: field
+      .text("Defect", "A defect that you observed, which fails the unit. Anyone can read it")
+      .optional(),
     report: field.file("Report", "It is stored encrypted, for the maker, buyer and arbiters").optional(),
     ...INSPECTOR_FIELDS,
   },
@@ -318,7 +338,10 @@ export const inspectUnits = task({
         title: `Record a FAIL for ${remaining.map((it) => it.serial).join(", ")}`,
         lines: results
           .filter((it) => !it.isWithin)
-          .map((it) => ({ label: `${it.code} (${formatTolerance(it)})`, value: formatMeasurement(it.value, it.unit) })),
+          .map((it) => ({
+            label: `${it.code} (${formatTolerance(it)})`,
+            value: formatMeasurement(it.value, it.unit),
+          })),
         notes: [...(defect === undefined ? [] : [`Anyone can read the defect: ${defect}`]), FAIL_NOTE],
       });
     };

@@ -1,13 +1,7 @@
 /** Finds the job, order or design that a user names. */
 
-import {
-  type FieldsOf,
-  formatMeasurement,
-  InputError,
-  type NamedMeasurement,
-  op,
-  shortId,
-} from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { formatMeasurement, type NamedMeasurement, shortId } from "@touchmark/client/text";
 import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
 import { documentDigest } from "../files/documents.ts";
@@ -17,9 +11,8 @@ import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { licenseOrder } from "../trade/orders.ts";
 import { planConsumption, type Stock } from "./job-materials.ts";
-import { type OpenJobInput, planJob } from "./job-plans.ts";
-import { actingMachine, type MachineKeys, machineSigner } from "./machines.ts";
-
+import { planJob } from "./job-plans.ts";
+import { actingMachine, machineSigner } from "./machines.ts";
 
 type Statuses = readonly Job["status"][];
 
@@ -35,7 +28,11 @@ export async function requireJob(client: WorkflowClient, id: Id<"job">, statuses
   });
 }
 
-async function jobOfOrder(client: WorkflowClient, order: Order, fits: (job: Job, id: Id<"job">) => boolean | Promise<boolean>) {
+async function jobOfOrder(
+  client: WorkflowClient,
+  order: Order,
+  fits: (job: Job, id: Id<"job">) => boolean | Promise<boolean>,
+) {
   const fitting: Id<"job">[] = [];
   for (const id of order.jobs) if (await fits(await client.require(jobs, id), id)) fitting.push(id);
   return onlyChoice(fitting, { plural: "jobs", flag: "its id" }, (id) => shortId("job", id));
@@ -52,11 +49,16 @@ export function jobField(statuses: Statuses, fits: (job: Job) => boolean = () =>
         if (text.startsWith("ordr1")) {
           const id = await jobOfOrder(client, (await resolve(client, orders, text)).record, isPreferred);
           if (id !== undefined) return { id };
-          throw new InputError(`the order has no job ${that}`, "", "NOT_FOUND", { fix: suggest("production.job.start", text) });
+          throw new InputError(`the order has no job ${that}`, "", "NOT_FOUND", {
+            fix: suggest("production.job.start", text),
+          });
         }
         const [me, machine] = [await client.me(), await actingMachine(client)];
         const where = (it: Job, id: Id<"job">) =>
-          equalBytes(it.maker, me) && equalBytes(it.machine, machine ?? it.machine) && UNFINISHED.includes(it.status) && isPreferred(it, id);
+          equalBytes(it.maker, me) &&
+          equalBytes(it.machine, machine ?? it.machine) &&
+          UNFINISHED.includes(it.status) &&
+          isPreferred(it, id);
         return await resolve(client, jobs, text, { where, that });
       },
     })
@@ -67,12 +69,14 @@ const isOpen = (job: Job) => job.status === "OPEN";
 
 async function findOrder(client: WorkflowClient, text: string): Promise<Id<"ordr">> {
   const me = await client.me();
-  const isUnfinished = (it: Order) => equalBytes(it.terms.maker, me) && ["PLACED", "ACCEPTED", "MAKING"].includes(it.status);
+  const isUnfinished = (it: Order) =>
+    equalBytes(it.terms.maker, me) && ["PLACED", "ACCEPTED", "MAKING"].includes(it.status);
   const needsJob = async (it: Order) =>
     isUnfinished(it) &&
     it.status !== "PLACED" &&
     ((await unplannedUnits(client, it)) > 0 || (await jobOfOrder(client, it, isOpen)) !== undefined);
-  const find = (where: (order: Order) => boolean | Promise<boolean>) => resolve(client, orders, text, { where, that: "for you to make" });
+  const find = (where: (order: Order) => boolean | Promise<boolean>) =>
+    resolve(client, orders, text, { where, that: "for you to make" });
   try {
     return (await preferring(find(needsJob), () => find(isUnfinished))).id;
   } catch (error) {
@@ -83,7 +87,8 @@ async function findOrder(client: WorkflowClient, text: string): Promise<Id<"ordr
 }
 
 async function parseTarget(text: string, context: FieldContext): Promise<JobTarget> {
-  if ((await context.valueOf(JOB_OPTIONS.type)) !== undefined) return { version: await versionField().kind.parse([text], context) };
+  if ((await context.valueOf(JOB_OPTIONS.type)) !== undefined)
+    return { version: await versionField().kind.parse([text], context) };
   return { order: await lookUpId(context, "ordr", text, () => findOrder(context.client, text)) };
 }
 
@@ -96,7 +101,8 @@ async function parseStartTarget(text: string, context: FieldContext): Promise<St
   if (!("order" in target)) return target;
   const job = await context.lookUp("open job", async () => {
     const order = await client.require(orders, target.order);
-    const id = (await unplannedUnits(client, order)) === 0 ? await jobOfOrder(client, order, isOpen) : undefined;
+    const id =
+      (await unplannedUnits(client, order)) === 0 ? await jobOfOrder(client, order, isOpen) : undefined;
     return id === undefined ? "" : idToText("job", id);
   });
   return job === "" ? target : await openJob(job);
@@ -107,5 +113,11 @@ type StartTarget = JobTarget | { readonly job: Id<"job"> };
 const LABEL = "Order or design";
 const HINT = "The design's title, or the order's id. For stock or a test, the design's title or id";
 
-export const targetField = field.parsed<JobTarget>(LABEL, HINT, { parse: parseTarget }).positional().flag("order");
-export const startTargetField = field.parsed<StartTarget>(LABEL, HINT, { parse: parseStartTarget }).positional().flag("order");
+export const targetField = field
+  .parsed<JobTarget>(LABEL, HINT, { parse: parseTarget })
+  .positional()
+  .flag("order");
+export const startTargetField = field
+  .parsed<StartTarget>(LABEL, HINT, { parse: parseStartTarget })
+  .positional()
+  .flag("order");

@@ -1,13 +1,7 @@
 /** Records the steps and the units of a running job. */
 
-import {
-  type FieldsOf,
-  formatMeasurement,
-  InputError,
-  type NamedMeasurement,
-  op,
-  shortId,
-} from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { formatMeasurement, type NamedMeasurement, shortId } from "@touchmark/client/text";
 import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
 import { documentDigest } from "../files/documents.ts";
@@ -17,9 +11,8 @@ import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { licenseOrder } from "../trade/orders.ts";
 import { planConsumption, type Stock } from "./job-materials.ts";
-import { type OpenJobInput, planJob } from "./job-plans.ts";
-import { actingMachine, type MachineKeys, machineSigner } from "./machines.ts";
-
+import { planJob } from "./job-plans.ts";
+import { actingMachine, machineSigner } from "./machines.ts";
 
 const STEP_FIELDS = {
   job: jobField(["RUNNING"]),
@@ -37,7 +30,6 @@ async function stepOp(
   const digests = { paramsDigest: params ?? none, telemetryRoot: telemetry ?? none };
   return op("job.step", { job, step, ...digests, from: Nanos.of(to - (took ?? 0n)), to });
 }
-
 
 export const recordStep = task({
   name: "production.job.step",
@@ -61,11 +53,31 @@ export const recordStep = task({
 
 const FINISH_FIELDS = {
   job: jobField(["RUNNING"]),
-  qty: field.integer("Good units", "How many good units were made. Leave it out for all that are left", 0, JOB_UNITS_MAX).optional(),
+  qty: field
+    .integer(
+      "Good units",
+      "How many good units were made. Leave it out for all that are left",
+      0,
+      JOB_UNITS_MAX,
+    )
+    .optional(),
   scrap: field.integer("Failed pieces", "How many pieces failed", 0, JOB_UNITS_MAX).optional(),
-  serials: field.text("Serial numbers", "A unit's serial number. Leave it out for the next free numbers").list().optional().flag("serial"),
-  used: measurementsField("Material used", "The total of a material, such as PLA=150g. Leave it out for the middle of the design's range").flag("used"),
-  prefix: field.text("Prefix", "Numbers the units PREFIX-1, PREFIX-2 and so on. Leave it out for the design's title in capitals").optional().under("Details"),
+  serials: field
+    .text("Serial numbers", "A unit's serial number. Leave it out for the next free numbers")
+    .list()
+    .optional()
+    .flag("serial"),
+  used: measurementsField(
+    "Material used",
+    "The total of a material, such as PLA=150g. Leave it out for the middle of the design's range",
+  ).flag("used"),
+  prefix: field
+    .text(
+      "Prefix",
+      "Numbers the units PREFIX-1, PREFIX-2 and so on. Leave it out for the design's title in capitals",
+    )
+    .optional()
+    .under("Details"),
   shelfLife: field.duration("Shelf life", "How long the units may be used").optional().under("Details"),
 };
 
@@ -86,7 +98,8 @@ async function serialsFor(client: WorkflowClient, input: Output, { maker, versio
       count,
       isUsed,
     );
-  if (input.prefix !== undefined) throw new InputError("a prefix cannot be used with serial numbers", "Give only one of them.");
+  if (input.prefix !== undefined)
+    throw new InputError("a prefix cannot be used with serial numbers", "Give only one of them.");
   if (new Set(input.serials).size !== count)
     throw new InputError(`expected ${count} different serial numbers`, "Give one for each unit.");
   for (const serial of input.serials)
@@ -114,13 +127,14 @@ async function planProduction(client: WorkflowClient, input: Output): Promise<re
   // Closing a test job scraps its units, which must be inspected first.
   const closes = job.made + units.length === job.qty && job.type !== "test" && !(await actingMachine(client));
   if (pieces === 0 && !closes)
-    throw new InputError("there is nothing to record", "The maker can close the job.", "USAGE", { fix: suggest("production.job.close", idToText("job", id)) });
+    throw new InputError("there is nothing to record", "The maker can close the job.", "USAGE", {
+      fix: suggest("production.job.close", idToText("job", id)),
+    });
   return [
     ...(pieces === 0 ? [] : [op("job.produce", { job: id, units, scrap, consumed })]),
     ...(closes ? [op("job.close", { job: id })] : []),
   ];
 }
-
 
 /** For example "150g of PLA", for each lot. */
 async function describeConsumption(client: WorkflowClient, receipt: StepReceipt): Promise<readonly string[]> {
@@ -133,11 +147,16 @@ async function describeConsumption(client: WorkflowClient, receipt: StepReceipt)
   return consumed;
 }
 
-async function stepsAfter(client: WorkflowClient, id: Id<"job">, serial: string | undefined): Promise<readonly Suggestion[]> {
+async function stepsAfter(
+  client: WorkflowClient,
+  id: Id<"job">,
+  serial: string | undefined,
+): Promise<readonly Suggestion[]> {
   const { order, made, qty, type, status } = await client.require(jobs, id);
   const [job, units] = [idToText("job", id), { units: serial ?? "SERIAL" }];
   if (made < qty) return [suggest("production.job.finish", job)];
-  if (type === "test") return [suggest("unit.inspect", undefined, units), suggest("production.job.close", job)];
+  if (type === "test")
+    return [suggest("unit.inspect", undefined, units), suggest("production.job.close", job)];
   if (status === "RUNNING") return [{ ...suggest("production.job.close", job), by: "its maker" }];
   if (order === undefined) return [suggest("unit.seal.attach", undefined, units)];
   const [{ terms }, name] = [await client.require(orders, order), idToText("ordr", order)];
@@ -153,7 +172,8 @@ export const finishJob = task({
   name: "production.job.finish",
   title: "Finish the job",
   summary: "Record the units that a job made, and close it",
-  details: "Required steps that are missing are recorded with the machine's key. A test job stays open until you close it.",
+  details:
+    "Required steps that are missing are recorded with the machine's key. A test job stays open until you close it.",
   examples: ['"Wheel hub" --qty 1 --as mia', '"Wheel hub" --serial HUB-0042 --as mia'],
   input: FINISH_FIELDS,
   inbox: ["job.finish"],
@@ -163,15 +183,21 @@ export const finishJob = task({
     const receipt = await run.submit("produce", async () => {
       const ops = await planProduction(client, input);
       const { version, stepsDone, machine } = await client.require(jobs, job);
-      const missing = (await client.require(designVersions, version)).requiredSteps.filter((it) => !stepsDone.includes(it));
+      const missing = (await client.require(designVersions, version)).requiredSteps.filter(
+        (it) => !stepsDone.includes(it),
+      );
       if (missing.length === 0) return ops;
       const signer = await machineSigner(client, machine);
-      await run.submit("steps", () => Promise.all(missing.map((step) => stepOp(client, { job, step }))), { signer });
+      await run.submit("steps", () => Promise.all(missing.map((step) => stepOp(client, { job, step }))), {
+        signer,
+      });
       return ops;
     });
     const made = receipt.events.filter((it) => it.kind === "unit.made");
     return {
-      units: receipt.ids("unit", "unit.made", "unit").map((unit, at) => ({ unit, serial: `${made[at]?.["serial"]}` })),
+      units: receipt
+        .ids("unit", "unit.made", "unit")
+        .map((unit, at) => ({ unit, serial: `${made[at]?.["serial"]}` })),
       consumed: await describeConsumption(client, receipt),
       /** A job stays open if units are missing, if it is a test, or if its machine finished it. */
       isClosed: (await client.require(jobs, job)).status !== "RUNNING",

@@ -1,13 +1,7 @@
 /** Production jobs, from their creation to their end. */
 
-import {
-  type FieldsOf,
-  formatMeasurement,
-  InputError,
-  type NamedMeasurement,
-  op,
-  shortId,
-} from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { formatMeasurement, type NamedMeasurement, shortId } from "@touchmark/client/text";
 import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
 import { documentDigest } from "../files/documents.ts";
@@ -17,8 +11,8 @@ import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { licenseOrder } from "../trade/orders.ts";
 import { planConsumption, type Stock } from "./job-materials.ts";
-import { type OpenJobInput, planJob } from "./job-plans.ts";
-import { actingMachine, type MachineKeys, machineSigner } from "./machines.ts";
+import { planJob } from "./job-plans.ts";
+import { actingMachine, machineSigner } from "./machines.ts";
 
 async function contentOf(client: WorkflowClient, version: Id<"vers">, content: Digest | undefined) {
   const { contentDigest, representations } = await client.require(designVersions, version);

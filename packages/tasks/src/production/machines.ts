@@ -1,14 +1,15 @@
 /** Factory machines and their keys. */
 
-import type { AsyncSigner, FileInput } from "@touchmark/client";
-import { InputError, op, requireValidOps, shortId } from "@touchmark/client";
+import { InputError, op, requireValidOps } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
 import { type Duration, durationToText, equalBytes, type Id, SIGNATURE_BYTES } from "@touchmark/core";
 import { keys, type Machine, machineSerials, machines, participants } from "@touchmark/state";
-import { accreditedStandard } from "../certification/standards.ts";
+import { accreditedStandard } from "../certification/accreditations.ts";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
 export type NewMachineKey = (serial: string) => Promise<AsyncSigner>;
@@ -28,7 +29,10 @@ const PROFILE_FIELDS = {
   region: field.text("Region", "Its country or subdivision, such as DE or DE-BY").optional(),
 };
 
-function profileFields(profile: Values<typeof PROFILE_FIELDS>, current: Pick<Machine, "site" | "region" | "tags">) {
+function profileFields(
+  profile: Values<typeof PROFILE_FIELDS>,
+  current: Pick<Machine, "site" | "region" | "tags">,
+) {
   const withPrefix = (prefix: string) => current.tags.filter((it) => it.startsWith(prefix));
   const tags = [
     ...(profile.processes?.map((it) => `process:${it.toLowerCase()}`) ?? withPrefix("process:")),
@@ -38,7 +42,6 @@ function profileFields(profile: Values<typeof PROFILE_FIELDS>, current: Pick<Mac
   const region = profile.region?.toUpperCase() ?? current.region;
   return { site: profile.site ?? current.site, region, tags: [...new Set(tags)] };
 }
-
 
 async function keyFields(client: WorkflowClient, makeKey: NewMachineKey, serial: string) {
   const signer = await makeKey(serial);
@@ -55,10 +58,16 @@ export const createMachine = task({
     serial: field.text("Serial number").positional(),
     model: field.text("Model", "The model name. Kits are made for one model"),
     type: field
-      .choice("Type", "A fabricator makes units, an instrument measures them, and a reader is a sensor", ["fabricator", "instrument", "reader"])
+      .choice("Type", "A fabricator makes units, an instrument measures them, and a reader is a sensor", [
+        "fabricator",
+        "instrument",
+        "reader",
+      ])
       .default("fabricator"),
     ...PROFILE_FIELDS,
-    parent: machineField({ label: "Part of", hint: "The machine that this one is a part of" }).optional().under("Details"),
+    parent: machineField({ label: "Part of", hint: "The machine that this one is a part of" })
+      .optional()
+      .under("Details"),
     newKey,
   },
   async execute(client, input, run) {
@@ -73,7 +82,13 @@ export const createMachine = task({
           "DUPLICATE",
         );
       const { country } = await client.require(participants, registrant);
-      const fields = { type, model, serial, parent, ...profileFields(input, { site: "", region: country, tags: [] }) };
+      const fields = {
+        type,
+        model,
+        serial,
+        parent,
+        ...profileFields(input, { site: "", region: country, tags: [] }),
+      };
       // Invalid text must not leave a key behind.
       const unsigned = { key: await client.publicKey(), proof: new Uint8Array(SIGNATURE_BYTES) };
       requireValidOps([op("machine.register", { ...fields, ...unsigned })]);
@@ -84,12 +99,18 @@ export const createMachine = task({
   report({ input, result }) {
     const machine = idToText("mach", result.machine);
     const calibrate = { ...suggest("production.machine.calibrate", machine), by: "an auditor" };
-    return { message: `Registered ${input.serial}.`, fields: { machine }, next: [input.type === "instrument" ? calibrate : suggest("inbox")] };
+    return {
+      message: `Registered ${input.serial}.`,
+      fields: { machine },
+      next: [input.type === "instrument" ? calibrate : suggest("inbox")],
+    };
   },
 });
 
 function ownMachineField(fits: (machine: Machine) => boolean = () => true) {
-  return machineField({ where: (it, { isMe }) => isMe(it.owner) && it.status !== "RETIRED" && fits(it) }).positional();
+  return machineField({
+    where: (it, { isMe }) => isMe(it.owner) && it.status !== "RETIRED" && fits(it),
+  }).positional();
 }
 
 const idleMachineField = ownMachineField((it) => it.openJobs === 0);
@@ -101,9 +122,14 @@ async function requireIdle(client: WorkflowClient, id: Id<"mach">, party: "owner
   const { serial, openJobs } = machine;
   await requireActingAs(client, [machine[party]], `${verb} the machine ${serial}`);
   if (openJobs === 0) return machine;
-  throw new InputError(`the machine ${serial} has unfinished jobs: ${openJobs}`, "Finish or cancel them first.", "MACHINE_BUSY", {
-    fix: suggest("production.job.list", undefined, { of: shortId("mach", id) }),
-  });
+  throw new InputError(
+    `the machine ${serial} has unfinished jobs: ${openJobs}`,
+    "Finish or cancel them first.",
+    "MACHINE_BUSY",
+    {
+      fix: suggest("production.job.list", undefined, { of: shortId("mach", id) }),
+    },
+  );
 }
 
 export const updateMachine = task({
@@ -263,26 +289,34 @@ export const calibrateMachine = task({
         );
       return { readers: [owner], ops: op("machine.calibrate", { machine, standard, until, digest }) };
     }),
-  report: ({ shown, result }) => ({ message: `Calibrated ${shown.machine} for ${shown.validFor}.`, fields: fileOutput(result) }),
+  report: ({ shown, result }) => ({
+    message: `Calibrated ${shown.machine} for ${shown.validFor}.`,
+    fields: fileOutput(result),
+  }),
 });
 
 export const certifyMachine = task({
   name: "production.machine.certify",
   title: "Certify the machine",
   summary: "Certify a machine and its encryption key, as an accredited certifier",
-  details: "Files that are restricted to certified machines are released only to this key. Check that its owner cannot read it.",
+  details:
+    "Files that are restricted to certified machines are released only to this key. Check that its owner cannot read it.",
   examples: ["mia-printer --as certifier"],
   input: {
     machine: assessedMachineField("certifier"),
-    recipient: field.parsed<Uint8Array>("Encryption key", "The public encryption key that the machine prints", {
-      parse(text) {
-        const key = recipientFromText(text);
-        if (key !== undefined) return key;
-        throw new InputError("invalid encryption key", "Print the key on the machine.", "USAGE", {
-          fix: suggest("production.machine.recipient", "MACHINE"),
-        });
+    recipient: field.parsed<Uint8Array>(
+      "Encryption key",
+      "The public encryption key that the machine prints",
+      {
+        parse(text) {
+          const key = recipientFromText(text);
+          if (key !== undefined) return key;
+          throw new InputError("invalid encryption key", "Print the key on the machine.", "USAGE", {
+            fix: suggest("production.machine.recipient", "MACHINE"),
+          });
+        },
       },
-    }),
+    ),
     ...CERTIFICATE_FIELDS,
     validFor,
   },
@@ -295,7 +329,11 @@ export const certifyMachine = task({
     }),
   report: ({ input, shown, result }) => ({
     message: `Certified ${shown.machine}.`,
-    fields: { certificate: idToText("cert", result.certificate), recipient: recipientToText(input.recipient), ...fileOutput(result) },
+    fields: {
+      certificate: idToText("cert", result.certificate),
+      recipient: recipientToText(input.recipient),
+      ...fileOutput(result),
+    },
   }),
 });
 
@@ -304,7 +342,6 @@ export async function actingMachine(client: WorkflowClient): Promise<Id<"mach"> 
   const holder = await client.get(keys, await client.publicKey());
   return holder?.kind === "machine" ? holder.id : undefined;
 }
-
 
 /** The signer for what only a machine can report. */
 export async function machineSigner(client: WorkflowClient, id: Id<"mach">): Promise<AsyncSigner> {

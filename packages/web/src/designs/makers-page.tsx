@@ -1,13 +1,7 @@
-import {
-  type FoundMaker,
-  type Id,
-  idToText,
-  ignoreDenial,
-  PAGE_MAX,
-  type Participant,
-  SEARCH_PAGE_MAX,
-  searchMakers,
-} from "@touchmark/client";
+import { type FoundMaker, listParticipants, PAGE_MAX, SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import type { Participant } from "@touchmark/state";
 import { Factory, MapPin, Search } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
@@ -57,7 +51,7 @@ export function MakersPage() {
     const [process, material, region] = ["process", "material", "region"].map(
       (it) => query[it]?.trim() || undefined,
     );
-    return searchMakers(client.api, {
+    return client.api.call(searchMakers, {
       process,
       material,
       region: region?.toUpperCase(),
@@ -130,7 +124,7 @@ function MakerNames() {
   const client = useClient();
   const { after } = useSearchQuery().query;
   const read = async (cursor: string | undefined) => {
-    const { items, next } = await client.api.participants({
+    const { items, next } = await client.api.call(listParticipants, {
       limit: PAGE_MAX,
       ...(cursor && { after: cursor }),
     });

@@ -1,14 +1,8 @@
 /** Records measurements, and compares each with its tolerance while it is typed. */
 
-import {
-  equalBytes,
-  idToText,
-  type Machine,
-  machines,
-  type NamedMeasurement,
-  parseMeasurement,
-  type Version,
-} from "@touchmark/client";
+import { type NamedMeasurement, parseMeasurement } from "@touchmark/client/text";
+import { equalBytes, idToText } from "@touchmark/core";
+import { type Machine, machines, type Version } from "@touchmark/state";
 import { type Found, findMine, type WorkflowClient } from "@touchmark/tasks";
 import {
   compareWithTolerances,
@@ -18,8 +12,8 @@ import {
 } from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
-import { ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Select, TextField } from "../ui/forms/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
@@ -77,7 +71,9 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
   const fixed = {
     units: unitOptions.map((it) => it.value).filter((it) => chosen === ALL_UNITS || it === chosen),
     instrument: instrument && idToText("mach", instrument.id),
-    measurements: characteristics.map(({ code, upper, unit }, at) => `${code}=${values[at]?.trim()}${familiarUnit(upper, unit)}`),
+    measurements: characteristics.map(
+      ({ code, upper, unit }, at) => `${code}=${values[at]?.trim()}${familiarUnit(upper, unit)}`,
+    ),
   };
   const controls = (
     <>
@@ -100,7 +96,15 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
       ))}
     </>
   );
-  return <TaskButton variant={variant} task={inspectUnits} fixed={fixed} controls={controls} onDone={() => setValues({})} />;
+  return (
+    <TaskButton
+      variant={variant}
+      task={inspectUnits}
+      fixed={fixed}
+      controls={controls}
+      onDone={() => setValues({})}
+    />
+  );
 }
 
 function problemWith(characteristic: Characteristic, text: string): string | undefined {

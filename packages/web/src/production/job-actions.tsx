@@ -1,24 +1,17 @@
 /** Starts, finishes or ends a job that is open. */
-import {
-  designVersions,
-  idToText,
-  JOB_UNITS_MAX,
-  type Job,
-  lots,
-  machines,
-  parseMeasurement,
-  type Version,
-} from "@touchmark/client";
-import { type Found, versionTitle, type WorkflowClient } from "@touchmark/tasks";
-import { endJob, finishJob, materialKindsOf, serialPrefixOf, startJob } from "@touchmark/tasks/production";
+
+import { idToText } from "@touchmark/core";
+import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
+import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { cancelJob, closeJob, finishJob, materialKindsOf, startJob } from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
-import { hasMachineKey, machineKeys } from "../account/machine-keys.ts";
+import { hasMachineKey } from "../account/machine-keys.ts";
 import { useLoad } from "../network/use-load.ts";
+import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
-import { TextArea, TextField } from "../ui/forms/fields.tsx";
-import { parseCount, parseList } from "../ui/forms/form-input.ts";
+import { Button } from "../ui/button.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { familiarUnit, quantityText } from "../units/labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
@@ -48,7 +41,12 @@ export function JobActions({ job, small = false }: JobProps) {
       <Loaded load={context} loading={<LoadingText />}>
         {(it) => <NextJobAction job={job} small={small} {...it} />}
       </Loaded>
-      <TaskButton variant="quiet" small={small} task={job.record.made === 0 ? cancelJob : closeJob} fixed={fixed} />
+      <TaskButton
+        variant="quiet"
+        small={small}
+        task={job.record.made === 0 ? cancelJob : closeJob}
+        fixed={fixed}
+      />
     </div>
   );
 }
@@ -66,7 +64,9 @@ function NextJobAction({ job, small, machine, version }: JobProps & JobContext) 
         if (needsKey && !isHeld) return <LoadMachineKey machine={machine} small={small} />;
         if (status === "RUNNING") return <FinishJob key={made} {...{ job, version, style }} />;
         return (
-          <Button {...style} onClick={() => start(startJob, { target: idToText("job", job.id) })}>Start the job</Button>
+          <Button {...style} onClick={() => start(startJob, { target: idToText("job", job.id) })}>
+            Start the job
+          </Button>
         );
       }}
     </Loaded>
@@ -117,22 +117,24 @@ function FinishJobForm({ job, fields, style }: FinishJobProps & { readonly field
   const [used, setUsed] = useState<Readonly<Record<number, string>>>({});
   const fixed = {
     job: idToText("job", job.id),
-    used: fields.flatMap(({ name, unit }, at) => (used[at]?.trim() ? [`${name}=${used[at].trim()}${unit}`] : [])),
+    used: fields.flatMap(({ name, unit }, at) =>
+      used[at]?.trim() ? [`${name}=${used[at].trim()}${unit}`] : [],
+    ),
   };
   const controls = fields.map(({ name, unit, range }, at) => (
-        <TextField
-          label={`Total ${name} used${range === undefined ? "" : " (optional)"}`}
-          required={range === undefined}
-          hint={
-            range &&
-            `The design allows ${range} for each piece. If you leave this empty, the middle of that range is recorded.`
-          }
-          inputMode="decimal"
-          unit={unit}
-          value={used[at] ?? ""}
-          onChange={(text) => setUsed({ ...used, [at]: text })}
-        />
-      ));
+    <TextField
+      label={`Total ${name} used${range === undefined ? "" : " (optional)"}`}
+      required={range === undefined}
+      hint={
+        range &&
+        `The design allows ${range} for each piece. If you leave this empty, the middle of that range is recorded.`
+      }
+      inputMode="decimal"
+      unit={unit}
+      value={used[at] ?? ""}
+      onChange={(text) => setUsed({ ...used, [at]: text })}
+    />
+  ));
   const initial = { qty: `${job.record.qty - job.record.made}` };
   return <TaskButton {...style} task={finishJob} fixed={fixed} initial={initial} controls={controls} />;
 }

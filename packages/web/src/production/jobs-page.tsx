@@ -1,9 +1,13 @@
-import { idToText, type Job, jobs, shortId } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Job, jobs } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
+import { createJob, startJob } from "@touchmark/tasks/production";
 import { Hammer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { DesignLink } from "../records/links.tsx";
 import { isMe, ListingNote, useLinked } from "../records/own-records.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -52,8 +56,12 @@ const isOpen = ({ record }: Row) => record.status === "OPEN" || record.status ==
 function StartWithoutOrder() {
   return (
     <>
-      <TaskButton task={[startJob, createJob]} fixed={{ type: "stock" }}>Start a stock job</TaskButton>
-      <TaskButton task={[startJob, createJob]} fixed={{ type: "test" }}>Start a test job</TaskButton>
+      <TaskButton task={[startJob, createJob]} fixed={{ type: "stock" }}>
+        Start a stock job
+      </TaskButton>
+      <TaskButton task={[startJob, createJob]} fixed={{ type: "test" }}>
+        Start a test job
+      </TaskButton>
     </>
   );
 }

@@ -1,13 +1,21 @@
-import { idToText, type Machine, machines } from "@touchmark/client";
-import { type Found } from "@touchmark/tasks";
-import { acceptMachine, changeMachine, rotateMachineKey } from "@touchmark/tasks/production";
+import { idToText } from "@touchmark/core";
+import { type Machine, machines } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
+import {
+  acceptMachine,
+  calibrateMachine,
+  cancelMachineTransfer,
+  createMachine,
+  rejectMachine,
+  resumeMachine,
+} from "@touchmark/tasks/production";
 import { Plus, Printer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
-import { hasMachineKey, newMachineKey } from "../account/machine-keys.ts";
+import { hasMachineKey } from "../account/machine-keys.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { isMe, useProven } from "../records/own-records.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
@@ -17,6 +25,7 @@ import { countOf, humanize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { TwoLines } from "../units/labels.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
+import { provideNewKey, RowTasks } from "./row-tasks.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"mach", Machine>;
@@ -50,14 +59,32 @@ const OWN_COLUMNS: readonly Column<Row>[] = [
   {
     header: "Key and actions",
     number: true,
-    cell: (row) => (<RowTasks {...row} entity={machines} main={[cancelMachineTransfer, resumeMachine]}><MachineKey machine={row.record} /></RowTasks>),
+    cell: (row) => (
+      <RowTasks {...row} entity={machines} main={[cancelMachineTransfer, resumeMachine]}>
+        <MachineKey machine={row.record} />
+      </RowTasks>
+    ),
   },
 ];
 
 const OFFERED_COLUMNS: readonly Column<Row>[] = [
   NAME_COLUMN,
   { header: "From", cell: ({ record }) => <ParticipantLink id={record.owner} /> },
-  { header: "Actions", number: true, cell: (row) => (<div class="row"><RecordTasks {...row} small entity={machines} tasks={[acceptMachine, rejectMachine]} provide={provideNewKey} /></div>) },
+  {
+    header: "Actions",
+    number: true,
+    cell: (row) => (
+      <div class="row">
+        <RecordTasks
+          {...row}
+          small
+          entity={machines}
+          tasks={[acceptMachine, rejectMachine]}
+          provide={provideNewKey}
+        />
+      </div>
+    ),
+  },
 ];
 
 const keyOf = ({ id }: Row) => idToText("mach", id);
@@ -91,7 +118,9 @@ function Machines({ me }: { readonly me: Me }) {
             <Card
               title="Machines"
               description="Each machine signs its own work. A key that this browser creates stays here, and cannot be exported."
-              actions={<TaskButton task={createMachine} icon={Plus} variant="primary" provide={provideNewKey} />}
+              actions={
+                <TaskButton task={createMachine} icon={Plus} variant="primary" provide={provideNewKey} />
+              }
             >
               <PagedTable
                 label="Your machines"
@@ -129,8 +158,6 @@ function MachineStatus({
   );
   return <TwoLines first={<Badge tone="success">Calibrated</Badge>} second={until} />;
 }
-
-
 
 function MachineKey({ machine }: { readonly machine: Machine }) {
   const isHeld = useLoad(() => hasMachineKey(machine), [machine.key.join()], { live: true });

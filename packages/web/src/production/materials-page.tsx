@@ -1,21 +1,28 @@
-import { idToText, type Lot, lots, parseMeasurement, shortId } from "@touchmark/client";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
-import { acceptLot, changeLot, offerLot, registerLot } from "@touchmark/tasks/production";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Lot, lots } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
+import {
+  acceptLot,
+  cancelLotTransfer,
+  createLot,
+  mergeLots,
+  rejectLot,
+  transferLot,
+} from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
-import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { isMe, useProven } from "../records/own-records.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { dateOf } from "../ui/time.tsx";
-import { familiarUnit, OfferPrice, quantityText, TwoLines } from "../units/labels.tsx";
-import { useTransferFields } from "./transfer-fields.tsx";
+import { OfferPrice, quantityText, TwoLines } from "../units/labels.tsx";
+import { RowTasks } from "./row-tasks.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"lot", Lot>;
@@ -42,7 +49,11 @@ const STOCK_COLUMNS: readonly Column<Row>[] = [
     cell: ({ record }) => (record.programme === undefined ? "No programme" : "Certified programme"),
   },
   { header: "Status", cell: ({ record }) => <LotStatus lot={record} /> },
-  { header: "Actions", number: true, cell: (row) => <RowTasks {...row} entity={lots} main={[transferLot, cancelLotTransfer]} /> },
+  {
+    header: "Actions",
+    number: true,
+    cell: (row) => <RowTasks {...row} entity={lots} main={[transferLot, cancelLotTransfer]} />,
+  },
 ];
 
 const OFFERED_COLUMNS: readonly Column<Row>[] = [
@@ -59,7 +70,11 @@ const OFFERED_COLUMNS: readonly Column<Row>[] = [
   {
     header: "Actions",
     number: true,
-    cell: (row) => (<div class="row"><RecordTasks {...row} small entity={lots} tasks={[acceptLot, rejectLot]} /></div>),
+    cell: (row) => (
+      <div class="row">
+        <RecordTasks {...row} small entity={lots} tasks={[acceptLot, rejectLot]} />
+      </div>
+    ),
   },
 ];
 
@@ -93,7 +108,12 @@ function Materials({ me }: { readonly me: Me }) {
             <Card
               title="Material lots"
               description="Each unit's passport names the lots that it was made from."
-              actions={<>{stock.length > 1 && <TaskButton task={mergeLots} />}{isSupplier && <TaskButton task={createLot} icon={Plus} variant="primary" />}</>}
+              actions={
+                <>
+                  {stock.length > 1 && <TaskButton task={mergeLots} />}
+                  {isSupplier && <TaskButton task={createLot} icon={Plus} variant="primary" />}
+                </>
+              }
             >
               <PagedTable
                 label="Your lots"
@@ -123,5 +143,3 @@ function LotStatus({ lot: { isBlocked, offer, bestBefore, reserved, unit } }: { 
     />
   );
 }
-
-

@@ -1,5 +1,10 @@
+import { type Entity } from "@touchmark/state";
+import { type AnyTask, tasksIn } from "@touchmark/tasks";
 import * as production from "@touchmark/tasks/production";
 import type { ComponentChildren } from "preact";
+import { newMachineKey } from "../account/machine-keys.ts";
+import { RecordTasks } from "../tasks/task-controls.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 
 interface RowTasksProps<K, V> {
   readonly entity: Entity<K, V>;

@@ -1,22 +1,24 @@
 /** Opens a job for an order, with a choice of machine and material. */
 
-import { type Id, InputError, idToText, JOB_UNITS_MAX, kits, type Lot, shortId } from "@touchmark/client";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { kits, type Lot } from "@touchmark/state";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import {
+  createJob,
   materialKindsOf,
   type OrderProduction,
-  openAndStartJob,
-  openJob,
+  startJob,
   usableLots,
 } from "@touchmark/tasks/production";
 import { ownFabricators } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
-import { ActionPrompt } from "../account/action-controls.tsx";
-import { hasMachineKey, machineKeys } from "../account/machine-keys.ts";
+import { hasMachineKey } from "../account/machine-keys.ts";
 import { useLoad } from "../network/use-load.ts";
-import { Checkbox, Select, TextField } from "../ui/forms/fields.tsx";
-import { parseCount } from "../ui/forms/form-input.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
+import { Checkbox, Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { machineOption, quantityText } from "../units/labels.tsx";
@@ -94,10 +96,13 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
   const isChosen = (lot: Found<"lot", Lot>) =>
     ticks[idToText("lot", lot.id)] ??
     (materials.length > 0 && lots.find((it) => it.record.class === lot.record.class) === lot);
-  const unchosen = materials.find((it) => it.min > 0 && !lots.some((lot) => isChosen(lot) && lot.record.class === it.class));
+  const unchosen = materials.find(
+    (it) => it.min > 0 && !lots.some((lot) => isChosen(lot) && lot.record.class === it.class),
+  );
   // Without a chosen lot, the task would choose one itself.
   const provide = () => {
-    if (unchosen !== undefined) throw new InputError(`no lot of ${unchosen.class} is selected`, "Select one.");
+    if (unchosen !== undefined)
+      throw new InputError(`no lot of ${unchosen.class} is selected`, "Select one.");
     return {};
   };
   const fixed = {
@@ -129,7 +134,14 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
     </>
   );
   return (
-    <TaskButton variant="primary" task={machine.hasKey ? startJob : createJob} fixed={fixed} initial={{ qty: `${props.qty}` }} controls={controls} provide={provide}>
+    <TaskButton
+      variant="primary"
+      task={machine.hasKey ? startJob : createJob}
+      fixed={fixed}
+      initial={{ qty: `${props.qty}` }}
+      controls={controls}
+      provide={provide}
+    >
       Start a job
     </TaskButton>
   );

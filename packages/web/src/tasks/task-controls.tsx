@@ -1,6 +1,7 @@
 /** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
 
-import { type Entity, toJson } from "@touchmark/client";
+import { toJson } from "@touchmark/core";
+import type { Entity } from "@touchmark/state";
 import {
   type AnyTask,
   currencyOfRecord,
@@ -9,7 +10,7 @@ import {
   recordFieldOf,
   type TaskReport,
   viewerOf,
-  WorkflowClient,
+  type WorkflowClient,
 } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
