@@ -24,11 +24,11 @@ export function parseGtin(text: string): string {
   );
 }
 
-export function requireGs1Text(noun: string, value: string, flag: string): void {
+export function requireGs1Text(noun: string, value: string): void {
   if (isGs1Text(value)) return;
   throw new InputError(
     `${JSON.stringify(value)} is not a valid GS1 ${noun}`,
-    `Choose one with ${flag}: up to ${GS1_TEXT_LENGTH_MAX} letters, digits and the characters !"%&'()*+,-./:;<=>?_ without spaces.`,
+    `Choose one with up to ${GS1_TEXT_LENGTH_MAX} letters, digits and the characters !"%&'()*+,-./:;<=>?_ without spaces.`,
   );
 }
 

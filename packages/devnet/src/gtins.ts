@@ -27,7 +27,7 @@ export async function assignDemoGtins(
   // After a few demos, the maker's serial numbers are too long for GS1.
   const serial = (await mia.get(publicUnits, unit))?.serial.slice(-GS1_TEXT_LENGTH_MAX);
   await Promise.all([
-    assignUnitGtins(mia, { gtin: HINGE_GTIN, units: [{ unit, serial }] }),
+    assignUnitGtins(mia, { gtin: HINGE_GTIN, units: [unit], serial }),
     assignLotGtin(await actors.once("sue", "gtin"), { lot, gtin: MATERIAL_GTIN, batch: "PLA-1" }),
   ]);
 }

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount } from "@touchmark/client";
 import { writeDurably } from "@touchmark/client/native";
-import { issueSeals } from "@touchmark/tasks/units";
+import { createSeals } from "@touchmark/tasks/units";
 import type { Actors } from "./actors.ts";
 import {
   addGauge,
@@ -44,7 +44,7 @@ async function fund(actors: Actors): Promise<void> {
 }
 
 async function stockSeals(actors: Actors): Promise<void> {
-  await issueSeals(await actors.once("sealer", "stock"), {
+  await createSeals(await actors.once("sealer", "stock"), {
     chips: await chipsNamed(actors, "stock", BLANK_SEALS),
   });
 }

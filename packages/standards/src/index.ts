@@ -23,7 +23,6 @@ export {
   META_READ_KEY_NUMBER,
   newMasterKey,
   parseMasterKey,
-  parseTagUid,
   sunKeysOf,
   tagKeys,
 } from "./ntag/keys.ts";

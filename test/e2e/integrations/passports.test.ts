@@ -6,7 +6,7 @@ import { idToText, units } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import type { Actors } from "@touchmark/devnet";
 import { resolveUnit } from "@touchmark/tasks";
-import { openRecall } from "@touchmark/tasks/recalls";
+import { createRecall } from "@touchmark/tasks/recalls";
 import { decodeJwt, jwtVerify } from "jose";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { privateDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
@@ -162,8 +162,8 @@ test("the public routes do not reveal the owner or the private events", async ()
 });
 
 test("the next credential after a recall states it, and verification exits with code 11", async () => {
-  await openRecall(await actors.as("mia"), {
-    source: { kind: "units", ids: [hinge.id] },
+  await createRecall(await actors.as("mia"), {
+    units: [hinge.id],
     reason: "May crack",
   });
   const { status, output } = await verifyCredential(await textOf(urlOf() + UNIT, CREDENTIAL));

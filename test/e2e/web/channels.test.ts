@@ -5,7 +5,7 @@ import { must } from "@touchmark/core";
 import { DevnetChannel } from "@touchmark/devnet";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob, registerMachine } from "@touchmark/tasks/production";
-import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
+import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
@@ -53,7 +53,7 @@ async function makeUnit() {
   });
   const { unit } = must((await finishJob(mia, { job, machineKeys, serials: [SERIAL] })).units[0], "a unit");
   const sealed = { units: [unit], chips: [memoryChip().chip] };
-  await issueSeals(await actors.as("sealer"), { chips: sealed.chips });
+  await createSeals(await actors.as("sealer"), { chips: sealed.chips });
   await attachSeals(mia, { ...sealed, slot: "body" });
   await activateSeals(await actors.as("ivo"), sealed);
   return { unit, version };

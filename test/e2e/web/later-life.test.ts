@@ -1,7 +1,7 @@
 import { DAY, Duration, idToText } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
-import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
+import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { expect, test } from "vitest";
 import { goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";
@@ -38,8 +38,8 @@ test("a unit is remanufactured under a licence, its passport shows the warranty,
   const condition = card(await openTab(passport), "Condition and warranty");
   expect(await condition.innerText()).toMatch(/Remanufactured\s+By max.*Owed by max/s);
 
-  const sale = { unit, what: "both", to: actors.account("sue"), expiresIn: Duration.of(DAY) } as const;
-  await offerUnit(await clientOf("max"), sale);
+  const sale = { unit, to: actors.account("sue"), expires: Duration.of(DAY) } as const;
+  await transferUnit(await clientOf("max"), sale);
   await acceptUnit(await clientOf("sue"), { unit });
   await goTo(page, "/units", "sue");
   await submitForm(unitCard, "Claim under warranty", { "What is wrong": "It wobbles" });
@@ -51,7 +51,7 @@ test("a designer recalls a design, and the passport of its unit shows the warnin
   const { title, serial, passport } = await newUnit();
   const page = await visit("/recalls", "ben");
   await button(page, "Open a recall").click();
-  await page.getByLabel("What to recall").selectOption("version");
+  await page.getByLabel("What to recall").selectOption("design");
   await fill(page.getByRole("dialog"), { Design: title, Reason: "The rim can crack" });
   await press(page, "Continue");
   await page.waitForURL("**/recalls/rcll1*");

@@ -14,7 +14,7 @@ import {
 import { must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
 import { checkSeal } from "@touchmark/tasks";
-import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
+import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { scratchDirectory } from "../../support/devnet.ts";
@@ -40,7 +40,7 @@ const design = await publishProduct(devnet.actors, { title });
 async function sealedUnit() {
   const { units } = await makeStock(devnet.actors, design);
   const { chip, record } = memoryChip(newChipRecord({ profile: "counter", algorithm: "p256" }));
-  const { seals } = await issueSeals(await clientOf("sealer"), { chips: [chip] });
+  const { seals } = await createSeals(await clientOf("sealer"), { chips: [chip] });
   await attachSeals(await clientOf("mia"), { units, chips: [chip], slot: "hub" });
   await ivo.light.readHead();
   await activateSeals(ivo, { units, chips: [chip] });

@@ -14,7 +14,7 @@ import { must } from "@touchmark/core";
 import { checkSeal, chipOf } from "@touchmark/tasks";
 import { changeMachine, readOrderProduction, registerMachine } from "@touchmark/tasks/production";
 import { shipOrder } from "@touchmark/tasks/trade";
-import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
+import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { actAs, goTo, openBrowser, openTab, visit } from "./support/browser.ts";
@@ -110,7 +110,7 @@ test("the browser accepts only a machine's own key file and a chip's current fil
   expect(await page.evaluate(READ_MACHINE_KEYS)).toEqual([[bytesToHex(signerOf(secret).publicKey), false]]);
   await submitForm(page, "Finish the job");
 
-  await issueSeals(await clientOf("sealer"), { chips: [chip] });
+  await createSeals(await clientOf("sealer"), { chips: [chip] });
   const oldCopy = record();
   const { order, path } = await acceptedOrder(design, { terms: { releaseSeal: true, activation: "maker" } });
   const sealed = { units: [await produce(order)], chips: [chip] };

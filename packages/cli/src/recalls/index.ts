@@ -1,9 +1,110 @@
+/** The commands that show a recall and its units. */
+
+import {
+  completionOf,
+  type Id,
+  idToText,
+  listRecalledUnits,
+  readRecallProgress,
+  recallFunds,
+  recalls,
+  SEARCH_PAGE_MAX,
+  shortId,
+  toJson,
+} from "@touchmark/client";
+import { participantName, resolve } from "@touchmark/tasks";
+import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
 import type { Command } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
-import { addRecallCommands } from "./recall.ts";
-import { addRemedyCommands } from "./recall-remedies.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { group } from "../terminal/groups.ts";
+import type { Row } from "../terminal/output.ts";
+
+const EXAMPLE = '"May crack in frost"';
+
+async function showRecall(cli: Invocation, text: string): Promise<void> {
+  const { client, out } = cli;
+  const { id, record } = await resolve(client, recalls, text);
+  const fund = await client.get(recallFunds, id);
+  // The counts need a sign-in and an index. The recall itself is public, and must be shown without them.
+  const progress = await readRecallProgress(client.api, id).catch((error: unknown) => {
+    cli.warn(
+      `The node did not report the recall's progress: ${error instanceof Error ? error.message : error}`,
+    );
+    return undefined;
+  });
+  if (cli.session.isJson) {
+    const proven = { record: toJson(recalls.value, record), fund: fund && toJson(recallFunds.value, fund) };
+    return out.record({ id: idToText("rcll", id), ...proven, progress });
+  }
+  out.record({
+    reason: record.reason,
+    status: record.status,
+    source: await describeRecallSource(client, record.source),
+    issuer: `${await participantName(client, record.issuer)} (${record.as})`,
+    opened: `${record.openedAt}`,
+    refund: fund && `${await client.money(fund.perUnit, fund.currency)} per unit`,
+    "claim by": fund && `${fund.until}`,
+    id: idToText("rcll", id),
+  });
+  out.verification(true);
+  if (progress === undefined) return;
+  const { units, repaired, replaced, refunded, outOfService, pendingLinks } = progress;
+  out.note("", "According to the node's index:");
+  out.record({
+    ...{ units, repaired, replaced, refunded, "out of service": outOfService },
+    completion: `${completionOf(progress)}%`,
+    "missing links": pendingLinks || undefined,
+  });
+  cli.hint(`service recall ${pendingLinks > 0 ? "extend" : "units"} ${shortId("rcll", id)}`);
+}
+
+async function listUnits(cli: Invocation, text: string): Promise<void> {
+  const { client, session } = cli;
+  const recall = await resolveRecall(client, text);
+  const names = new Map<string, Promise<string>>();
+  const nameOf = (id: Id<"acct">) => {
+    const key = idToText("acct", id);
+    const name = session.isJson ? Promise.resolve(key) : (names.get(key) ?? participantName(client, id));
+    names.set(key, name);
+    return name;
+  };
+  const rows: Row[] = [];
+  let after: string | undefined;
+  do {
+    const page = await listRecalledUnits(client.api, recall, {
+      limit: SEARCH_PAGE_MAX,
+      ...(after && { after }),
+    });
+    for (const { id, serial, status, assemblies, owner, custodian, remedy } of page.items) {
+      const holders = {
+        owner: owner && (await nameOf(owner)),
+        custodian: custodian && (await nameOf(custodian)),
+      };
+      const inside = session.isJson
+        ? assemblies.map((it) => idToText("unit", it.id))
+        : assemblies.map((it) => it.serial).join(" in ");
+      rows.push({ id: idToText("unit", id), serial, status, assemblies: inside, ...holders, remedy });
+    }
+    after = page.next;
+  } while (after !== undefined);
+  const columns = ["serial", "status", "assemblies", "owner", "custodian", "remedy"];
+  cli.out.list(columns, rows, "The recall has reached no unit that you may see.", { csvColumns: ["id"] });
+  cli.out.unproven("`touchmark unit verify UNIT` verifies a unit.");
+}
 
 export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addRecallCommands(program, sessionOf);
-  addRemedyCommands(program, sessionOf);
+  const noun = group(program, "service recall");
+  const show = {
+    summary: "Show a recall and its completion rate",
+    examples: [`service recall show ${EXAMPLE}`],
+  } as const;
+  onRead(defineCommand(noun, "show <recall>", show), sessionOf, showRecall);
+  const units = defineCommand(noun, "units <recall>", {
+    summary: "List the recalled units with their assemblies, holders and remedies",
+    details: "If the node restricts reading, it names the holders only of units that you may read.",
+    examples: [`service recall units ${EXAMPLE}`],
+  });
+  onRead(withCsv(units), sessionOf, listUnits);
 }

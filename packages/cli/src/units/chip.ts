@@ -10,7 +10,7 @@ import { group } from "../terminal/groups.ts";
 export function addChipCommands(program: Command, sessionOf: SessionOf): void {
   const chip = group(program, "unit")
     .command("chip")
-    .description("Manage software chips, which `touchmark seal` uses as seals");
+    .description("Manage software chips, which `touchmark unit seal` uses as seals");
   withExample(chip.command("create <file>"), "unit chip create chip.json")
     .description("Create a software chip in a file (for tests and demos only)")
     .addOption(

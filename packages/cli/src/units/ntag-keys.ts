@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/client";
 import { hasCode, writeDurably } from "@touchmark/client/native";
 import type { SoftwareTag, TagOptions, TagSettings } from "@touchmark/standards";
+import { parseTagUid } from "@touchmark/tasks/units";
 import type { Command } from "commander";
 import { defineCommand } from "../session/invocation.ts";
 import type { Session, SessionOf } from "../session/session.ts";
@@ -103,7 +104,7 @@ function addKeyCommands(noun: Command, sessionOf: SessionOf): void {
   });
   withTagFlags(settings).action(async (text: string, flags: TagFlags, command: Command) => {
     const session = sessionOf(command);
-    const { parseTagUid, tagKeys, tagSettings } = await standards();
+    const { tagKeys, tagSettings } = await standards();
     const uid = parseTagUid(text);
     const { masterKey, options } = await parseTagFlags(session, flags);
     const tag = tagSettings(options);
@@ -124,7 +125,7 @@ function addSoftwareTagCommands(noun: Command, sessionOf: SessionOf): void {
   }).option("--uid <uid>", "The tag's UID, as 14 hex digits (default: random)");
   withTagFlags(create).action(async (file: string, flags: TagFlags & { uid?: string }, command: Command) => {
     const session = sessionOf(command);
-    const { newSoftwareTag, parseTagUid, randomTagUid } = await standards();
+    const { newSoftwareTag, randomTagUid } = await standards();
     const uid = flags.uid === undefined ? randomTagUid() : parseTagUid(flags.uid);
     const { masterKey, options } = await parseTagFlags(session, flags);
     createSecretFile(file, await tagFileText(newSoftwareTag(masterKey, uid, options)));

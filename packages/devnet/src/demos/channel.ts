@@ -29,7 +29,7 @@ import {
   registerLot,
 } from "@touchmark/tasks/production";
 import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import { activateSeals, attachSeals, installUnit, issueSeals } from "@touchmark/tasks/units";
+import { activateSeals, attachSeals, installUnit, createSeals } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -181,7 +181,7 @@ async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): 
     verdict: "PASS",
   });
   const chips = await chipsNamed(actors, serials.join(), 1);
-  await issueSeals(await actors.as("sealer"), { chips });
+  await createSeals(await actors.as("sealer"), { chips });
   await attachSeals(mia, { units, chips, slot: "body" });
   await activateSeals(await actors.as("ivo"), { units, chips });
   return unit;

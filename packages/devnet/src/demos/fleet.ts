@@ -27,7 +27,7 @@ import {
   signReading,
   submitReading,
 } from "@touchmark/tasks/service";
-import { changeUnit, installUnit } from "@touchmark/tasks/units";
+import { removeUnit, installUnit } from "@touchmark/tasks/units";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 
@@ -186,7 +186,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
   const { demo, owner, workshop, certifier, engines, fans } = fleet;
   const [[, engine], [old, other]] = [engines, fans];
   await Promise.all([
-    changeUnit(owner, { unit: old.unit, action: "remove" }),
+    removeUnit(owner, { unit: old.unit }),
     reportDamage(owner, { unit: other.unit, reason: "Dropped in the store", needsInspection: true }),
   ]);
   const fit = installUnit(owner, { unit: other.unit, into: engine.unit, slot: "fan" });

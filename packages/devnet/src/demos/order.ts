@@ -4,7 +4,7 @@ import { issueCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
 import { finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { placeBid, publishRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
-import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
+import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { chipsNamed } from "../equipment.ts";
@@ -116,7 +116,7 @@ export async function sealUnits(
   run: string,
 ): Promise<readonly SealChip[]> {
   const chips = await chipsNamed(actors, `demo-${run}`, units.length);
-  await issueSeals(await actors.as("sealer"), { chips });
+  await createSeals(await actors.as("sealer"), { chips });
   await attachSeals(await actors.as("mia"), { units, chips, slot: "body" });
   await activateSeals(await actors.as("ivo"), { units, chips });
   return chips;

@@ -16,14 +16,14 @@ import {
 import { hashFile } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot, splitLot } from "@touchmark/tasks/production";
-import { acceptRemedy, fundRecall, offerRemedy, openRecall } from "@touchmark/tasks/recalls";
+import { acceptRemedy, fundRecall, offerRemedy, createRecall } from "@touchmark/tasks/recalls";
 import {
   acceptUnit,
   assignMarket,
   checkCode,
   installUnit,
-  issueCodes,
-  offerUnit,
+  createCodes,
+  transferUnit,
 } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -110,12 +110,10 @@ async function manufacture({
 }
 
 async function offer(actors: Actors, unit: Id<"unit">, to: string): Promise<void> {
-  await offerUnit(await actors.as("mia"), {
+  await transferUnit(await actors.as("mia"), {
     unit,
-    what: "both",
     to: actors.account(to),
-    price: undefined,
-    expiresIn: DAY,
+    expires: DAY,
   });
 }
 
@@ -135,7 +133,7 @@ async function sellTrolley(actors: Actors, units: Units): Promise<void> {
 async function divert(actors: Actors, unit: Id<"unit">): Promise<void> {
   const [mia, carl] = await Promise.all([actors.as("mia"), actors.as("carl")]);
   const [codes] = await Promise.all([
-    issueCodes(mia, [unit]),
+    createCodes(mia, { units: [unit] }),
     assignMarket(mia, { units: [unit], market: "US" }),
   ]);
   const input = { ...itemOf(codes, 0), country: "FR" };
@@ -197,19 +195,19 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
     currency: CURRENCY,
     perUnit: REFUND,
     units: REFUNDS_ESCROWED,
-    openFor: DAY,
+    expires: DAY,
   });
   await acceptRemedy(alice, { unit: units["wheel B"] });
   out.note(
     `Sue escrows ${REFUNDS_ESCROWED} refunds of ${formatCents(REFUND)}. Alice claims one for wheel B.`,
   );
-  const { digest: report } = await hashFile(sampleFile("repair.txt", "Annealed and load tested"));
+  const repair = sampleFile("repair.txt", "Annealed and load tested");
   await Promise.all([
-    offerRemedy(sue, { recall, unit: units["wheel A"], remedy: { kind: "repair", report }, expiresIn: DAY }),
+    offerRemedy(sue, { recall, unit: units["wheel A"], repair, expires: DAY }),
     sellRecalled(actors, units["wheel C"]),
   ]);
   out.note("Bob cannot buy wheel C until he acknowledges the recall.");
-  await acceptRemedy(cy, { unit: units["wheel A"], kind: "repair" });
+  await acceptRemedy(cy, { unit: units["wheel A"], remedy: "repair" });
   out.note("Sue repairs wheel A inside the trolley, and Cy accepts the repair.");
   await expectRecalled(demo, "cy", units, ["wheel B", "wheel C"]);
   const fund = await sue.get(recallFunds, recall);
@@ -248,8 +246,8 @@ export async function runRecallDemo(demo: Demo): Promise<void> {
     "Wheel D is meant for the US. Its scratch-off code is used in France, which Mia's diversion report shows.",
   );
   out.note("  The first check of the code succeeds. The second reports that it was already used.");
-  const { recall, links, parts } = await openRecall(await actors.as("sue"), {
-    source: { kind: "lot", id: damp },
+  const { recall, links, parts } = await createRecall(await actors.as("sue"), {
+    lot: damp,
     reason: REASON,
   });
   // The links lead to two split lots, the blend and two jobs. Only wheel A is installed.

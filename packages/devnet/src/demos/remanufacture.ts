@@ -34,7 +34,7 @@ import {
   returnCore,
   ruleOnWarrantyClaim,
 } from "@touchmark/tasks/service";
-import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
+import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { giveMoney } from "../faucet.ts";
@@ -78,13 +78,13 @@ async function sell(
   coreCharge?: CoreCharge,
 ): Promise<void> {
   const price = cents === 0 ? undefined : euros(cents);
-  await offerUnit(await actors.as(from), {
+  await transferUnit(await actors.as(from), {
     unit,
-    what: "both",
     to: actors.account(to),
     price,
-    coreCharge,
-    expiresIn: OFFER_TERM,
+    coreDeposit: coreCharge && { amount: coreCharge.amount, currency: coreCharge.currency },
+    coreTerm: coreCharge?.term,
+    expires: OFFER_TERM,
   });
   await acceptUnit(await actors.as(to), { unit });
 }

@@ -4,7 +4,7 @@ import { type PublishedDesign, publishKit } from "@touchmark/tasks/designs";
 import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
-import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
+import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
 import {
@@ -129,7 +129,7 @@ async function repairAndRecycle(actors: Actors, unit: Id<"unit">): Promise<void>
   const [max, moe, sue] = await Promise.all([actors.as("max"), actors.as("moe"), actors.as("sue")]);
   await authoriseService(max, { units: [unit], organisation: actors.account("moe"), validFor: DAY });
   await recordService(moe, { unit, work: "repair", summary: "Bonded a cracked clamp" });
-  await offerUnit(max, { unit, what: "both", to: actors.account("sue"), expiresIn: DAY });
+  await transferUnit(max, { unit, to: actors.account("sue"), expires: DAY });
   await acceptUnit(sue, { unit });
   await recycleUnit(sue, { unit, yields: [] });
 }

@@ -46,12 +46,3 @@ export function parseMasterKey(fileName: string, text: string): Uint8Array {
   );
 }
 
-/** Accepts the separators that NFC tools print, as in 04:DE:5F:1E:AC:C0:40. */
-export function parseTagUid(text: string): Uint8Array {
-  const uid = hexToBytes(text.replaceAll(/[: ]/g, "").toLowerCase());
-  if (uid?.length === UID_BYTES) return uid;
-  throw new InputError(
-    `invalid tag UID ${JSON.stringify(text)}`,
-    `Expected ${2 * UID_BYTES} hex digits, such as 04DE5F1EACC040.`,
-  );
-}

@@ -23,6 +23,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
 
 /** SE-4: the response came too late, or another scan overtook it. A new challenge decides. */
 const LATE_CODES: readonly string[] = ["CHALLENGE_EXPIRED", "CHALLENGE_USED", "COUNTER_STALE"];
@@ -71,9 +72,10 @@ export function chipOf({ record, serial }: UnitSeal, chips: readonly SealChip[])
   throw new InputError(
     `no chip was found for the seal of ${serial} (UID ${bytesToHex(record.uid)})`,
     record.profile === "attested"
-      ? "This chip is checked by its verifiers. Tap it with a phone, or run `touchmark ntag check URL`."
-      : "Copy its file to the `chips` directory in your home, or pass --chip FILE.",
+      ? "This chip is checked by its verifiers. Tap it with a phone."
+      : "Add the chip's file to your chips. The CLI reads the `chips` directory in its home.",
     "NOT_FOUND",
+    { fix: record.profile === "attested" ? suggest("unit.ntag.check", "URL") : undefined },
   );
 }
 
@@ -111,8 +113,9 @@ function requireSound(found: readonly UnitSeal[]): void {
   const problem = bad.record.status === "SUSPECT" ? "is a suspected clone" : "was tampered with";
   throw new InputError(
     `the seal of ${bad.serial} ${problem}`,
-    `Do not accept the item as genuine. Its passport and \`touchmark unit verify ${idToText("unit", bad.record.unit)}\` have the details.`,
+    "Do not accept the item as genuine. Its passport has the details.",
     "NOT_GENUINE",
+    { fix: suggest("unit.verify", idToText("unit", bad.record.unit)) },
   );
 }
 

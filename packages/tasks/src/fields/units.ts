@@ -21,10 +21,16 @@ export const makerField = participant(
   .optional()
   .hiddenBy("unit", "units", "order");
 
+/** A page asks all tasks about a unit with one viewer, so they share one read. */
+const privateReads = new WeakMap<Viewer, Map<string, Promise<Unit | undefined>>>();
+
 /** Makes a `where` from a condition on the unit's private record. A unit that the viewer may not read does not fit. */
 export function wherePrivate(fits: (unit: Unit, viewer: Viewer, id: Id<"unit">) => boolean | Promise<boolean>) {
   return async (_: PublicUnit, viewer: Viewer, id: Id<"unit">): Promise<boolean> => {
-    const unit = await getIfReadable(viewer.client, units, id);
+    const [key, reads] = [idToText("unit", id), privateReads.get(viewer) ?? new Map()];
+    const read: Promise<Unit | undefined> = reads.get(key) ?? getIfReadable(viewer.client, units, id);
+    privateReads.set(viewer, reads.set(key, read));
+    const unit = await read;
     return unit !== undefined && (await fits(unit, viewer, id));
   };
 }

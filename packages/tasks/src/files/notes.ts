@@ -1,9 +1,10 @@
 /** A description that the user gives either as a sentence or as a file. */
 
 import { type FileInput, InputError } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { field } from "../fields/field.ts";
 import { type Values } from "../runtime/field.ts";
-import { textDocument } from "./documents.ts";
+import { type DocumentResult, textDocument } from "./documents.ts";
 
 /** `subject` starts the hints, for example "What was done". */
 export function noteFields(subject: string) {
@@ -18,4 +19,9 @@ export function noteDocument({ note, report }: Values<ReturnType<typeof noteFiel
   if (note === undefined && report !== undefined) return report;
   if (note !== undefined && report === undefined) return textDocument(note);
   throw new InputError("give either a note or a report", "Describe it in a sentence, or in a file.");
+}
+
+/** The field of a task's report that names its stored document. */
+export function fileOutput({ file }: DocumentResult) {
+  return { file: file && idToText("file", file) };
 }

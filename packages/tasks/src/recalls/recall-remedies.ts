@@ -4,11 +4,12 @@ import {
   InputError,
   isUnrepaired,
   op,
+  type Suggestion,
   shortId,
   type UnitRecall,
   verifyAuthenticity,
 } from "@touchmark/client";
-import { type Duration, equalBytes, type Id, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   isAffected,
   isRefundable,
@@ -17,25 +18,33 @@ import {
   publicUnits,
   type Remedy,
   recallFunds,
+  recalls,
   remedyOffers,
   units,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { unitField, unitFields } from "../fields/units.ts";
+import { documentDigest } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
+import { readOutermost } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { requireOwnRecall } from "./recalls.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { OWN_RECALL, requireOwnRecall } from "./recalls.ts";
 
-export interface Acknowledgement {
-  /** Take the unit even if it is recalled or contains a recalled part. */
-  readonly acknowledgeRecall?: boolean | undefined;
-}
+export const acknowledgeRecallField = field.flag(
+  "Acknowledge a recall",
+  "Proceed even if the unit is recalled or contains a recalled part",
+);
 
 /** RC-6: the `acknowledged` field for buying or installing a unit. Throws if the caller must acknowledge a recall. */
 export async function acknowledgementFor(
   client: WorkflowClient,
   unit: Id<"unit">,
-  { acknowledgeRecall = false }: Acknowledgement,
+  acknowledgeRecall: boolean,
+  retry: Suggestion,
 ): Promise<number | undefined> {
   // The number is read first, so that it covers no recall that the user is not shown.
   const marks = await withProvenState(client, (state) =>
@@ -51,8 +60,9 @@ export async function acknowledgementFor(
   if (!acknowledgeRecall)
     throw new InputError(
       `${serial} is recalled or contains a recalled part`,
-      [...notes, "To take it anyway, repeat the request with --acknowledge-recall."].join("\n"),
+      [...notes, "To take it anyway, repeat the request and acknowledge the recall."].join("\n"),
       "RECALL_UNACKNOWLEDGED",
+      { fix: { ...retry, values: { ...retry.values, acknowledgeRecall: "true" } } },
     );
   await client.confirm({ title: `Acknowledge the recall of ${serial}`, lines: [], notes });
   return marks;
@@ -65,35 +75,59 @@ export async function describeRemedy(client: WorkflowClient, remedy: Remedy): Pr
   return `the replacement ${(await client.get(publicUnits, remedy.unit))?.serial}`;
 }
 
-export interface RemedyOffer {
-  readonly recall: Id<"rcll">;
-  readonly unit: Id<"unit">;
-  /** A refund is for the fund's amount. */
-  readonly remedy: Exclude<Remedy, { kind: "refund" }> | { readonly kind: "refund" };
-  readonly expiresIn: Duration;
-}
-
 async function refundOf(client: WorkflowClient, recall: Id<"rcll">): Promise<Remedy | undefined> {
   const fund = await client.get(recallFunds, recall);
   return fund && { kind: "refund", currency: fund.currency, amount: fund.perUnit };
 }
 
-export async function offerRemedy(client: WorkflowClient, input: RemedyOffer): Promise<void> {
-  const { recall, unit, expiresIn } = input;
-  await client.submit("recall.offerRemedy", input, async () => {
-    await requireOwnRecall(client, recall, "offer a remedy");
-    const remedy = input.remedy.kind === "refund" ? await refundOf(client, recall) : input.remedy;
-    if (remedy === undefined)
-      throw new InputError(
-        "the recall has no open fund",
-        `Run \`touchmark recall fund ${shortId("rcll", recall)}\` first.`,
-        "REMEDY_NOT_OFFERED",
-      );
-    const title = `Offer ${await describeRemedy(client, remedy)}`;
-    if (remedy.kind !== "repair") await client.confirm({ title, lines: [] });
-    return op("recall.offerRemedy", { recall, unit, remedy, until: client.after(expiresIn) });
-  });
-}
+export const offerRemedy = task({
+  name: "service.recall.offer",
+  title: "Offer a remedy",
+  summary: "Offer the owner of a recalled unit a repair, a replacement or a refund",
+  examples: ['"May crack in frost" HOSE-CLAMP-2 --repair repair.pdf --as sue'],
+  input: {
+    recall: OWN_RECALL,
+    ...unitFields({ label: "Recalled unit" }),
+    repair: field.file("Repair report", "Offers a repair. Only the report's digest is recorded").optional(),
+    replacement: unitField({
+      label: "Replacement unit",
+      hint: "Offers a unit of yours, which the owner will own",
+    }).optional(),
+    refund: field.flag(
+      "Refund",
+      "Offers a refund from the fund. Only a unit made after the recall or from a recycled unit needs an offer",
+    ),
+    expires: field.duration("Expires", "How long the owner has to accept").default("90d"),
+  },
+  async execute(client, { recall, unit, repair, replacement, refund, expires }, run) {
+    if ([repair, replacement, refund].filter(Boolean).length !== 1)
+      throw new InputError("name one remedy", "Offer a repair, a replacement or a refund.");
+    await run.submitOnly(async () => {
+      await requireOwnRecall(client, recall, "offer a remedy");
+      const remedy: Remedy | undefined = repair
+        ? { kind: "repair", report: await documentDigest(repair) }
+        : replacement
+          ? { kind: "replacement", unit: replacement }
+          : await refundOf(client, recall);
+      if (remedy === undefined)
+        throw new InputError("the recall has no open fund", "Fund refunds first.", "REMEDY_NOT_OFFERED", {
+          fix: suggest("service.recall.fund", idToText("rcll", recall)),
+        });
+      const title = `Offer ${await describeRemedy(client, remedy)}`;
+      if (remedy.kind !== "repair") await client.confirm({ title, lines: [] });
+      return op("recall.offerRemedy", { recall, unit, remedy, until: client.after(expires) });
+    });
+  },
+  report({ input, shown }) {
+    const remedy = input.repair ? "repair" : input.replacement ? "replacement" : "refund";
+    return {
+      message: `Offered a ${remedy} for ${shown.unit}.`,
+      next: [
+        { ...suggest("service.recall.accept", idToText("unit", input.unit), { remedy }), by: "the owner" },
+      ],
+    };
+  },
+});
 
 /** The remedies that the unit's owner can accept now. An offered one comes first. */
 export async function availableRemedies(
@@ -115,19 +149,21 @@ export async function availableRemedies(
   ];
 }
 
-export interface RemedyChoice {
-  readonly unit: Id<"unit">;
-  /** Needed only if several recalls offer a remedy. */
-  readonly recall?: Id<"rcll"> | undefined;
-  /** Needed only if there is a choice. */
-  readonly kind?: Remedy["kind"] | undefined;
-}
+const CHOICE_FIELDS = {
+  ...unitFields(),
+  remedy: field
+    .choice("Remedy", "The remedy, if you have a choice", ["repair", "replacement", "refund"])
+    .optional(),
+  recall: field.record(recalls, { hint: "The recall, if the unit has several" }).optional(),
+};
+
+type RemedyChoice = Values<typeof CHOICE_FIELDS>;
 
 async function noRemedyError(
   client: WorkflowClient,
   serial: string,
   own: readonly UnitRecall[],
-  kind: RemedyChoice["kind"],
+  kind: RemedyChoice["remedy"],
 ): Promise<InputError> {
   const [waiting] = own.filter((it) => it.remedy === undefined);
   if (own.length === 0)
@@ -142,16 +178,18 @@ async function noRemedyError(
       "Each recall gives one.",
       "ALREADY_REMEDIED",
     );
-  const unavailable = (reason: string, advice: string) =>
+  const unavailable = (reason: string, advice: string, fix?: Suggestion) =>
     new InputError(
       `no ${kind ?? "remedy"} is available for ${serial}: ${reason}`,
       advice,
       "REMEDY_NOT_OFFERED",
+      { fix },
     );
   if (!waiting.isRecorded)
     return unavailable(
       "the recall has not reached it yet",
-      `Run \`touchmark recall extend ${idToText("rcll", waiting.id)}\`.`,
+      "Anyone can extend the recall.",
+      suggest("service.recall.extend", idToText("rcll", waiting.id)),
     );
   const issuer = await participantName(client, waiting.record.issuer);
   if (kind !== undefined && kind !== "refund")
@@ -168,7 +206,11 @@ async function noRemedyError(
   );
 }
 
-async function chooseRemedy(client: WorkflowClient, { unit, recall, kind }: RemedyChoice, serial: string) {
+async function chooseRemedy(
+  client: WorkflowClient,
+  { unit, recall, remedy: kind }: RemedyChoice,
+  serial: string,
+) {
   const { recalls } = await verifyAuthenticity(client.light, { unit });
   const own = recalls.filter((it) => equalBytes(it.unit, unit) && equalBytes(it.id, recall ?? it.id));
   const choices: { readonly recall: Id<"rcll">; readonly remedy: Remedy }[] = [];
@@ -178,10 +220,10 @@ async function chooseRemedy(client: WorkflowClient, { unit, recall, kind }: Reme
   const [only, second] = choices;
   if (only === undefined) throw await noRemedyError(client, serial, own, kind);
   if (second === undefined) return only;
-  const flags = choices.map((it) => `\n  --recall ${shortId("rcll", it.recall)} --remedy ${it.remedy.kind}`);
+  const lines = choices.map((it) => `\n  recall ${shortId("rcll", it.recall)}, remedy ${it.remedy.kind}`);
   throw new InputError(
     `${serial} has ${choices.length} remedies`,
-    `Choose one:${flags.join("")}`,
+    `Choose one:${lines.join("")}`,
     "AMBIGUOUS",
   );
 }
@@ -192,20 +234,31 @@ const CONSEQUENCES: Readonly<Record<Remedy["kind"], string>> = {
   refund: "The unit stays recalled.",
 };
 
-export async function acceptRemedy(client: WorkflowClient, input: RemedyChoice): Promise<void> {
-  await client.submit("recall.acceptRemedy", input, async () => {
-    const { unit } = input;
-    let top = await client.require(units, unit);
-    const { serial } = top;
-    while (top.parent !== undefined) top = await client.require(units, top.parent);
-    await requireActingAs(client, [top.owner], `accept a remedy for ${serial}`);
-    const { recall, remedy } = await chooseRemedy(client, input, serial);
-    const notes = [CONSEQUENCES[remedy.kind], "A unit gets one remedy per recall."];
-    await client.confirm({
-      title: `Accept ${await describeRemedy(client, remedy)} for ${serial}`,
-      lines: [],
-      notes,
-    });
-    return op("recall.acceptRemedy", { recall, unit, remedy });
-  });
-}
+export const acceptRemedy = task({
+  name: "service.recall.accept",
+  title: "Accept the remedy",
+  summary: "Accept the remedy for your recalled unit",
+  details: "A unit gets one remedy per recall. Only a repair removes the warning from its passport.",
+  examples: ["HOSE-CLAMP-1 --as cy"],
+  input: CHOICE_FIELDS,
+  inbox: ["unit.recalled"],
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const record = await client.require(units, input.unit);
+      const { serial } = record;
+      await requireActingAs(
+        client,
+        [(await readOutermost(client, record)).owner],
+        `accept a remedy for ${serial}`,
+      );
+      const { recall, remedy } = await chooseRemedy(client, input, serial);
+      const notes = [CONSEQUENCES[remedy.kind], "A unit gets one remedy per recall."];
+      await client.confirm({
+        title: `Accept ${await describeRemedy(client, remedy)} for ${serial}`,
+        lines: [],
+        notes,
+      });
+      return op("recall.acceptRemedy", { recall, unit: input.unit, remedy });
+    }),
+  report: ({ shown }) => `Accepted the remedy for ${shown.unit}.`,
+});

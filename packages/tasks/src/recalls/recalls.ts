@@ -1,34 +1,46 @@
-/** Opening, extending, funding and withdrawing recalls. */
+/** Creating, extending, funding and cancelling recalls. */
 
-import { InputError, op, type RecallSteps, readRecallSteps, shortId, timeToText } from "@touchmark/client";
 import {
-  type Amount,
-  type Digest,
-  type Duration,
-  equalBytes,
-  type Id,
-  idToText,
-  utf8Length,
-} from "@touchmark/core";
+  InputError,
+  op,
+  type RecallSteps,
+  readRecallSteps,
+  shortId,
+  timeFromText,
+  timeToText,
+} from "@touchmark/client";
+import { equalBytes, type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
 import {
+  certificates,
   designs,
   designVersions,
+  jobs,
+  lots,
   type Op,
   publicLots,
   publicMachines,
   publicUnits,
   RECALL_REASON_BYTES_MAX,
+  RECALL_UNITS_MAX,
   type Recall,
   type RecallSource,
   recallFunds,
   recalls,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { machineField } from "../fields/production.ts";
+import { makerField, unitField } from "../fields/units.ts";
+import { versionField } from "../fields/version.ts";
+import { documentDigest } from "../files/documents.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName, resolve } from "../records/names.ts";
+import { resolveAnyLot } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values } from "../runtime/field.ts";
 import { type Run, storageName } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 export async function resolveRecall(client: WorkflowClient, text: string): Promise<Id<"rcll">> {
   return (await resolve(client, recalls, text)).id;
@@ -55,15 +67,6 @@ export async function describeRecallSource(client: WorkflowClient, source: Recal
   }
 }
 
-export interface RecallInput {
-  readonly source: RecallSource;
-  readonly reason: string;
-  /** The digest of the full notice. */
-  readonly notice?: Digest | undefined;
-  /** A certifier's own certificates of the source. */
-  readonly certificates?: readonly Id<"cert">[] | undefined;
-}
-
 export interface Extension {
   /** The lots and jobs that this call submitted links to. */
   readonly links: number;
@@ -77,42 +80,153 @@ async function requireDesignOwner(client: WorkflowClient, version: Id<"vers">): 
   if (equalBytes(owner, await client.me())) return;
   throw new InputError(
     `only the design's owner ${await participantName(client, owner)} or its certifier can recall every unit of ${await versionTitle(client, version)}`,
-    "As a maker, recall your own work with --job or --unit. As a certifier, name your certificate with --certificate.",
+    "As a maker, recall your own job or units. As a certifier, name your certificate.",
     "NOT_YOURS",
   );
 }
 
-/** Opens a recall and extends it to everything that was made from its source. Repeat the call to resume it. */
-export function openRecall(
-  client: WorkflowClient,
-  input: RecallInput,
-): Promise<Extension & { readonly recall: Id<"rcll"> }> {
-  const { source, reason, notice, certificates = [] } = input;
-  if (reason === "" || utf8Length(reason) > RECALL_REASON_BYTES_MAX)
-    throw new InputError(
-      `the reason has ${utf8Length(reason)} bytes, expected 1 to ${RECALL_REASON_BYTES_MAX}`,
-      "State the defect and what holders should do in one or two sentences.",
-    );
-  return client.run("recall.open", input, async (run) => {
-    const receipt = await run.submit("recall.open", async () => {
-      if (source.kind === "version" && certificates.length === 0) await requireDesignOwner(client, source.id);
+const EXAMPLE = '"May crack in frost"';
+
+/** A time such as "2d" is relative, so a retry uses the time that it meant at first. */
+function timeField(label: string, hint: string) {
+  return field
+    .parsed<Nanos>(label, `${hint}, such as 2026-03-31T12:00Z`, {
+      argument: "time",
+      async parse(text, context) {
+        const time = timeFromText(text, Date.now());
+        if (time === undefined)
+          throw new InputError(
+            `${JSON.stringify(text)} is not a time`,
+            "Write a past time such as 2026-03-31T12:00Z.",
+          );
+        return Nanos.of(BigInt(await context.lookUp(`time ${text}`, async () => `${time}`)));
+      },
+    })
+    .optional();
+}
+
+const SOURCE_FIELDS = {
+  lot: field
+    .record(lots, {
+      hint: "A lot that you supplied, by its id or material",
+      find: (text, { client }) => resolveAnyLot(client, text),
+    })
+    .optional(),
+  design: versionField({ hint: "A version of your design, by its title or id" }).optional(),
+  job: field.record(jobs, { hint: "A job that you ran, or that made your design" }).optional(),
+  machine: machineField({ hint: "Your machine. The jobs that it ran in a period are recalled" }).optional(),
+  from: timeField("From", "The start of the machine's period"),
+  to: timeField("To", "The end of the machine's period"),
+  units: unitField(
+    { label: "Units", hint: `Up to ${RECALL_UNITS_MAX} units, by serial number or id` },
+    makerField,
+  )
+    .list()
+    .optional()
+    .flag("unit"),
+  maker: makerField,
+};
+
+function sourceOf({
+  lot,
+  design,
+  job,
+  machine,
+  from,
+  to,
+  units,
+}: Values<typeof SOURCE_FIELDS>): RecallSource {
+  if ([lot, design, job, machine, units].filter((it) => it !== undefined).length !== 1)
+    throw new InputError("name one source to recall", "Give a lot, a design, a job, a machine or units.");
+  if (lot !== undefined) return { kind: "lot", id: lot };
+  if (design !== undefined) return { kind: "version", id: design };
+  if (job !== undefined) return { kind: "job", id: job };
+  if (machine !== undefined) {
+    if (from !== undefined && to !== undefined) return { kind: "machine", id: machine, from, to };
+    throw new InputError("the recall of a machine's output needs a period", "Give its start and its end.");
+  }
+  const ids = [...new Map(units?.map((it) => [idToText("unit", it), it])).values()];
+  if (ids.length <= RECALL_UNITS_MAX) return { kind: "units", ids };
+  throw new InputError(
+    `${ids.length} units exceed the limit of ${RECALL_UNITS_MAX}`,
+    "Recall their job or lot.",
+  );
+}
+
+export const createRecall = task({
+  name: "service.recall.create",
+  title: "Open a recall",
+  summary: "Recall what you made or certified, and everything that was made from it",
+  details:
+    "The recall is extended through splits, merges, jobs and assemblies. If that is interrupted, repeat the request.",
+  examples: [
+    `--lot PVDF --reason ${EXAMPLE} --as sue`,
+    '--design "Wheel hub" --reason "Spokes fail" --as ada',
+  ],
+  input: {
+    ...SOURCE_FIELDS,
+    reason: field.text("Reason", "The defect and what holders should do. Every affected passport shows it", {
+      isLong: true,
+    }),
+    notice: field.file("Notice", "The full notice. Only its digest is recorded").optional(),
+    certificates: field
+      .record(certificates, {
+        label: "Your certificates",
+        hint: "The id of your certificate of the source or of its design",
+      })
+      .list()
+      .optional()
+      .flag("certificate")
+      .under("As a certifier"),
+  },
+  async execute(client, input, run) {
+    const [source, { reason, certificates: own = [] }] = [sourceOf(input), input];
+    if (reason === "" || utf8Length(reason) > RECALL_REASON_BYTES_MAX)
+      throw new InputError(
+        `the reason has ${utf8Length(reason)} bytes, expected 1 to ${RECALL_REASON_BYTES_MAX}`,
+        "State the defect and what holders should do in one or two sentences.",
+      );
+    const receipt = await run.submit("create", async () => {
+      if (source.kind === "version" && own.length === 0) await requireDesignOwner(client, source.id);
       const notes = [`The passport of every affected unit will say: ${reason}`];
       await client.confirm({
         title: `Recall ${await describeRecallSource(client, source)}`,
         lines: [],
         notes,
       });
-      return op("recall.open", { source, reason, notice, certificates });
+      const notice = input.notice && (await documentDigest(input.notice));
+      return op("recall.open", { source, reason, notice, certificates: own });
     });
     const recall = receipt.id("rcll", "recall.opened", "recall");
     return { recall, ...(await extendInRun(client, run, recall)) };
-  });
-}
+  },
+  async report({ client, input, result }) {
+    const recall = idToText("rcll", result.recall);
+    return {
+      message: `Recalled ${await describeRecallSource(client, sourceOf(input))}.`,
+      fields: { ...result, recall },
+      next: [suggest("service.recall.units", recall), suggest("service.recall.fund", recall)],
+    };
+  },
+});
 
-/** Submits the links that the index finds, and updates the assemblies. Anyone can do this, any number of times. */
-export function extendRecall(client: WorkflowClient, recall: Id<"rcll">): Promise<Extension> {
-  return client.run("recall.extend", { recall }, (run) => extendInRun(client, run, recall));
-}
+export const extendRecall = task({
+  name: "service.recall.extend",
+  title: "Extend the recall",
+  summary: "Extend a recall to the lots, jobs and assemblies that it has not reached",
+  details: "Anyone can do this, any number of times. After a recall is cancelled, it clears the assemblies.",
+  examples: [`${EXAMPLE} --as cy`],
+  input: { recall: field.record(recalls).positional() },
+  inbox: ["recall.extend"],
+  execute: (client, { recall }, run) => extendInRun(client, run, recall),
+  report: ({ result }) => ({
+    message:
+      result.links + result.parts === 0
+        ? "The node's index found nothing to extend."
+        : "Extended the recall.",
+    fields: { ...result },
+  }),
+});
 
 async function extendInRun(client: WorkflowClient, run: Run, recall: Id<"rcll">): Promise<Extension> {
   await client.require(recalls, recall);
@@ -145,7 +259,9 @@ export async function followRecallSteps(
     if (seen.has(page))
       throw new InputError(
         "the node keeps listing steps that have been submitted",
-        `Run \`touchmark recall extend ${idToText("rcll", recall)}\` with another node.`,
+        "Extend the recall through another node.",
+        undefined,
+        { fix: suggest("service.recall.extend", idToText("rcll", recall)) },
       );
     seen.add(page);
     const ops = [
@@ -167,16 +283,68 @@ export async function requireOwnRecall(
   action: string,
 ): Promise<Recall> {
   const recall = await client.require(recalls, id);
-  requireStatus(`recall ${shortId("rcll", id)}`, recall.status, ["OPEN"], "A withdrawal is permanent.");
+  requireStatus(
+    `recall ${shortId("rcll", id)}`,
+    recall.status,
+    ["OPEN"],
+    "A cancelled recall cannot be reopened.",
+  );
   await requireActingAs(client, [recall.issuer], action);
   return recall;
 }
 
-/** Withdraws the recall, and then clears the assemblies that contain its units. */
-export function withdrawRecall(client: WorkflowClient, recall: Id<"rcll">): Promise<Extension> {
-  return client.run("recall.withdraw", { recall }, async (run) => {
-    await run.submit("recall.withdraw", async () => {
-      const { source } = await requireOwnRecall(client, recall, "withdraw this recall");
+export const OWN_RECALL = field
+  .record(recalls, { where: (it, { isMe }) => it.status === "OPEN" && isMe(it.issuer) })
+  .positional();
+
+export const fundRecall = task({
+  name: "service.recall.fund",
+  title: "Fund refunds",
+  summary: "Escrow refunds that the owners of recalled units can claim",
+  details: "An open fund is topped up, and keeps its deadline if that is later.",
+  examples: [`${EXAMPLE} --per-unit 4.50 --units 20 --as sue`],
+  input: {
+    recall: OWN_RECALL,
+    perUnit: field.money("Refund per unit", "The refund for one unit"),
+    units: field.integer("Number of refunds", "How many refunds to escrow", 1, Number.MAX_SAFE_INTEGER),
+    currency: field.currency(),
+    expires: field.duration("Open for", "When the unclaimed money returns to you").default("180d"),
+  },
+  execute: (client, { recall, currency, perUnit, units, expires }, run) =>
+    run.submitOnly(async () => {
+      await requireOwnRecall(client, recall, "fund this recall");
+      const before = await client.get(recallFunds, recall);
+      if (before !== undefined && (before.currency !== currency || before.perUnit !== perUnit))
+        throw new InputError(
+          `the open fund pays ${await client.money(before.perUnit, before.currency)} per unit`,
+          "Use the same amount to add to it.",
+          "TERMS_CHANGED",
+        );
+      const wanted = client.after(expires);
+      const until = before !== undefined && before.until > wanted ? before.until : wanted;
+      const lines = [
+        { label: "Refund per unit", value: await client.money(perUnit, currency) },
+        { label: "You escrow", value: await client.money(perUnit * units, currency) },
+      ];
+      const notes = [`You cannot take it back earlier. What is left returns on ${timeToText(until)}.`];
+      await client.confirm({ title: `Fund refunds for ${units} recalled units`, lines, notes });
+      return op("recall.fund", { recall, currency, perUnit, units, until });
+    }),
+  report: async ({ client, input }) => ({
+    message: `Escrowed ${await client.money(input.perUnit * input.units, input.currency)} for refunds.`,
+    next: [suggest("service.recall.show", idToText("rcll", input.recall))],
+  }),
+});
+
+export const cancelRecall = task({
+  name: "service.recall.cancel",
+  title: "Cancel the recall",
+  summary: "Cancel your recall",
+  examples: [`${EXAMPLE} --as sue`],
+  input: { recall: OWN_RECALL },
+  async execute(client, { recall }, run) {
+    await run.submit("cancel", async () => {
+      const { source } = await requireOwnRecall(client, recall, "cancel this recall");
       const fund = await client.get(recallFunds, recall);
       if (fund !== undefined && fund.until > client.now())
         throw new InputError(
@@ -184,7 +352,7 @@ export function withdrawRecall(client: WorkflowClient, recall: Id<"rcll">): Prom
           "Wait until then, or ask a validator to propose the withdrawal.",
           "RECALL_FUNDED",
         );
-      const title = `Withdraw the recall of ${await describeRecallSource(client, source)}`;
+      const title = `Cancel the recall of ${await describeRecallSource(client, source)}`;
       await client.confirm({
         title,
         lines: [],
@@ -193,38 +361,6 @@ export function withdrawRecall(client: WorkflowClient, recall: Id<"rcll">): Prom
       return op("recall.withdraw", { recall });
     });
     return await extendInRun(client, run, recall);
-  });
-}
-
-export interface RecallFunding {
-  readonly recall: Id<"rcll">;
-  readonly currency: string;
-  readonly perUnit: Amount;
-  readonly units: number;
-  /** How long owners can claim. An existing fund keeps its deadline if that is later. */
-  readonly openFor: Duration;
-}
-
-/** Escrows refunds, or adds to the open fund. */
-export async function fundRecall(client: WorkflowClient, input: RecallFunding): Promise<void> {
-  const { recall, currency, perUnit, units, openFor } = input;
-  await client.submit("recall.fund", input, async () => {
-    await requireOwnRecall(client, recall, "fund this recall");
-    const before = await client.get(recallFunds, recall);
-    if (before !== undefined && (before.currency !== currency || before.perUnit !== perUnit))
-      throw new InputError(
-        `the open fund pays ${await client.money(before.perUnit, before.currency)} per unit`,
-        "Use the same amount to add to it.",
-        "TERMS_CHANGED",
-      );
-    const wanted = client.after(openFor);
-    const until = before !== undefined && before.until > wanted ? before.until : wanted;
-    const lines = [
-      { label: "Refund per unit", value: await client.money(perUnit, currency) },
-      { label: "You escrow", value: await client.money(perUnit * units, currency) },
-    ];
-    const notes = [`You cannot take it back earlier. What is left returns on ${timeToText(until)}.`];
-    await client.confirm({ title: `Fund refunds for ${units} recalled units`, lines, notes });
-    return op("recall.fund", { recall, currency, perUnit, units, until });
-  });
-}
+  },
+  report: ({ result }) => ({ message: "Cancelled the recall.", fields: { ...result } }),
+});

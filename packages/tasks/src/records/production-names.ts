@@ -87,11 +87,10 @@ export async function resolveAnyLot(
   });
 }
 
+/** The public records of seals, with the noun that messages use. */
+export const namedSeals: Entity<Id<"seal">, PublicSeal> = { ...publicSeals, noun: "seal", path: "seals", idKind: "seal" };
+
 /** Finds a seal by id or id prefix, without a key. */
 export function resolveSeal(client: WorkflowClient, text: string): Promise<Found<"seal", PublicSeal>> {
-  return resolve<"seal", PublicSeal>(
-    client,
-    { ...publicSeals, noun: "seal", path: "seals", idKind: "seal" },
-    text,
-  );
+  return resolve(client, namedSeals, text);
 }

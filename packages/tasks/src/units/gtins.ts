@@ -1,4 +1,4 @@
-/** Confirms company prefixes, and gives units and lots their GTINs. */
+/** Gives units and lots their GTINs. */
 
 import {
   findCompanyPrefix,
@@ -7,77 +7,39 @@ import {
   op,
   parseGtin,
   requireGs1Text,
-  requirePrefixFormat,
+  type Suggestion,
+  serialAfter,
   shortId,
   unitGtin,
 } from "@touchmark/client";
-import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
-import { companyPrefixes, gtinAuthorizations, JOB_UNITS_MAX, publicUnits } from "@touchmark/state";
-import { requireActingAs, requireOwnRole } from "../records/checks.ts";
-import { participantName } from "../records/names.ts";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { gtinAuthorizations, JOB_UNITS_MAX, jobs, lots, publicUnits, units } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
+import { requireActingAs } from "../records/checks.ts";
+import { participantName, resolve } from "../records/names.ts";
+import { resolveAnyLot } from "../records/production-names.ts";
+import { findRelated } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { Field } from "../runtime/field.ts";
+import { suggest, task } from "../runtime/task.ts";
 
-export interface CompanyPrefixInput {
-  readonly prefix: string;
-  readonly holder: Id<"acct">;
-  /** Earlier holders whose assignments stay valid. */
-  readonly predecessors?: readonly Id<"acct">[] | undefined;
-}
-
-export async function confirmCompanyPrefix(client: WorkflowClient, input: CompanyPrefixInput): Promise<void> {
-  const { prefix, holder, predecessors = [] } = input;
-  requirePrefixFormat(prefix);
-  await client.submit("gtin.confirmPrefix", input, async () => {
-    await requireOwnRole(client, "registrar");
-    await confirmInvalidation(client, `Confirm the company prefix ${prefix}`, prefix, [
-      holder,
-      ...predecessors,
-    ]);
-    return op("gtin.confirmPrefix", { prefix, holder, predecessors });
-  });
-}
-
-export async function revokeCompanyPrefix(
-  client: WorkflowClient,
-  { prefix }: { readonly prefix: string },
-): Promise<void> {
-  requirePrefixFormat(prefix);
-  await client.submit("gtin.revokePrefix", { prefix }, async () => {
-    await requireOwnRole(client, "registrar");
-    if ((await client.get(companyPrefixes, prefix)) === undefined)
-      throw new InputError(`the company prefix ${prefix} is not confirmed`, "Check its digits.", "NOT_FOUND");
-    await confirmInvalidation(client, `Revoke the company prefix ${prefix}`, prefix, []);
-    return op("gtin.revokePrefix", { prefix });
-  });
-}
-
-/** Asks before a change makes printed labels stop resolving. */
-async function confirmInvalidation(
-  client: WorkflowClient,
-  title: string,
-  prefix: string,
-  kept: readonly Id<"acct">[],
-): Promise<void> {
-  const current = await client.get(companyPrefixes, prefix);
-  const brands = current === undefined ? [] : [current.holder, ...current.predecessors];
-  const dropped = brands.filter((brand) => !kept.some((it) => equalBytes(it, brand)));
-  if (dropped.length === 0) return;
-  const names = await Promise.all(dropped.map((it) => participantName(client, it)));
-  await client.confirm({
-    title,
-    lines: [{ label: "Invalidates the GTINs of", value: names.join(", ") }],
-    notes: ["Labels with those GTINs will stop resolving."],
-  });
-}
+const gtinText = field.text("GTIN", "8, 12, 13 or 14 digits").positional();
+/** The value has 14 digits, also if the caller passes fewer. */
+const GTIN_FIELD = new Field<string>(
+  { ...gtinText.kind, prepare: async (it) => parseGtin(it) },
+  gtinText.options,
+);
 
 async function brandOf(client: WorkflowClient, gtin: string): Promise<Id<"acct">> {
   const found = await findCompanyPrefix(client, gtin);
   if (found !== undefined) return found.holder;
   throw new InputError(
     `GTIN ${gtin} is not under a confirmed company prefix`,
-    "A registrar can confirm one: touchmark unit gtin confirm-prefix PREFIX PARTICIPANT",
+    "A registrar can confirm one.",
     "PREFIX_UNCONFIRMED",
+    { fix: suggest("unit.gtin.confirm-prefix") },
   );
 }
 
@@ -88,63 +50,76 @@ async function requireRightToAssign(client: WorkflowClient, gtin: string): Promi
   const [brandName, name] = await Promise.all([brand, manufacturer].map((it) => participantName(client, it)));
   throw new InputError(
     `GTIN ${gtin} belongs to ${brandName}`,
-    `${brandName} can let you use it: touchmark unit gtin authorize ${gtin} ${name}`,
+    `${brandName} can let you use it.`,
     "GTIN_NOT_AUTHORIZED",
+    { fix: suggest("unit.gtin.authorize", undefined, { gtin, manufacturer: `${name}` }) },
   );
 }
 
-export interface GtinAuthorizationInput {
-  readonly gtin: string;
-  readonly manufacturer: Id<"acct">;
+const AUTHORIZATION_FIELDS = {
+  gtin: GTIN_FIELD,
+  manufacturer: field.participant("Manufacturer", "The contract manufacturer").positional(),
+};
+
+export const authorizeGtin = task({
+  name: "unit.gtin.authorize",
+  title: "Authorise a manufacturer",
+  summary: "Let a contract manufacturer assign one of your GTINs",
+  examples: ["9521234000013 max --as mia"],
+  input: AUTHORIZATION_FIELDS,
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      await requireActingAs(client, [await brandOf(client, input.gtin)], "authorise the use of this GTIN");
+      return op("gtin.authorize", input);
+    }),
+  report: ({ shown: { gtin, manufacturer } }) => ({
+    message: `${manufacturer} can now assign the GTIN.`,
+    fields: { gtin },
+  }),
+});
+
+export const deauthorizeGtin = task({
+  name: "unit.gtin.deauthorize",
+  title: "End an authorisation",
+  summary: "Stop a manufacturer from assigning one of your GTINs",
+  details: "The units and lots that it has assigned keep the GTIN.",
+  examples: ["9521234000013 max --as mia"],
+  input: AUTHORIZATION_FIELDS,
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      if ((await client.get(gtinAuthorizations, { brand: await client.me(), ...input })) !== undefined)
+        return op("gtin.deauthorize", input);
+      const name = await participantName(client, input.manufacturer);
+      throw new InputError(`you have not authorised ${name} to use GTIN ${input.gtin}`, "", "NOT_FOUND");
+    }),
+  report: ({ shown: { gtin, manufacturer } }) => ({
+    message: `${manufacturer} can no longer assign the GTIN.`,
+    fields: { gtin },
+  }),
+});
+
+/** The job's units that are in service and that the caller may read, ordered by their maker's serial number. */
+async function unitsOfJob(client: WorkflowClient, job: Id<"job">): Promise<readonly Id<"unit">[]> {
+  const found = await findRelated(
+    client,
+    units,
+    idToText("job", job),
+    (it) => equalBytes(it.job, job) && it.status !== "SCRAPPED" && it.status !== "RETIRED",
+  );
+  if (found.length === 0)
+    throw new InputError(
+      `job ${shortId("job", job)} has no units that you can read`,
+      "Its maker must finish the job first. Name units that you have sold by their serial numbers.",
+      "NOT_FOUND",
+    );
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  return found.toSorted((a, b) => compare(a.record.serial, b.record.serial)).map((it) => it.id);
 }
 
-export async function authorizeGtin(client: WorkflowClient, input: GtinAuthorizationInput): Promise<void> {
-  const fields = { ...input, gtin: parseGtin(input.gtin) };
-  await client.submit("gtin.authorize", fields, async () => {
-    await requireActingAs(client, [await brandOf(client, fields.gtin)], "authorise the use of this GTIN");
-    return op("gtin.authorize", fields);
-  });
-}
-
-export async function deauthorizeGtin(client: WorkflowClient, input: GtinAuthorizationInput): Promise<void> {
-  const fields = { ...input, gtin: parseGtin(input.gtin) };
-  await client.submit("gtin.deauthorize", fields, async () => {
-    if ((await client.get(gtinAuthorizations, { brand: await client.me(), ...fields })) !== undefined)
-      return op("gtin.deauthorize", fields);
-    const name = await participantName(client, fields.manufacturer);
-    throw new InputError(`you have not authorised ${name} to use GTIN ${fields.gtin}`, "", "NOT_FOUND");
-  });
-}
-
-export interface UnitGtinsInput {
-  readonly gtin: string;
-  /** `serial` defaults to the serial number that the maker gave the unit. */
-  readonly units: readonly { readonly unit: Id<"unit">; readonly serial?: string | undefined }[];
-}
-
-interface UnitSerial {
-  readonly unit: Id<"unit">;
-  readonly serial: string;
-}
-
-/** Units that already have this GTIN are skipped, so the call can be repeated as a job makes more units. */
-export async function assignUnitGtins(
-  client: WorkflowClient,
-  input: UnitGtinsInput,
-): Promise<{ readonly gtin: string; readonly units: readonly UnitSerial[] }> {
-  const gtin = parseGtin(input.gtin);
-  return await client.run("gtin.assignUnits", input, async (run) => {
-    await requireRightToAssign(client, gtin);
-    const distinct = new Map(input.units.map((it) => [bytesToKey(it.unit), it]));
-    const planned: (UnitSerial & { readonly isAssigned: boolean })[] = [];
-    for (const { unit, serial } of distinct.values())
-      planned.push(await planUnit(client, gtin, unit, serial));
-    const missing = planned.filter((it) => !it.isAssigned).map(({ unit, serial }) => ({ unit, serial }));
-    for (const units of batchesOf(missing, JOB_UNITS_MAX))
-      await run.submit(`assign ${units.map((it) => it.serial).join(" ")}`, () =>
-        op("gtin.assignUnits", { gtin, units }),
-      );
-    return { gtin, units: planned.map(({ unit, serial }) => ({ unit, serial })) };
+function alreadyAssigned(id: string, gtin: string, number: string, fix: Suggestion): InputError {
+  const advice = "If that is wrong, its brand can remove it.";
+  return new InputError(`${id} already has the GTIN ${gtin}/${number}`, advice, "GTIN_ALREADY_ASSIGNED", {
+    fix,
   });
 }
 
@@ -153,58 +128,148 @@ async function planUnit(client: WorkflowClient, gtin: string, unit: Id<"unit">, 
   if (current?.gtin === gtin && current.serial === (chosen ?? current.serial))
     return { unit, serial: current.serial, isAssigned: true };
   if (current !== undefined)
-    throw alreadyAssigned("unassign", shortId("unit", unit), current.gtin, current.serial);
+    throw alreadyAssigned(
+      shortId("unit", unit),
+      current.gtin,
+      current.serial,
+      suggest("unit.gtin.unassign", idToText("unit", unit)),
+    );
   const serial = chosen ?? (await client.get(publicUnits, unit))?.serial;
   if (serial === undefined)
     throw new InputError(`unit ${shortId("unit", unit)} does not exist`, "Check the id.", "NOT_FOUND");
-  requireGs1Text("serial number", serial, "--serial");
+  requireGs1Text("serial number", serial);
   return { unit, serial, isAssigned: false };
 }
 
-function alreadyAssigned(command: string, id: string, gtin: string, number: string): InputError {
-  return new InputError(
-    `${id} already has the GTIN ${gtin}/${number}`,
-    `If that is wrong, its brand can remove it: touchmark unit gtin ${command} ${id}`,
-    "GTIN_ALREADY_ASSIGNED",
-  );
-}
+export const assignUnitGtins = task({
+  name: "unit.gtin.assign",
+  title: "Assign a GTIN",
+  summary: "Give units that you made or own a GTIN",
+  details:
+    "The GTIN must be under your company prefix, or its brand must have authorised you. Units that already have it are skipped.",
+  examples: [
+    '9521234000020 --job "Wheel hub" --as mia',
+    "9521234000020 WHEEL-HUB-1 --serial SN0001 --as mia",
+  ],
+  input: {
+    gtin: GTIN_FIELD,
+    ...unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.maker) || isMe(it.owner)) }),
+    job: field
+      .record(jobs, {
+        hint: "Use all units of this job, by its design's title or id",
+        where: (it, { isMe }) => isMe(it.maker) && it.type !== "test",
+      })
+      .optional()
+      .hiddenBy("units", "order"),
+    serial: field
+      .text(
+        "First serial number",
+        "The first unit's serial number, which counts up. Leave it out to use the maker's",
+      )
+      .optional(),
+  },
+  async execute(client, input, run) {
+    const { gtin, job, serial: first } = input;
+    if ([input.units, job, input.order].filter((it) => it !== undefined).length !== 1)
+      throw new InputError("name the units, their job or their order", "Give exactly one of them.");
+    const ids = job === undefined ? await selectedUnits(client, input, run) : await unitsOfJob(client, job);
+    await requireRightToAssign(client, gtin);
+    const planned = [];
+    for (const [at, unit] of ids.entries())
+      planned.push(await planUnit(client, gtin, unit, first && serialAfter(first, at)));
+    const missing = planned.filter((it) => !it.isAssigned).map(({ unit, serial }) => ({ unit, serial }));
+    for (const batch of batchesOf(missing, JOB_UNITS_MAX))
+      await run.submit(`assign ${batch.map((it) => it.serial).join(" ")}`, () =>
+        op("gtin.assignUnits", { gtin, units: batch }),
+      );
+    return { gtin, serials: planned.map((it) => it.serial) };
+  },
+  report: ({ result: { gtin, serials } }) => ({
+    message: `${serials.length === 1 ? "1 unit has" : `${serials.length} units have`} the GTIN.`,
+    fields: { gtin, serials },
+    next: [suggest("unit.show", `${gtin}/${serials[0]}`)],
+  }),
+});
 
-export async function assignLotGtin(
-  client: WorkflowClient,
-  input: { readonly lot: Id<"lot">; readonly gtin: string; readonly batch: string },
-): Promise<void> {
-  const fields = { ...input, gtin: parseGtin(input.gtin) };
-  requireGs1Text("batch number", input.batch, "--batch");
-  await client.submit("gtin.assignLot", fields, async () => {
-    await requireRightToAssign(client, fields.gtin);
-    const current = await lotGtin(client, input.lot);
-    if (current !== undefined)
-      throw alreadyAssigned("unassign-lot", shortId("lot", input.lot), current.gtin, current.batch);
-    return op("gtin.assignLot", fields);
-  });
-}
+const LOT_FIELD = field
+  .record(lots, {
+    hint: "The lot's material, id or GTIN/BATCH",
+    where: (it, { isMe }) => isMe(it.owner),
+    // A supplier can no longer read a lot that it has sold, but can still name it by its id.
+    async find(text, { client }) {
+      if (text.startsWith("lot1") || text.includes("/")) return await resolveAnyLot(client, text);
+      const me = await client.me();
+      return await resolve(client, lots, text, { where: (it) => equalBytes(it.owner, me), that: "of yours" });
+    },
+  })
+  .positional();
+
+export const assignLotGtin = task({
+  name: "unit.gtin.assign-lot",
+  title: "Assign a GTIN to a lot",
+  summary: "Give a lot that you supplied or own a GTIN",
+  examples: ["9525678000028 PETG --batch 2027-03 --as sue"],
+  input: {
+    gtin: GTIN_FIELD,
+    lot: LOT_FIELD,
+    batch: field.text("Batch number", "The batch number, up to 20 characters"),
+  },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { lot, gtin, batch } = input;
+      requireGs1Text("batch number", batch);
+      await requireRightToAssign(client, gtin);
+      const current = await lotGtin(client, lot);
+      if (current === undefined) return op("gtin.assignLot", input);
+      throw alreadyAssigned(
+        shortId("lot", lot),
+        current.gtin,
+        current.batch,
+        suggest("unit.gtin.unassign-lot", idToText("lot", lot)),
+      );
+    }),
+  report: ({ input: { lot, gtin, batch } }) => ({
+    message: "The lot has the GTIN.",
+    fields: { gtin, batch },
+    next: [suggest("production.lot.show", idToText("lot", lot))],
+  }),
+});
 
 async function requireOwnGtin(client: WorkflowClient, id: string, gtin: string | undefined): Promise<void> {
   if (gtin === undefined) throw new InputError(`${id} has no GTIN`, "Check the id.", "NOT_FOUND");
   await requireActingAs(client, [await brandOf(client, gtin)], "remove this GTIN");
 }
 
-export async function unassignUnitGtin(
-  client: WorkflowClient,
-  { unit }: { readonly unit: Id<"unit"> },
-): Promise<void> {
-  await client.submit("gtin.unassignUnit", { unit }, async () => {
-    await requireOwnGtin(client, shortId("unit", unit), (await unitGtin(client, unit))?.gtin);
-    return op("gtin.unassignUnit", { unit });
-  });
-}
+export const unassignUnitGtin = task({
+  name: "unit.gtin.unassign",
+  title: "Remove the GTIN",
+  summary: "Remove your GTIN from a unit",
+  details: "Labels with the GTIN and this serial number stop resolving, until you assign it again.",
+  examples: ["9521234000020/SN0001 --as mia"],
+  input: unitFields({
+    async where(_, { client, isMe }, id) {
+      const label = await unitGtin(client, id);
+      return isMe(label && (await findCompanyPrefix(client, label.gtin))?.holder);
+    },
+  }),
+  execute: (client, { unit }, run) =>
+    run.submitOnly(async () => {
+      await requireOwnGtin(client, shortId("unit", unit), (await unitGtin(client, unit))?.gtin);
+      return op("gtin.unassignUnit", { unit });
+    }),
+  report: ({ shown }) => `Removed the GTIN of ${shown.unit}.`,
+});
 
-export async function unassignLotGtin(
-  client: WorkflowClient,
-  { lot }: { readonly lot: Id<"lot"> },
-): Promise<void> {
-  await client.submit("gtin.unassignLot", { lot }, async () => {
-    await requireOwnGtin(client, shortId("lot", lot), (await lotGtin(client, lot))?.gtin);
-    return op("gtin.unassignLot", { lot });
-  });
-}
+export const unassignLotGtin = task({
+  name: "unit.gtin.unassign-lot",
+  title: "Remove the GTIN of a lot",
+  summary: "Remove your GTIN from a lot",
+  examples: ["9525678000028/2027-03 --as sue"],
+  input: { lot: LOT_FIELD },
+  execute: (client, { lot }, run) =>
+    run.submitOnly(async () => {
+      await requireOwnGtin(client, shortId("lot", lot), (await lotGtin(client, lot))?.gtin);
+      return op("gtin.unassignLot", { lot });
+    }),
+  report: "Removed the lot's GTIN.",
+});

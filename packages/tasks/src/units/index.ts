@@ -1,14 +1,10 @@
-export {
-  assignLotGtin,
-  assignUnitGtins,
-  authorizeGtin,
-  confirmCompanyPrefix,
-  deauthorizeGtin,
-  revokeCompanyPrefix,
-  unassignLotGtin,
-  unassignUnitGtin,
-} from "./gtins.ts";
+export * from "./assembly.ts";
+export * from "./company-prefixes.ts";
+export * from "./documents.ts";
+export * from "./gtins.ts";
 export * from "./scratch-codes.ts";
+export { findSeal } from "./seal-fields.ts";
+export * from "./seal-status.ts";
 export * from "./seal-tags.ts";
 export * from "./seals.ts";
-export * from "./units.ts";
+export * from "./transfers.ts";

@@ -10,6 +10,7 @@ import {
   shortId,
   signerOf,
   TransactionError,
+  timeToText,
   verifyAuthenticity,
 } from "@touchmark/client";
 import { equalBytes, type Id, idToText, type Nanos, utf8ToBytes } from "@touchmark/core";
@@ -22,9 +23,14 @@ import {
   scratchCodes,
   units,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs } from "../records/checks.ts";
+import { namedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 /** Crockford's base 32, which has no letters that look like digits. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -40,41 +46,56 @@ function codeText(secret: Uint8Array): string {
   return characters.join("").replace(/(.{5})(?=.)/g, "$1-");
 }
 
+/** Removes separators, and replaces letters that were typed for digits. */
+function plainCode(code: string): string {
+  return code.toUpperCase().replace(/[\s-]/g, "").replace(/O/g, "0").replace(/[IL]/g, "1");
+}
+
 /** The unit is part of the key, so that one guess cannot be tried against every code at once. */
 function signerOfCode(chain: ChainHasher, unit: Id<"unit">, code: string) {
-  const plain = code.toUpperCase().replace(/[\s-]/g, "").replace(/O/g, "0").replace(/[IL]/g, "1");
-  const seed = chainDigest(chain, "scratch-code", utf8ToBytes(`${idToText("unit", unit)} ${plain}`));
+  const seed = chainDigest(
+    chain,
+    "scratch-code",
+    utf8ToBytes(`${idToText("unit", unit)} ${plainCode(code)}`),
+  );
   return signerOf(keyFromSeed(seed));
 }
 
 export interface IssuedCode {
   readonly unit: Id<"unit">;
+  readonly serial: string;
   readonly code: string;
 }
 
-/** Registers a new code for each unit. The client's store keeps the codes until the call has returned them. */
-export function issueCodes(
-  client: WorkflowClient,
-  ids: readonly Id<"unit">[],
-): Promise<readonly IssuedCode[]> {
-  return client.run("code.register", ids, async (run) => {
+const UNSOLD_UNITS = unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.maker) && isMe(it.owner)) });
+
+/** The client's store keeps the codes until the task has reported them. */
+export const createCodes = task({
+  name: "unit.code.create",
+  title: "Issue codes",
+  summary: "Create a scratch-off code for each of your unsold units",
+  details: "The codes are shown once. Print each one under a scratch-off layer, and then delete them.",
+  examples: ["HOSE-CLAMP-1 --as mia"],
+  input: UNSOLD_UNITS,
+  async execute(client, input, run) {
+    const ids = await selectedUnits(client, input, run);
     const issued: IssuedCode[] = [];
     for (const unit of ids) {
       const secret = await run.remember(idToText("unit", unit), () => randomBytes(CODE_CHARACTERS));
-      issued.push({ unit, code: codeText(secret) });
+      issued.push({ unit, code: codeText(secret), serial: (await client.require(namedUnits, unit)).serial });
     }
-    const batches = batchesOf(issued);
     // A refusal of a later batch would withhold the codes that earlier batches registered.
     if (!(await run.isSigned("codes 0"))) for (const unit of ids) await requireCodable(client, unit);
-    for (const [at, batch] of batches.entries())
+    for (const [at, batch] of batchesOf(issued).entries())
       await run.submit(`codes ${at}`, () =>
         batch.map(({ unit, code }) =>
           op("code.register", { unit, key: signerOfCode(client.light.chain, unit, code).publicKey }),
         ),
       );
     return issued;
-  });
-}
+  },
+  report: "Registered the codes.",
+});
 
 async function requireCodable(client: WorkflowClient, id: Id<"unit">): Promise<void> {
   const [{ serial, maker, owner, custodian }, code] = await Promise.all([
@@ -92,7 +113,7 @@ async function requireCodable(client: WorkflowClient, id: Id<"unit">): Promise<v
     );
 }
 
-export interface CodeInput extends IssuedCode {
+export interface CodeInput extends Pick<IssuedCode, "unit" | "code"> {
   /** Where the code is checked, such as DE. The maker sees it in its diversion report. */
   readonly country?: string | undefined;
 }
@@ -105,6 +126,7 @@ interface CodeUse {
 
 /** The item is genuine if this check was the code's first use and there are no warnings. */
 export interface CodeCheck extends CodeUse {
+  readonly unit: Id<"unit">;
   /** The unit's other problems, such as a recall. The code takes the place of a seal, so a missing seal is none. */
   readonly warnings: readonly AuthenticityReason[];
 }
@@ -116,15 +138,40 @@ export function signCodeUse(chain: ChainHasher, input: CodeInput, nonce: Uint8Ar
   return { ...use, signature };
 }
 
-/** Checks a code against proven state, and relays its first use with the client's key. */
-export async function checkCode(client: WorkflowClient, input: CodeInput): Promise<CodeCheck> {
-  const use = await relayUse(client, input);
-  if (use.result === "wrong code") return { ...use, warnings: [] };
-  const { reasons } = await verifyAuthenticity(client.light, { unit: input.unit });
-  return { ...use, warnings: reasons.filter((it) => it.code !== "NO_SEAL") };
-}
+export const checkCode = task({
+  name: "unit.code.check",
+  title: "Check a scratch-off code",
+  summary: "Check a scratch-off code, and record its first use",
+  details:
+    "Your key relays the use. The item is genuine only if this is the first use, and the unit has no warning.",
+  examples: ["HOSE-CLAMP-1 7K2MQ-9XW4T-B0HZC-5RD8N --as cy"],
+  input: {
+    ...unitFields(),
+    code: field
+      .parsed<string>("Code", "The code under the scratch-off layer", {
+        parse: (it) => it,
+        identify: plainCode,
+      })
+      .positional(),
+    country: field.text("Country", "Where you are, such as DE. The maker sees it").optional(),
+  },
+  async execute(client, input, run): Promise<CodeCheck> {
+    const [{ unit }, use] = [input, await relayUse(client, input, run)];
+    if (use.result === "wrong code") return { ...use, unit, warnings: [] };
+    const { reasons } = await verifyAuthenticity(client.light, { unit });
+    return { ...use, unit, warnings: reasons.filter((it) => it.code !== "NO_SEAL") };
+  },
+  report({ result: { result, firstUsedAt, warnings } }) {
+    const messages = {
+      "first use": `${warnings.length === 0 ? "GENUINE: the" : "The"} code matches, and this is its first use`,
+      "already used": `ALREADY USED: the code was first used on ${firstUsedAt && timeToText(firstUsedAt)}`,
+      "wrong code": "WRONG CODE: the code does not belong to this unit",
+    };
+    return messages[result];
+  },
+});
 
-async function relayUse(client: WorkflowClient, input: CodeInput): Promise<CodeUse> {
+async function relayUse(client: WorkflowClient, input: CodeInput, run: Run): Promise<CodeUse> {
   const { unit } = input;
   const before = await client.get(scratchCodes, unit);
   if (before === undefined) {
@@ -137,38 +184,45 @@ async function relayUse(client: WorkflowClient, input: CodeInput): Promise<CodeU
   }
   if (!equalBytes(signerOfCode(client.light.chain, unit, input.code).publicKey, before.key))
     return { result: "wrong code", firstUsedAt: undefined };
-  return await client.run("code.use", { unit }, async (run) => {
-    const nonce = await run.remember("nonce", () => randomBytes(CODE_NONCE_BYTES));
-    if (before.firstUse === undefined)
-      await run
-        .submit("code.use", () => op("code.use", signCodeUse(client.light.chain, input, nonce)))
-        .catch(ignoreLostRace);
-    const firstUse = (await client.get(scratchCodes, unit))?.firstUse;
-    if (firstUse === undefined)
-      throw new ClientError("STALE", scratchCodes.name, "the code's use is missing");
-    return {
-      result: equalBytes(firstUse.nonce, nonce) ? "first use" : "already used",
-      firstUsedAt: firstUse.at,
-    };
-  });
+  const nonce = await run.remember("nonce", () => randomBytes(CODE_NONCE_BYTES));
+  if (before.firstUse === undefined)
+    await run
+      .submit("code.use", () => op("code.use", signCodeUse(client.light.chain, input, nonce)))
+      .catch(ignoreLostRace);
+  const firstUse = (await client.get(scratchCodes, unit))?.firstUse;
+  if (firstUse === undefined) throw new ClientError("STALE", scratchCodes.name, "the code's use is missing");
+  return {
+    result: equalBytes(firstUse.nonce, nonce) ? "first use" : "already used",
+    firstUsedAt: firstUse.at,
+  };
 }
 
 function ignoreLostRace(error: unknown): void {
   if (!(error instanceof TransactionError && error.code === "CODE_USED")) throw error;
 }
 
-export async function assignMarket(
-  client: WorkflowClient,
-  input: { readonly units: readonly Id<"unit">[]; readonly market: string },
-): Promise<void> {
-  const market = input.market.toUpperCase().replaceAll(" ", "");
-  if (!/^[A-Z]{2}(?:,[A-Z]{2})*$/.test(market))
-    throw new InputError(
-      `${JSON.stringify(input.market)} is not a market`,
-      "Use EU or two-letter country codes, separated by commas, such as US,CA.",
-    );
-  await client.run("unit.assignMarket", input, async (run) => {
-    for (const [at, batch] of batchesOf(input.units).entries())
+export const assignMarket = task({
+  name: "unit.assign-market",
+  title: "Assign a market",
+  summary: "State the market for which your unsold units are intended",
+  details: "An order can also set the market of its units. A market cannot be changed.",
+  examples: ["HOSE-CLAMP-1 --market US,CA --as mia"],
+  input: {
+    ...UNSOLD_UNITS,
+    market: field.text("Market", "EU, or country codes separated by commas. It cannot be changed"),
+  },
+  async execute(client, input, run) {
+    const market = input.market.toUpperCase().replaceAll(" ", "");
+    if (!/^[A-Z]{2}(?:,[A-Z]{2})*$/.test(market))
+      throw new InputError(
+        `${JSON.stringify(input.market)} is not a market`,
+        "Use EU or two-letter country codes, separated by commas, such as US,CA.",
+      );
+    for (const [at, batch] of batchesOf(await selectedUnits(client, input, run)).entries())
       await run.submit(`market ${at}`, () => batch.map((unit) => op("unit.assignMarket", { unit, market })));
-  });
-}
+  },
+  report: ({ shown }) => ({
+    message: `Assigned the market ${shown.market}.`,
+    next: [suggest("unit.diversions")],
+  }),
+});

@@ -1,71 +1,123 @@
 /** N-614: seals whose chip is an NFC tag. The tag cannot sign, so its verifiers attest each tap (SE-5). */
 
-import { InputError, newTapSalt, op, shortId, tapDigest } from "@touchmark/client";
-import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
-import {
-  orders,
-  type ProofPurpose,
-  publicSeals,
-  publicUnits,
-  seals,
-  sealUids,
-  units,
-} from "@touchmark/state";
+import { findTappedSeal, InputError, newTapSalt, op, shortId, tapDigest } from "@touchmark/client";
+import { bytesToHex, equalBytes, hexToBytes, type Id, idToText } from "@touchmark/core";
+import { orders, type ProofPurpose, publicSeals, seals, sealUids, units } from "@touchmark/state";
 import { submitTap } from "../chips/submit-tap.ts";
+import { field } from "../fields/field.ts";
+import { unitFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
+import { namedUnits } from "../records/production-names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values } from "../runtime/field.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";
-import { confirmRelease, type OrderProgress } from "../trade/order-delivery.ts";
+import { confirmRelease } from "../trade/order-delivery.ts";
+import { SLOT_FIELD } from "./seal-fields.ts";
 
-export interface RegisterTagInput {
-  readonly uid: Uint8Array;
-  readonly verifiers: readonly Id<"acct">[];
-  readonly threshold: number;
-  /** The only participant who may attach the tag to a unit. */
-  readonly binder: Id<"acct">;
+const UID_BYTES = 7;
+
+/** Accepts the separators that NFC tools print, as in 04:DE:5F:1E:AC:C0:40. */
+export function parseTagUid(text: string): Uint8Array {
+  const uid = hexToBytes(text.replaceAll(/[: ]/g, "").toLowerCase());
+  if (uid?.length === UID_BYTES) return uid;
+  throw new InputError(
+    `invalid tag UID ${JSON.stringify(text)}`,
+    `Expected ${2 * UID_BYTES} hex digits, such as 04DE5F1EACC040.`,
+  );
 }
 
-/** SE-1: registers a tag as a blank seal. */
-export async function registerTag(client: WorkflowClient, input: RegisterTagInput): Promise<Id<"seal">> {
-  const { uid, ...chip } = input;
-  const receipt = await client.submit("seal.registerTag", input, async () => {
-    await requireOwnRole(client, "sealIssuer");
-    return op("seal.provision", { uid, chip: { kind: "attested", ...chip }, response: undefined });
-  });
-  return receipt.id("seal", "seal.provisioned", "seal");
-}
+const UID_FIELD = field
+  .parsed<Uint8Array>("Tag UID", "The tag's 14 hex digits", {
+    parse: parseTagUid,
+    display: (it) => bytesToHex(it).toUpperCase(),
+  })
+  .positional();
 
-export interface AttachTagInput {
-  readonly uid: Uint8Array;
-  readonly unit: Id<"unit">;
-  readonly slot: string;
-}
+/** SE-1. */
+export const registerTag = task({
+  name: "unit.ntag.register",
+  title: "Register an NFC tag",
+  summary: "Register a tag as a blank seal, as a seal issuer",
+  details:
+    "Each verifier needs the role sealVerifier, and must be independent of the maker and of the others.",
+  examples: ["04DE5F1EACC040 --verifier auditor --maker mia --as sealer"],
+  input: {
+    uid: UID_FIELD,
+    verifiers: field
+      .participant("Verifiers", "Who checks the tag's taps", "sealVerifier")
+      .list()
+      .flag("verifier"),
+    maker: field.participant("Maker", "The only participant who may attach the tag", "maker"),
+    threshold: field
+      .integer("Threshold", "How many verifiers must attest each tap", 1, Number.MAX_SAFE_INTEGER)
+      .default("1"),
+  },
+  async execute(client, { uid, verifiers, maker: binder, threshold }, run) {
+    if (threshold > verifiers.length)
+      throw new InputError(
+        `the threshold ${threshold} exceeds the number of verifiers`,
+        `Choose at most ${verifiers.length}.`,
+      );
+    const receipt = await run.submitOnly(async () => {
+      await requireOwnRole(client, "sealIssuer");
+      const chip = { kind: "attested", verifiers, threshold, binder } as const;
+      return op("seal.provision", { uid, chip, response: undefined });
+    });
+    return receipt.id("seal", "seal.provisioned", "seal");
+  },
+  report: ({ shown, result }) => ({
+    message: "Registered the tag.",
+    fields: { seal: idToText("seal", result) },
+    next: [{ ...suggest("unit.ntag.attach", undefined, { uid: shown.uid }), by: shown.maker }],
+  }),
+});
 
-/** SE-3: attaches a registered tag to a unit. The seal must then be activated with a tap. */
-export async function attachTag(client: WorkflowClient, input: AttachTagInput): Promise<Id<"seal">> {
-  const { uid, unit, slot } = input;
-  const seal = await client.get(sealUids, uid);
-  const name = `tag ${bytesToHex(uid).toUpperCase()}`;
-  if (seal === undefined)
-    throw new InputError(
-      `${name} is not registered`,
-      "A seal issuer must run `touchmark ntag register` first.",
-      "NOT_FOUND",
-    );
-  await client.submit("seal.attachTag", input, async () => {
-    const { status } = (await client.get(publicSeals, seal)) ?? (await client.require(seals, seal));
-    requireStatus(name, status, ["PROVISIONED"], "A tag can be attached only once. Use another tag.");
-    const { chip } = await client.require(seals, seal);
-    if (chip.kind === "attested") await requireActingAs(client, [chip.binder], `attach ${name}`);
-    return op("seal.bind", { seal, unit, slot, response: undefined });
-  });
-  return seal;
-}
+/** SE-3. */
+export const attachTag = task({
+  name: "unit.ntag.attach",
+  title: "Attach an NFC tag",
+  summary: "Attach a registered tag to a unit",
+  examples: ["04DE5F1EACC040 WHEEL-HUB-1 --as mia"],
+  input: {
+    uid: UID_FIELD,
+    ...unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner) && isMe(it.maker)) }),
+    slot: SLOT_FIELD,
+  },
+  async execute(client, { uid, unit, slot }, run) {
+    const seal = await client.get(sealUids, uid);
+    const name = `tag ${bytesToHex(uid).toUpperCase()}`;
+    if (seal === undefined)
+      throw new InputError(`${name} is not registered`, "A seal issuer must register it first.", "NOT_FOUND");
+    await run.submitOnly(async () => {
+      const { status } = (await client.get(publicSeals, seal)) ?? (await client.require(seals, seal));
+      requireStatus(name, status, ["PROVISIONED"], "A tag can be attached only once. Use another tag.");
+      const { chip } = await client.require(seals, seal);
+      if (chip.kind === "attested") await requireActingAs(client, [chip.binder], `attach ${name}`);
+      return op("seal.bind", { seal, unit, slot, response: undefined });
+    });
+    return seal;
+  },
+  report: ({ result }) => ({
+    message: "Attached the tag. It must now be activated with a tap.",
+    fields: { seal: idToText("seal", result) },
+    next: [{ ...suggest("unit.ntag.activate"), by: "the inspector" }],
+  }),
+});
 
-export interface SealTap {
+interface SealTap {
   readonly seal: Id<"seal">;
-  /** The URL that the tag produced. It must be unused. */
   readonly url: string;
+}
+
+const TAP_FIELDS = {
+  tap: field.text("Tap", "The URL of an unused tap").positional(),
+  /** The seal that the user was shown. Without it, the tap's verifier names the seal. */
+  seal: field.provided<Id<"seal">>("Seal", (it) => it).optional(),
+};
+
+async function tapOf({ tap: url, seal }: Values<typeof TAP_FIELDS>): Promise<SealTap> {
+  return { url, seal: seal ?? (await findTappedSeal(url)) };
 }
 
 async function unitOfSeal(client: WorkflowClient, seal: Id<"seal">, expected: "BOUND" | "ACTIVE") {
@@ -80,7 +132,7 @@ async function unitOfSeal(client: WorkflowClient, seal: Id<"seal">, expected: "B
   const advice =
     record.status === "BOUND"
       ? "Activate it with this tap, then tap the tag again."
-      : `Run \`touchmark seal show ${name}\`.`;
+      : "Check the seal's state.";
   requireStatus(`seal ${name}`, record.status, [expected], advice);
   return record.unit;
 }
@@ -100,45 +152,61 @@ async function submitSignedTap(client: WorkflowClient, { seal, url }: SealTap, p
   // The ledger records an open tamper loop as a successful transaction.
   throw new InputError(
     status === "TAMPERED" ? "the tag's tamper loop is open" : "the verifier did not attest the tap",
-    `Do not accept the item as genuine. \`touchmark seal show ${shortId("seal", seal)}\` has the details.`,
+    "Do not accept the item as genuine.",
     "NOT_GENUINE",
+    { fix: suggest("unit.seal.show", idToText("seal", seal)) },
   );
 }
 
-/** Confirms that a new seal is on the right unit. */
-export async function activateByTap(client: WorkflowClient, tap: SealTap): Promise<void> {
-  const unit = await unitOfSeal(client, tap.seal, "BOUND");
-  await client.confirm({
-    title: `Activate the seal of ${await serialOf(client, unit)}`,
-    lines: [],
-    notes: ["You confirm that the tag that you tapped is on this unit."],
-  });
-  await submitSignedTap(client, tap, { kind: "activate" });
-}
+export const activateByTap = task({
+  name: "unit.ntag.activate",
+  title: "Activate the seal",
+  summary: "Confirm with a tap that a new tag is on the right unit",
+  examples: ["tap.txt --as ivo"],
+  input: TAP_FIELDS,
+  async execute(client, input) {
+    const tap = await tapOf(input);
+    const { serial } = await client.require(namedUnits, await unitOfSeal(client, tap.seal, "BOUND"));
+    const notes = ["You confirm that the tag that you tapped is on this unit."];
+    await client.confirm({ title: `Activate the seal of ${serial}`, lines: [], notes });
+    await submitSignedTap(client, tap, { kind: "activate" });
+    return tap.seal;
+  },
+  report: ({ result }) => ({ message: "Activated the seal.", fields: { seal: idToText("seal", result) } }),
+});
 
-async function serialOf(client: WorkflowClient, unit: Id<"unit">): Promise<string> {
-  return (await client.get(publicUnits, unit))?.serial ?? shortId("unit", unit);
-}
-
-/** The buyer's proof of receipt. The order settles once every seal of its units has one. */
-export async function receiveByTap(client: WorkflowClient, tap: SealTap): Promise<OrderProgress> {
-  const unit = await unitOfSeal(client, tap.seal, "ACTIVE");
-  const { order: id, serial } = await client.require(units, unit);
-  if (id === undefined)
-    throw new InputError(`${serial} has no order`, "Check it with `touchmark ntag check`.", "NOT_FOUND");
-  const order = await requireOrderFor(client, id, ORDER_ACTIONS.receive);
-  // A-7: accepting the unit ends the buyer's right to a dispute without a bond, so it is a separate decision.
-  if (!order.received.some((it) => equalBytes(it, unit)))
-    throw new InputError(
-      `you have not accepted custody of ${serial}`,
-      `Check the tag with a tap first. Then run \`touchmark order receive ${shortId("ordr", id)} --custody-only\`, and tap again.`,
-      "NOT_RECEIVED",
+export const receiveByTap = task({
+  name: "unit.ntag.receive",
+  title: "Confirm receipt",
+  summary: "Confirm the receipt of a unit with a tap, as its buyer",
+  details: "Take custody first. The order settles once you have tapped every seal of its units.",
+  examples: ["tap.txt --as cy"],
+  input: TAP_FIELDS,
+  async execute(client, input) {
+    const tap = await tapOf(input);
+    const unit = await unitOfSeal(client, tap.seal, "ACTIVE");
+    const { order: id, serial } = await client.require(units, unit);
+    if (id === undefined)
+      throw new InputError(`${serial} has no order`, "There is no receipt to confirm.", "NOT_FOUND");
+    const order = await requireOrderFor(client, id, ORDER_ACTIONS.receive);
+    // A-7: accepting the unit ends the buyer's right to a dispute without a bond, so it is a separate decision.
+    if (!order.received.some((it) => equalBytes(it, unit)))
+      throw new InputError(
+        `you have not accepted custody of ${serial}`,
+        "Check the tag with a tap first. Then take custody only, and tap again.",
+        "NOT_RECEIVED",
+        { fix: suggest("order.receive", idToText("ordr", id), { custodyOnly: "true" }) },
+      );
+    await confirmRelease(
+      client,
+      order,
+      "The payment is released once you have tapped every seal of the order.",
     );
-  await confirmRelease(
-    client,
-    order,
-    "The payment is released once you have tapped every seal of the order.",
-  );
-  await submitSignedTap(client, tap, { kind: "receive", order: id });
-  return { status: (await client.require(orders, id)).status };
-}
+    await submitSignedTap(client, tap, { kind: "receive", order: id });
+    return { status: (await client.require(orders, id)).status };
+  },
+  report: ({ result: { status } }) => ({
+    message: `Confirmed receipt. ${status === "SETTLED" ? "The order is settled." : "Other seals of the order still need a proof."}`,
+    fields: { status },
+  }),
+});

@@ -1,61 +1,53 @@
-/** Issuing seals, attaching them to units, and reporting suspect ones. */
+/** Creating seals, attaching them to units, and activating them. */
 
-import type { FileInput } from "@touchmark/client";
-import {
-  bindSeal,
-  InputError,
-  op,
-  provisionSeal,
-  type SealChip,
-  shortId,
-  TransactionError,
-} from "@touchmark/client";
-import { bytesToHex, type Id } from "@touchmark/core";
-import {
-  arbiterRoster,
-  orders,
-  publicSeals,
-  type Seal,
-  SINGLETON_KEY,
-  seals as sealRecords,
-  sealSlots,
-  sealUids,
-  units,
-} from "@touchmark/state";
+import { bindSeal, InputError, provisionSeal, type SealChip, TransactionError } from "@touchmark/client";
+import { bytesToHex, type Id, idToText } from "@touchmark/core";
+import { orders, publicSeals, sealSlots, sealUids, units } from "@touchmark/state";
 import { scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
-import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
+import { field } from "../fields/field.ts";
+import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
+import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-
-interface Seals {
-  readonly seals: readonly Id<"seal">[];
-}
+import { suggest, task } from "../runtime/task.ts";
+import { SLOT_FIELD } from "./seal-fields.ts";
 
 const BATCH_NAME_BYTES = 4;
+const CREATE_COUNT_MAX = 1_000;
 /** SE-3: the refusals for a participant that may not activate the seal. */
 const ACTIVATOR_CODES: readonly string[] = ["NOT_YOURS", "NOT_INDEPENDENT", "ROLE_MISSING"];
 
-export interface IssueSealsInput {
-  /** Existing chips, or the number of chips to get from `chipNamed`. */
-  readonly chips:
-    | readonly SealChip[]
-    | { readonly count: number; readonly chipNamed: (name: string) => Promise<SealChip> };
+function countOf(seals: readonly unknown[]): string {
+  return `${seals.length} ${seals.length === 1 ? "seal" : "seals"}`;
 }
 
-/** Registers chips as blank seals. A resumed run asks `chipNamed` for the same names. */
-export function issueSeals(client: WorkflowClient, { chips }: IssueSealsInput): Promise<Seals> {
-  const request = "count" in chips ? chips.count : chips.map((it) => it.uid);
-  return client.run("seal.issue", request, async (run) => {
+function sealsOutput(seals: readonly Id<"seal">[]) {
+  return { seals: seals.map((it) => idToText("seal", it)) };
+}
+
+/** Existing chips, or a function that creates a chip. It must return the same chip for a name that it has seen. */
+type ChipSource = readonly SealChip[] | ((name: string) => Promise<SealChip>);
+
+export const createSeals = task({
+  name: "unit.seal.create",
+  title: "Issue seals",
+  summary: "Create software chips and register them as blank seals, as a seal issuer",
+  details: "Give the chip files to a maker. Copying a file clones its chip.",
+  examples: ["--count 10 --out chips-for-mia --as sealer"],
+  input: {
+    count: field.integer("Number of seals", "How many chips to create", 1, CREATE_COUNT_MAX).default("1"),
+    chips: field.provided<ChipSource>("Chips", (it) =>
+      typeof it === "function" ? "new" : it.map((chip) => chip.uid),
+    ),
+  },
+  async execute(client, { count, chips }, run) {
     await requireOwnRole(client, "sealIssuer");
     const batch = bytesToHex(
       await run.remember("batch", () => crypto.getRandomValues(new Uint8Array(BATCH_NAME_BYTES))),
     );
     const all =
-      "count" in chips
-        ? await Promise.all(
-            Array.from({ length: chips.count }, (_, at) => chips.chipNamed(`${batch}-${at + 1}`)),
-          )
+      typeof chips === "function"
+        ? await Promise.all(Array.from({ length: count }, (_, at) => chips(`${batch}-${at + 1}`)))
         : chips;
     const issuer = await client.me();
     const seals: Id<"seal">[] = [];
@@ -64,8 +56,9 @@ export function issueSeals(client: WorkflowClient, { chips }: IssueSealsInput): 
       seals.push(...(await run.submit(`issue ${at}`, build)).ids("seal", "seal.provisioned", "seal"));
     }
     return { seals };
-  });
-}
+  },
+  report: ({ result: { seals } }) => ({ message: `Issued ${countOf(seals)}.`, fields: sealsOutput(seals) }),
+});
 
 /** Up to `count` of the chips that are registered as seals and not yet attached. */
 export async function findBlankSeals(client: WorkflowClient, chips: readonly SealChip[], count: number) {
@@ -83,20 +76,9 @@ async function blankSeals(client: WorkflowClient, chips: readonly SealChip[], co
   if (blanks.length === count) return blanks;
   throw new InputError(
     `too few blank seals: ${count} needed, ${blanks.length} found`,
-    "A seal issuer can run `touchmark seal issue`. Copy its chip files to the `chips` directory in your home.",
+    "Ask a seal issuer for more, and add their files to your chips. The CLI reads the `chips` directory in its home.",
     "NOT_FOUND",
   );
-}
-
-export interface SealingInput {
-  readonly units: readonly Id<"unit">[];
-  /** The chips within reach. */
-  readonly chips: readonly SealChip[];
-}
-
-export interface AttachedSeals extends Seals {
-  /** Who must activate the seals. Undefined if they are active. */
-  readonly activator: "inspector" | "buyer" | "independent" | undefined;
 }
 
 async function activatorOf(client: WorkflowClient, unit: Id<"unit">) {
@@ -107,14 +89,33 @@ async function activatorOf(client: WorkflowClient, unit: Id<"unit">) {
   return isOpen ? record.terms.activation : "independent";
 }
 
-/** Attaches a blank seal to each unit whose slot is free, and activates it if the order leaves that to the maker. */
-export function attachSeals(
-  client: WorkflowClient,
-  { units: all, slot, chips }: SealingInput & { readonly slot: string },
-): Promise<AttachedSeals> {
-  const sealIn = async (unit: Id<"unit">) =>
-    (await client.get(sealSlots, unit))?.find((it) => it.slot === slot)?.seal;
-  return client.run("seal.attach", { units: all, slot }, async (run) => {
+const ACTIVATORS = {
+  inspector: "The order's inspector must activate each seal.",
+  buyer: "The buyer activates each seal on receipt.",
+  independent: "A participant that is independent of you must activate each seal.",
+} as const;
+
+/** Replaces the client's chips. Chips that belong to other seals are ignored. */
+const CHIPS_FIELD = field.provided<readonly SealChip[]>("Chips", () => "given").optional();
+
+export const attachSeals = task({
+  name: "unit.seal.attach",
+  title: "Attach seals",
+  summary: "Attach a blank seal to each unit",
+  details: "The seals are also activated if the order leaves that to the maker.",
+  examples: ['--order "Wheel hub" --as mia', "WHEEL-HUB-1 --slot lid --as mia"],
+  input: {
+    ...unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner)) }),
+    slot: SLOT_FIELD,
+    chips: CHIPS_FIELD,
+  },
+  usesChips: true,
+  inbox: ["order.attachSeals"],
+  async execute(client, input, run) {
+    const { slot, chips = await client.chips() } = input;
+    const all = await selectedUnits(client, input, run);
+    const sealIn = async (unit: Id<"unit">) =>
+      (await client.get(sealSlots, unit))?.find((it) => it.slot === slot)?.seal;
     const unsealed: Id<"unit">[] = [];
     for (const unit of all) {
       const { owner, serial } = await client.require(units, unit);
@@ -138,7 +139,7 @@ export function attachSeals(
     }
     const seals: Id<"seal">[] = [];
     const byMaker: Id<"unit">[] = [];
-    let activator: AttachedSeals["activator"];
+    let activator: keyof typeof ACTIVATORS | undefined;
     for (const unit of all) {
       const seal = await sealIn(unit);
       const party = await activatorOf(client, unit);
@@ -148,22 +149,49 @@ export function attachSeals(
     }
     await scanSeals(client, run, { units: byMaker, purpose: { kind: "activate" }, chips });
     return { seals, activator };
-  });
-}
+  },
+  report({ input, result: { seals, activator } }) {
+    const order = input.order && idToText("ordr", input.order);
+    const targets = order === undefined ? (input.units ?? []).map((it) => idToText("unit", it)) : [order];
+    const by = activator === "inspector" ? "the inspector" : "an independent participant";
+    const isWaiting = activator !== undefined && activator !== "buyer";
+    return {
+      message:
+        activator === undefined
+          ? `Attached and activated ${countOf(seals)}.`
+          : `Attached ${countOf(seals)}. ${ACTIVATORS[activator]}`,
+      fields: sealsOutput(seals),
+      next: [
+        ...(isWaiting ? targets.map((it) => ({ ...suggest("unit.seal.activate", it), by })) : []),
+        ...(order === undefined ? [] : [suggest("order.ship", order)]),
+      ],
+    };
+  },
+});
 
-/** Confirms that each new seal is on the right unit, by scanning its chip. */
-export function activateSeals(client: WorkflowClient, { units: ids, chips }: SealingInput): Promise<Seals> {
-  return client.run("seal.activate", ids, async (run) => {
+export const activateSeals = task({
+  name: "unit.seal.activate",
+  title: "Scan and activate",
+  summary: "Confirm that new seals are on the right units, by scanning their chips",
+  examples: ['--order "Wheel hub" --as ivo'],
+  input: {
+    ...unitsFields({
+      where: async (_, { client }, id) =>
+        (await sealsOnUnits(client, [id])).some((it) => it.record.status === "BOUND"),
+    }),
+    chips: CHIPS_FIELD,
+  },
+  usesChips: true,
+  inbox: ["order.activateSeals"],
+  async execute(client, input, run) {
+    const { chips = await client.chips() } = input;
+    const ids = await selectedUnits(client, input, run);
     const found = await sealsOnUnits(client, ids);
     for (const { record, serial } of found)
       if (record.profile === "attested" && record.status === "BOUND")
-        client.warn(`The seal of ${serial} is an NFC tag. Activate it with \`touchmark ntag activate URL\`.`);
+        client.warn(`The seal of ${serial} is an NFC tag. Activate it with a tap.`);
     if (found.length === 0)
-      throw new InputError(
-        "there is no seal to activate",
-        "The owner must run `touchmark seal attach` first.",
-        "NOT_FOUND",
-      );
+      throw new InputError("there is no seal to activate", "The owner must attach seals first.", "NOT_FOUND");
     const seals = await scanSeals(client, run, { units: ids, purpose: { kind: "activate" }, chips }).catch(
       (error: unknown) => {
         if (!(error instanceof TransactionError) || !ACTIVATOR_CODES.includes(error.code)) throw error;
@@ -174,72 +202,11 @@ export function activateSeals(client: WorkflowClient, { units: ids, chips }: Sea
         );
       },
     );
-    return { seals };
-  });
-}
-
-interface SealInput {
-  readonly seal: Id<"seal">;
-}
-
-async function requireSeal(client: WorkflowClient, id: Id<"seal">, status: Seal["status"]) {
-  const seal = (await client.get(publicSeals, id)) ?? (await client.require(sealRecords, id));
-  const name = shortId("seal", id);
-  requireStatus(`seal ${name}`, seal.status, [status], `Run \`touchmark seal show ${name}\`.`);
-  return seal;
-}
-
-/** Reports a seal as suspect, against a bond. The arbiters and the seal's issuer can read `document`. */
-export async function reportSeal(
-  client: WorkflowClient,
-  input: SealInput & { readonly currency: string; readonly document: FileInput },
-): Promise<DocumentResult> {
-  const { seal, currency } = input;
-  const { file } = await submitWithDocument(client, "seal.report", input, async (digest) => {
-    const { issuer } = await requireSeal(client, seal, "ACTIVE");
-    await client.confirm({
-      title: `Report seal ${shortId("seal", seal)} as suspect`,
-      lines: [
-        { label: "Your bond", value: await client.money(await client.parameter("reportBond"), currency) },
-      ],
-      notes: ["You lose the bond unless an arbiter finds in time that the seal is not genuine."],
-    });
-    const arbiters = (await client.get(arbiterRoster, SINGLETON_KEY)) ?? [];
-    return { readers: [issuer, ...arbiters], ops: op("seal.report", { seal, currency, digest }) };
-  });
-  return { file };
-}
-
-/** An arbiter's decision about a suspect seal. `document` gives the reasons, and is public. */
-export async function ruleOnSeal(
-  client: WorkflowClient,
-  input: SealInput & { readonly isGenuine: boolean; readonly document?: FileInput | undefined },
-): Promise<DocumentResult> {
-  const { seal, isGenuine } = input;
-  const { file } = await submitWithDocument(client, "seal.rule", input, async (digest) => {
-    await requireOwnRole(client, "arbiter");
-    await requireSeal(client, seal, "SUSPECT");
-    const effect = isGenuine
-      ? "The seal becomes active, and a reporter loses its bond."
-      : "The seal is retired, its unit is marked permanently, and a reporter's bond is returned.";
-    const title = `Rule that seal ${shortId("seal", seal)} is ${isGenuine ? "genuine" : "counterfeit"}`;
-    await client.confirm({ title, lines: [], notes: [effect] });
-    return { readers: "public", ops: op("seal.clear", { seal, isGenuine, digest }) };
-  });
-  return { file };
-}
-
-export async function changeSeal(
-  client: WorkflowClient,
-  input: SealInput & { readonly action: "suspend" | "resume" | "retire" },
-): Promise<void> {
-  const { seal, action } = input;
-  await client.submit("seal.change", input, async () => {
-    if (action !== "retire") await requireSeal(client, seal, action === "suspend" ? "ACTIVE" : "SUSPENDED");
-    else {
-      const notes = ["Its unit is not genuine until a new seal is activated. This cannot be undone."];
-      await client.confirm({ title: `Retire seal ${shortId("seal", seal)}`, lines: [], notes });
-    }
-    return op(`seal.${action}`, { seal });
-  });
-}
+    return { seals, units: ids };
+  },
+  report: ({ result: { seals, units: ids } }) => ({
+    message: seals.length === 0 ? "No seal was waiting for activation." : `Activated ${countOf(seals)}.`,
+    fields: sealsOutput(seals),
+    next: ids.slice(0, 1).map((it) => suggest("unit.verify", idToText("unit", it))),
+  }),
+});

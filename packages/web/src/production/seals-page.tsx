@@ -1,27 +1,22 @@
 import { bytesToHex, hexToBytes, publicSeals, publicUnits, sealUids } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
-import { issueSeals } from "@touchmark/tasks/units";
+import { createSeals } from "@touchmark/tasks/units";
 import { Nfc, Plus } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
-import { ActionPrompt } from "../account/action-controls.tsx";
 import { chipNamed, deleteChip, storedChips } from "../account/chips.ts";
 import { devnetChips } from "../account/devnet-chips.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import { LocalPrompt } from "../records/local-prompt.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
-import { parseCount } from "../ui/forms/form-input.ts";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { HandOverChip, LoadChips } from "../units/chip-controls.tsx";
 import { PassportLink, SealBadge, TwoLines } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
-
-const ISSUE_COUNT_MAX = 100;
 
 interface Row {
   readonly uid: Uint8Array;
@@ -77,7 +72,15 @@ function Seals({ me }: { readonly me: Me }) {
   const actions = (
     <>
       <LoadChips />
-      {me.roles.includes("sealIssuer") && <IssueSeals />}
+      {me.roles.includes("sealIssuer") && (
+        <TaskButton
+          icon={Plus}
+          variant="primary"
+          task={createSeals}
+          initial={{ count: "10" }}
+          provide={() => ({ chips: chipNamed })}
+        />
+      )}
     </>
   );
   const description = isDevnet()
@@ -129,32 +132,5 @@ function SealOfChip({ uid }: Pick<Row, "uid">) {
         </div>
       )}
     </Loaded>
-  );
-}
-
-function IssueSeals() {
-  const [count, setCount] = useState("10");
-  const run = (client: WorkflowClient) =>
-    issueSeals(client, {
-      chips: { count: parseCount("Number of seals", count, 1, ISSUE_COUNT_MAX), chipNamed },
-    });
-  return (
-    <ActionPrompt
-      icon={Plus}
-      variant="primary"
-      buttonLabel="Issue seals"
-      title="Issue seals"
-      success="You issued the seals."
-      run={run}
-    >
-      <TextField
-        label="Number of seals"
-        hint="This creates software chips and registers them as blank seals."
-        inputMode="numeric"
-        required
-        value={count}
-        onChange={setCount}
-      />
-    </ActionPrompt>
   );
 }

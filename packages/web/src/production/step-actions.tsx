@@ -2,7 +2,6 @@
 
 import { type Id, InputError, idToText } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
-import { textDocument } from "@touchmark/tasks/files";
 import { type OrderProduction, type ProductionStep, type SealedUnit } from "@touchmark/tasks/production";
 import {
   assembleOrder,
@@ -11,11 +10,10 @@ import {
   settlesOnCustody,
   shipOrder,
 } from "@touchmark/tasks/trade";
-import { activateSeals, disposeOfUnit, reworkUnit } from "@touchmark/tasks/units";
-import { useState } from "preact/hooks";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
+import { activateSeals, reworkUnit, scrapUnit } from "@touchmark/tasks/units";
+import { ActionButton } from "../account/action-controls.tsx";
 import { chipsInReach } from "../account/chips.ts";
-import { TextArea } from "../ui/forms/fields.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { AttachSeals, WithChips } from "../units/seal-actions.tsx";
 import { InspectUnits } from "./inspect-units.tsx";
 import { JobActions } from "./job-actions.tsx";
@@ -103,37 +101,13 @@ function Assemble({ order }: Pick<OrderProps, "order">) {
   );
 }
 
-function ReplaceUnit({ unit: { id: unit, record } }: { readonly unit: SealedUnit }) {
-  const [note, setNote] = useState("");
+function ReplaceUnit({ unit: { id, record } }: { readonly unit: SealedUnit }) {
+  const unit = idToText("unit", id);
   return (
     <div class="row">
       <bdi>{record.serial}</bdi>
-      {record.quality === "FAIL" && (
-        <ActionPrompt
-          small
-          buttonLabel="Record rework"
-          title={`Record the rework of ${record.serial}`}
-          success="You recorded the rework. The unit must be inspected again."
-          run={(it) => reworkUnit(it, { unit, document: textDocument(note) })}
-        >
-          <TextArea
-            label="What you did"
-            hint="The buyer and the design's owner can read this."
-            required
-            value={note}
-            onChange={setNote}
-          />
-        </ActionPrompt>
-      )}
-      <ActionButton
-        small
-        variant="danger"
-        title={`Scrap ${record.serial}`}
-        success="You scrapped the unit. Start a job to replace it."
-        run={(it) => disposeOfUnit(it, { unit, how: "destroyed", action: "scrap" })}
-      >
-        Scrap
-      </ActionButton>
+      {record.quality === "FAIL" && <TaskButton small task={reworkUnit} fixed={{ unit }} />}
+      <TaskButton small variant="danger" task={scrapUnit} fixed={{ unit, how: "destroyed" }} />
     </div>
   );
 }
@@ -141,16 +115,11 @@ function ReplaceUnit({ unit: { id: unit, record } }: { readonly unit: SealedUnit
 function ActivateSeals({ units }: { readonly units: readonly SealedUnit[] }) {
   return (
     <WithChips seals={units.flatMap((it) => it.seals).filter((it) => it.record.status === "BOUND")}>
-      <ActionButton
+      <TaskButton
         variant="primary"
-        title="Activate the seals"
-        success="You activated the seals."
-        run={async (client) =>
-          activateSeals(client, { units: units.map((it) => it.id), chips: await chipsInReach() })
-        }
-      >
-        Scan and activate
-      </ActionButton>
+        task={activateSeals}
+        fixed={{ units: units.map((it) => idToText("unit", it.id)) }}
+      />
     </WithChips>
   );
 }

@@ -1,6 +1,5 @@
 import {
   completionOf,
-  equalBytes,
   type Id,
   idToText,
   listRecalledUnits,
@@ -10,15 +9,16 @@ import {
   recalls,
   SEARCH_PAGE_MAX,
 } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { tasksIn, type WorkflowClient } from "@touchmark/tasks";
+import * as recallTasks from "@touchmark/tasks/recalls";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
@@ -29,8 +29,10 @@ import { PagedRows } from "../ui/tables/paged-rows.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import { IssuerActions } from "./issuer-actions.tsx";
 import { RecallStatus } from "./recall-status.tsx";
+
+/** The list of affected units has the button that extends the recall. */
+const TASKS = tasksIn(recallTasks).filter((it) => it !== extendRecall);
 
 async function readRecall(client: WorkflowClient, text: string | undefined) {
   const id = parseId("rcll", text);
@@ -44,14 +46,22 @@ export function RecallPage() {
   const text = useRoute().params["recall"];
   const load = useLoad(() => readRecall(client, text), [client, text], { live: true });
   const recall = valueOfLoad(load);
-  const isIssuer =
-    me !== undefined && recall?.record.status === "OPEN" && equalBytes(recall.record.issuer, me.id);
   return (
     <Page
       title="Recall"
       back={{ href: "/recalls", label: "Recalls" }}
       badge={recall && <RecallStatus status={recall.record.status} />}
-      actions={isIssuer && <IssuerActions recall={recall.id} />}
+      actions={
+        recall && (
+          <RecordTasks
+            tasks={TASKS}
+            primary={[recallTasks.fundRecall]}
+            entity={recalls}
+            id={recall.id}
+            record={recall.record}
+          />
+        )
+      }
     >
       <Loaded load={load}>
         {({ id, record, fund, source }) => (
@@ -123,17 +133,10 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
       listRecalledUnits(api, recall, { limit: SEARCH_PAGE_MAX }),
     ]);
   const load = useLoad(read, [api, idToText("rcll", recall)]);
-  const verb = isOpen ? "Extend the recall" : "Clear the assemblies";
   const extend = (
-    <ActionButton
-      small
-      title={verb}
-      success="The recall is up to date."
-      run={(client) => extendRecall(client, recall)}
-      onDone={load.reload}
-    >
-      {verb}
-    </ActionButton>
+    <TaskButton small task={extendRecall} fixed={{ recall: idToText("rcll", recall) }} onDone={load.reload}>
+      {isOpen ? "Extend the recall" : "Clear the assemblies"}
+    </TaskButton>
   );
   return (
     <Card title="Affected units" description="From the node's index, without proofs." actions={extend}>

@@ -2,5 +2,5 @@ import type { Recall } from "@touchmark/client";
 import { Badge } from "../ui/badge.tsx";
 
 export function RecallStatus({ status }: Pick<Recall, "status">) {
-  return status === "OPEN" ? <Badge tone="danger">Open</Badge> : <Badge>Withdrawn</Badge>;
+  return status === "OPEN" ? <Badge tone="danger">Open</Badge> : <Badge>Cancelled</Badge>;
 }

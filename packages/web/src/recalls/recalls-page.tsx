@@ -11,7 +11,7 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedRows } from "../ui/tables/paged-rows.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { OpenRecallPrompt } from "./open-prompt.tsx";
+import { CreateRecall } from "./create-recall.tsx";
 import { RecallStatus } from "./recall-status.tsx";
 
 const COLUMNS: readonly Column<Found<"rcll", Recall>>[] = [
@@ -37,7 +37,7 @@ export function RecallsPage() {
     <Page
       title="Recalls"
       description="Designers, makers, suppliers and certifiers can recall what they made or certified."
-      actions={me && <OpenRecallPrompt />}
+      actions={me && <CreateRecall />}
     >
       <Loaded load={load}>
         {({ rows, isComplete }) => (

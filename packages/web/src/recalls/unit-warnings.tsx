@@ -1,4 +1,5 @@
 /** The recalls and blocked material of a unit in the workspace, and the remedies that its owner can accept. */
+
 import {
   type Authenticity,
   type Id,
@@ -9,8 +10,8 @@ import {
 } from "@touchmark/client";
 import { acceptRemedy, availableRemedies } from "@touchmark/tasks/recalls";
 import { useClient } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ShowMore } from "../ui/tables/show-more.tsx";
 
@@ -62,15 +63,14 @@ function RecallNotice({ recall, isOwner, onRemedied }: WarningProps & { readonly
         {remedy && <p>A {remedy.kind} was accepted for it.</p>}
         <div class="row">
           {valueOfLoad(remedies)?.map(({ kind }) => (
-            <ActionButton
+            <TaskButton
               small
-              title={`Accept a ${kind} for ${serial}`}
-              success={`You accepted the ${kind}.`}
-              run={(signer) => acceptRemedy(signer, { unit, recall: id, kind })}
+              task={acceptRemedy}
+              fixed={{ unit: idToText("unit", unit), recall: idToText("rcll", id), remedy: kind }}
               onDone={onRemedied}
             >
               Accept the {kind}
-            </ActionButton>
+            </TaskButton>
           ))}
         </div>
       </div>

@@ -8,12 +8,13 @@ import {
   idToText,
   publicSeals,
   publicUnits,
+  type SealChip,
 } from "@touchmark/client";
 import { checkSeal, type WorkflowClient } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
+import { useAction } from "../account/action.tsx";
 import { chipsInReach } from "../account/chips.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { openPage } from "../network/address.ts";
@@ -24,6 +25,7 @@ import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -104,6 +106,17 @@ function Product({ seal, unitId, unit }: Subject) {
 }
 
 function Challenge({ id, seal, unitId, chip }: Subject) {
+  const start = useAction();
+  const check = (present: SealChip) =>
+    start({
+      title: "Check the chip",
+      success: "Opening the result",
+      run: (client) => checkSeal(client, { seal: id, chip: present }),
+      onDone(result) {
+        saveOwnScan(id, result);
+        openPage(`/p/${idToText("seal", id)}`);
+      },
+    });
   if (seal.profile === "attested" && (seal.status === "ACTIVE" || seal.status === "BOUND"))
     return <TagActions seal={id} unit={unitId} status={seal.status} />;
   if (seal.status !== "ACTIVE")
@@ -135,19 +148,9 @@ function Challenge({ id, seal, unitId, chip }: Subject) {
           : "The check shows that you hold its file, not the item itself."}
       </Notice>
       <div>
-        <ActionButton
-          variant="primary"
-          icon={Nfc}
-          title="Check the chip"
-          success="Opening the result"
-          run={(client) => checkSeal(client, { seal: id, chip })}
-          onDone={(result) => {
-            saveOwnScan(id, result);
-            openPage(`/p/${idToText("seal", id)}`);
-          }}
-        >
+        <Button variant="primary" icon={Nfc} onClick={() => check(chip)}>
           Check the chip
-        </ActionButton>
+        </Button>
       </div>
     </Card>
   );

@@ -1,25 +1,32 @@
 /** Scratch-off codes, intended markets and the diversion report. */
 
 import { type Diversion, idToText, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/client";
-import { resolveUnit } from "@touchmark/tasks";
-import { assignMarket, type CodeCheck, checkCode, type IssuedCode, issueCodes } from "@touchmark/tasks/units";
+import { type Fields, performTask, type Task } from "@touchmark/tasks";
+import {
+  assignMarket,
+  type CodeCheck,
+  checkCode,
+  createCodes,
+  type IssuedCode,
+} from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
-import { ActionForm, ActionPrompt } from "../account/action-controls.tsx";
+import { useAction } from "../account/action.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
-import { resolveUnitList, UNITS_HINT } from "../recalls/unit-names.ts";
 import { RecordLink } from "../records/record-link.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
+import { useTaskFields } from "../tasks/task-fields.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
-import { useForm } from "../ui/forms/use-form.ts";
+import { Form } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 
-export function LabelsPage() {
+export function CodesPage() {
   return (
     <Page
       title="Codes and markets"
@@ -67,24 +74,40 @@ function CheckResult({ check: { result, firstUsedAt, warnings } }: { readonly ch
   );
 }
 
+/** A form for a task whose result the page shows. */
+function ResultForm<F extends Fields, Result>(props: {
+  readonly task: Task<F, Result>;
+  readonly onResult: (result: Result) => void;
+  readonly onStart?: () => void;
+}) {
+  const { task, onResult, onStart } = props;
+  const [fields, start] = [useTaskFields(task), useAction()];
+  const submit = () => {
+    onStart?.();
+    return start({
+      title: task.title,
+      success: "The result is on the page.",
+      run: async (client) => (await performTask(client, task, fields.entries)).result,
+      onDone: onResult,
+    });
+  };
+  return (
+    <Form onSubmit={submit}>
+      {fields.renderRest()}
+      <div>
+        <Button submit variant="primary">
+          {task.title}
+        </Button>
+      </div>
+    </Form>
+  );
+}
+
 function CheckCode() {
-  const [{ unit, code }, bind] = useForm({ unit: "", code: "" });
   const [check, setCheck] = useState<CodeCheck | undefined>(undefined);
   return (
     <Card title="Check a code" description="Only the first check of a code can succeed.">
-      <ActionForm
-        submitLabel="Check"
-        title="Check a scratch-off code"
-        success="The check is complete."
-        run={async (client) => {
-          setCheck(undefined);
-          return await checkCode(client, { unit: (await resolveUnit(client, unit.trim())).id, code });
-        }}
-        onDone={setCheck}
-      >
-        <TextField label="Serial number or id" required {...bind("unit")} />
-        <TextField label="Code" example="7K2MQ-9XW4T-B0HZC-5RD8N" required {...bind("code")} />
-      </ActionForm>
+      <ResultForm task={checkCode} onStart={() => setCheck(undefined)} onResult={setCheck} />
       {check && <CheckResult check={check} />}
     </Card>
   );
@@ -96,19 +119,10 @@ const CODE_COLUMNS: readonly Column<IssuedCode>[] = [
 ];
 
 function IssueCodes() {
-  const [names, setNames] = useState("");
   const [issued, setIssued] = useState<readonly IssuedCode[]>([]);
   return (
     <Card title="Issue codes" description="Each unit that you still own and hold can get one code.">
-      <ActionForm
-        submitLabel="Issue"
-        title="Issue scratch-off codes"
-        success="The codes are registered."
-        run={async (client) => await issueCodes(client, await resolveUnitList(client, names))}
-        onDone={(codes) => setIssued([...issued, ...codes])}
-      >
-        <TextField label="Units" hint={UNITS_HINT} required value={names} onChange={setNames} />
-      </ActionForm>
+      <ResultForm task={createCodes} onResult={(codes) => setIssued([...issued, ...codes])} />
       {issued.length > 0 && (
         <>
           <Notice tone="warning">
@@ -135,29 +149,6 @@ const DIVERSION_COLUMNS: readonly Column<Diversion>[] = [
   { header: "Time", wideOnly: true, cell: ({ time }) => <Time value={time} /> },
 ];
 
-function MarketPrompt() {
-  const [{ names, market }, bind] = useForm({ names: "", market: "" });
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Assign a market"
-      title="Assign a market"
-      success="You assigned the market."
-      run={async (client) =>
-        await assignMarket(client, { units: await resolveUnitList(client, names), market })
-      }
-    >
-      <TextField label="Unsold units" hint={UNITS_HINT} required {...bind("names")} />
-      <TextField
-        label="Market"
-        hint="EU, or country codes such as US,CA. It cannot be changed."
-        required
-        {...bind("market")}
-      />
-    </ActionPrompt>
-  );
-}
-
 function Diversions({ me }: { readonly me: Me }) {
   const { api } = useClient();
   const load = useLoad(() => listDiversions(api, me.id, { limit: SEARCH_PAGE_MAX }), [api]);
@@ -166,7 +157,7 @@ function Diversions({ me }: { readonly me: Me }) {
     <Card
       title="Diversion report"
       description="Recent sales and scans outside the intended market. Locations can be faked, so treat this as advice."
-      actions={me.roles.includes("maker") && <MarketPrompt />}
+      actions={me.roles.includes("maker") && <TaskButton small task={assignMarket} />}
     >
       <Loaded load={load}>
         {({ items }) => (

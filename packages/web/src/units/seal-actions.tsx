@@ -1,22 +1,20 @@
 /** The actions that need chips. Each asks for the chip files first if some are out of reach. */
 
 import { equalBytes } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { type UnitSeal } from "@touchmark/tasks";
 import { type SealedUnit } from "@touchmark/tasks/production";
 import { attachSeals, findBlankSeals } from "@touchmark/tasks/units";
 import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { chipsInReach } from "../account/chips.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { countOf } from "../ui/text.ts";
 import { LoadChips } from "./chip-controls.tsx";
-
-/** Where a seal sits on its unit. The CLI has the same default, and can seal other slots. */
-const SLOT = "body";
 
 function MissingChips({ children }: { readonly children: ComponentChildren }) {
   return (
@@ -34,7 +32,7 @@ export function AttachSeals({
   const client = useClient();
   const countBlanks = async () => (await findBlankSeals(client, await chipsInReach(), units.length)).length;
   const blanks = useLoad(countBlanks, [client, units.length], { live: true });
-  const ids = units.map((it) => it.id);
+  const ids = units.map((it) => idToText("unit", it.id));
   return (
     <Loaded load={blanks} loading={<LoadingText />}>
       {(count) =>
@@ -44,14 +42,7 @@ export function AttachSeals({
             {isDevnet() && " On the devnet, act as sealer and issue some in the workshop."}
           </MissingChips>
         ) : (
-          <ActionButton
-            variant={variant}
-            title={`Attach ${countOf(units.length, "seal")}`}
-            success="You attached the seals."
-            run={async (it) => attachSeals(it, { units: ids, slot: SLOT, chips: await chipsInReach() })}
-          >
-            Attach seals
-          </ActionButton>
+          <TaskButton variant={variant} task={attachSeals} fixed={{ units: ids, slot: "body" }} />
         )
       }
     </Loaded>

@@ -6,10 +6,10 @@ import { activateByTap, receiveByTap } from "@touchmark/tasks/units";
 import { Nfc } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { openPage } from "../network/address.ts";
 import { reserveNextTap, tapInAddress } from "../network/tap-address.ts";
 import { useLoad } from "../network/use-load.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -31,16 +31,14 @@ function Activation({ seal }: TagProps) {
   return (
     <Card title="Activate the seal" description="Confirm that the tag that you tapped is on this unit.">
       <div>
-        <ActionButton
+        <TaskButton
           variant="primary"
           icon={Nfc}
-          title="Activate the seal"
-          success="Activated the seal"
-          run={(client) => activateByTap(client, { seal, url })}
+          task={activateByTap}
+          fixed={{ tap: url }}
+          provide={() => ({ seal })}
           onDone={() => openPage(`/p/${idToText("seal", seal)}`)}
-        >
-          Activate the seal
-        </ActionButton>
+        />
       </div>
     </Card>
   );
@@ -97,16 +95,14 @@ function ReceiptTap({ seal, orderHref }: { readonly seal: Id<"seal">; readonly o
       {isWaiting && <Notice title="Tap the tag now">Open its link in this browser.</Notice>}
       <div class="row">
         {url !== undefined && !isWaiting && (
-          <ActionButton
+          <TaskButton
             variant="primary"
             icon={Nfc}
-            title="Confirm receipt"
-            success="Confirmed receipt"
-            run={(client) => receiveByTap(client, { seal, url })}
+            task={receiveByTap}
+            fixed={{ tap: url }}
+            provide={() => ({ seal })}
             onDone={() => openPage(orderHref)}
-          >
-            Confirm receipt
-          </ActionButton>
+          />
         )}
         <Button onClick={reserve}>Use my next tap</Button>
       </div>

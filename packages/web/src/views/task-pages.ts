@@ -1,5 +1,8 @@
 /** The pages of the tasks that need a value from the browser, such as a new key, and so have no default form. */
 export const TASK_PAGES: Readonly<Record<string, string>> = {
+  "unit.code.check": "/labels",
+  "unit.code.create": "/labels",
+  "unit.seal.create": "/workshop/seals",
   "participant.rotate": "/account",
   "participant.session.create": "/account",
   "participant.set-recovery-key": "/account",

@@ -1,36 +1,23 @@
 /** One unit that the viewer owns, holds or is offered. */
 
-import { type Id, idToText, orders, type Unit, units } from "@touchmark/client";
-import {
-  type Found,
-  getIfReadable,
-  sealsOnUnits,
-  type UnitSeal,
-  type WorkflowClient,
-} from "@touchmark/tasks";
-import { acceptUnit, changeUnit, flagUnit, offerUnit } from "@touchmark/tasks/units";
+import { type Id, idToText, type Unit, units } from "@touchmark/client";
+import { type Found, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
-import { useTransferFields } from "../production/transfer-fields.tsx";
 import { UnitWarnings, useAuthenticity } from "../recalls/unit-warnings.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
-import { usePriceField } from "../records/price-field.tsx";
 import { LaterLifeActions } from "../service/later-life-actions.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
-import { Disclosure } from "../ui/disclosure.tsx";
-import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
-import { RadioGroup } from "../ui/forms/fields.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
+import { Loaded } from "../ui/states.tsx";
 import { HandOverChip } from "../units/chip-controls.tsx";
 import { OfferPrice, QualityBadge, SealBadge } from "../units/labels.tsx";
+import { UnitActions } from "../units/unit-actions.tsx";
 
 interface UnitProps {
   readonly unit: Found<"unit", Unit>;
@@ -114,168 +101,13 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           </>
         ))}
       </div>
-      <div class="row">
-        <HolderActions
-          unit={unit}
-          me={me}
-          isRecalled={authenticity?.reasons.some((it) => it.result === "recalled") ?? false}
-        />
-      </div>
+      <UnitActions
+        seals={seals}
+        unit={unit}
+        me={me}
+        isRecalled={authenticity?.reasons.some((it) => it.result === "recalled") ?? false}
+      />
       <LaterLifeActions unit={unit} me={me} />
     </>
-  );
-}
-
-/** Whether the card shows a recall. Accepting the unit then acknowledges it. */
-interface RecallProps {
-  readonly isRecalled: boolean;
-}
-
-function HolderActions({ unit, me, isRecalled }: UnitProps & RecallProps) {
-  const client = useClient();
-  const { status, order, offer, owner, flag } = unit.record;
-  const isInOrder = status === "MADE" && order !== undefined;
-  const isHandledByOrder = useLoad(async () => {
-    if (!isInOrder) return false;
-    const record = await getIfReadable(client, orders, order);
-    if (record === undefined || record.status === "SETTLED" || record.status === "CANCELLED") return false;
-    return record.shippedAt !== undefined || (offer === undefined && isMe(me, record.terms.maker));
-  }, [client, unit.record.seq]);
-  return (
-    <Loaded load={isHandledByOrder} loading={<LoadingText />}>
-      {(it) => {
-        // Accepting a delivery can release the payment, so it belongs on the order's page, after the scans.
-        if (it && order !== undefined)
-          return (
-            <ButtonLink small variant="primary" href={`/orders/${idToText("ordr", order)}`}>
-              Open the order
-            </ButtonLink>
-          );
-        if (isMe(me, offer?.to)) return <AnswerOffer unit={unit} isRecalled={isRecalled} />;
-        return (
-          <>
-            {offer !== undefined && <Rescind unit={unit} verb="Cancel" />}
-            {offer === undefined && flag === "none" && <Transfer unit={unit} me={me} />}
-            {isMe(me, owner) && <Flag unit={unit} />}
-          </>
-        );
-      }}
-    </Loaded>
-  );
-}
-
-function Rescind({ unit: { id }, verb }: Pick<UnitProps, "unit"> & { readonly verb: "Cancel" | "Decline" }) {
-  return (
-    <ActionButton
-      small
-      title={`${verb} the transfer`}
-      success="The transfer will not take place."
-      run={(client) => changeUnit(client, { unit: id, action: "rescind" })}
-    >
-      {verb} the transfer
-    </ActionButton>
-  );
-}
-
-function AnswerOffer({ unit, isRecalled }: Pick<UnitProps, "unit"> & RecallProps) {
-  const { serial } = unit.record;
-  return (
-    <>
-      <ActionButton
-        small
-        variant="primary"
-        title={`Accept ${serial}`}
-        success={`You accepted ${serial}.`}
-        run={(client) => acceptUnit(client, { unit: unit.id, acknowledgeRecall: isRecalled })}
-      >
-        {isRecalled ? "Accept despite the recall" : "Accept"}
-      </ActionButton>
-      <Rescind unit={unit} verb="Decline" />
-    </>
-  );
-}
-
-const HINTS = {
-  both: "To sell the item or give it away.",
-  ownership: "The item stays with its current holder.",
-  custody: "To lend it, or to hand it to a carrier or repairer.",
-} as const;
-
-function Transfer({ unit: { id, record }, me }: UnitProps) {
-  const [isOwner, isHolder] = [isMe(me, record.owner), isMe(me, record.custodian)];
-  const allowed = { both: isOwner && isHolder, ownership: isOwner, custody: isHolder };
-  const rights = (["both", "ownership", "custody"] as const).filter((it) => allowed[it]);
-  const [chosen, setChosen] = useState<keyof typeof RIGHTS>();
-  const what = rights.find((it) => it === chosen) ?? rights[0] ?? "both";
-  const transfer = useTransferFields();
-  const deposit = usePriceField(
-    "Core deposit (optional)",
-    "The buyer gets it back for a used unit of this design.",
-  );
-  const [term, setTerm] = useState(inDays("90"));
-  const run = async (client: WorkflowClient) => {
-    const charge = what === "custody" ? undefined : await deposit.parse(client);
-    const coreCharge = charge && { ...charge, term: parseDuration("Time to return a core", term) };
-    await offerUnit(client, { unit: id, what, coreCharge, ...(await transfer.parse(client)) });
-  };
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Transfer"
-      title={`Transfer ${record.serial}`}
-      success="You offered the unit. The recipient must accept it."
-      run={run}
-    >
-      {transfer.fields}
-      <RadioGroup
-        label="What to transfer"
-        value={what}
-        onChange={setChosen}
-        options={rights.map((value) => ({ value, label: RIGHTS[value], hint: HINTS[value] }))}
-      />
-      {what !== "custody" && (
-        <Disclosure summary="Ask for a used unit in return">
-          {deposit.field}
-          <DurationField label="Time to return a core" value={term} onChange={setTerm} />
-        </Disclosure>
-      )}
-    </ActionPrompt>
-  );
-}
-
-function Flag({ unit: { id: unit, record } }: Pick<UnitProps, "unit">) {
-  const [flag, setFlag] = useState<"stolen" | "lost">("stolen");
-  if (record.flag !== "none")
-    return (
-      <ActionButton
-        small
-        title={`Report ${record.serial} as found`}
-        success="The passport no longer shows a warning."
-        run={(client) => changeUnit(client, { unit, action: "unflag" })}
-      >
-        Report as found
-      </ActionButton>
-    );
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Report missing"
-      title={`Report ${record.serial} as missing`}
-      success="The passport now shows a warning."
-      run={(client) => flagUnit(client, { unit, flag })}
-    >
-      <p>
-        The passport warns everyone who opens it, and the unit cannot be sold until you report it as found.
-      </p>
-      <RadioGroup
-        label="What happened"
-        value={flag}
-        onChange={setFlag}
-        options={[
-          { value: "stolen", label: "Stolen" },
-          { value: "lost", label: "Lost" },
-        ]}
-      />
-    </ActionPrompt>
   );
 }

@@ -25,7 +25,7 @@ import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
 import { registerLot } from "@touchmark/tasks/production";
-import { openRecall } from "@touchmark/tasks/recalls";
+import { createRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
 import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
 import type { Page } from "playwright-core";
@@ -170,8 +170,8 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
       // No unit is made from this lot, so other tests see no recall.
       const sue = await actors.as("sue");
       const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
-      const { recall } = await openRecall(sue, {
-        source: { kind: "lot", id: lot },
+      const { recall } = await createRecall(sue, {
+        lot,
         reason: "Wrong hardness",
       });
       return idToText("rcll", recall);

@@ -1,0 +1,112 @@
+/** Installing and removing parts, and taking a unit out of service. */
+
+import { op } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import { publicUnits, type Unit, units } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
+import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
+import { requireActingAs } from "../records/checks.ts";
+import { requireLive } from "../records/live-units.ts";
+import { confirmRemoval } from "../records/unit-usage.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { suggest, task } from "../runtime/task.ts";
+
+const liveAndOwned = wherePrivate((it, { isMe }) => it.status === "LIVE" && isMe(it.owner));
+
+export const installUnit = task({
+  name: "unit.install",
+  title: "Install as a part",
+  summary: "Install a unit as a part of another",
+  examples: ["WHEEL-HUB-1 --into WHEEL-HUB-2 --slot front --as cy"],
+  input: {
+    ...unitFields({ where: liveAndOwned }),
+    into: unitField({ label: "Assembly", hint: "The assembly's serial number or id" }),
+    slot: field.text("Slot", "The position in the assembly"),
+    acknowledgeRecall: acknowledgeRecallField,
+  },
+  execute: (client, { unit, into, slot, acknowledgeRecall }, run) =>
+    run.submitOnly(async () => {
+      await requireLive(client, unit);
+      const retry = suggest("unit.install", idToText("unit", unit), { into: idToText("unit", into), slot });
+      const acknowledged = await acknowledgementFor(client, unit, acknowledgeRecall, retry);
+      return op("unit.install", { unit, into, slot, acknowledged });
+    }),
+  report: ({ input, shown }) => ({
+    message: `Installed ${shown.unit} in ${shown.into}.`,
+    next: [suggest("unit.thread", idToText("unit", input.into))],
+  }),
+});
+
+export const removeUnit = task({
+  name: "unit.remove",
+  title: "Remove a part",
+  summary: "Take a part out of its assembly",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  input: unitFields({ label: "Part", where: wherePrivate((it) => it.parent !== undefined) }),
+  execute: (client, { unit }, run) =>
+    run.submitOnly(async () => {
+      const assembly = (await client.get(publicUnits, unit))?.parent;
+      if (assembly !== undefined) await confirmRemoval(client, assembly, [unit]);
+      return op("unit.remove", { unit });
+    }),
+  report: ({ shown }) => `Removed ${shown.unit}.`,
+});
+
+const DISPOSAL = field
+  .choice("Disposal", "How it is disposed of. A core is returned for remanufacturing", [
+    "destroyed",
+    "recycled",
+    "core",
+  ])
+  .default("destroyed");
+
+async function confirmDisposal(
+  client: WorkflowClient,
+  id: Id<"unit">,
+  { serial, owner, children }: Unit,
+  verb: string,
+) {
+  await requireActingAs(client, [owner], `${verb.toLowerCase()} ${serial}`);
+  await confirmRemoval(
+    client,
+    id,
+    children.map((it) => it.unit),
+  );
+  const notes = ["Its seals are retired and its parts become separate units. This cannot be undone."];
+  await client.confirm({ title: `${verb} ${serial}`, lines: [], notes });
+}
+
+export const scrapUnit = task({
+  name: "unit.scrap",
+  title: "Scrap",
+  summary: "Scrap a defective unit. An open order then needs a replacement",
+  examples: ["WHEEL-HUB-1 --how recycled --as mia"],
+  input: {
+    ...unitFields({
+      where: wherePrivate((it, { isMe }) => (it.status === "MADE" || it.status === "LIVE") && isMe(it.owner)),
+    }),
+    how: DISPOSAL,
+  },
+  inbox: ["unit.replace"],
+  execute: (client, { unit, how }, run) =>
+    run.submitOnly(async () => {
+      await confirmDisposal(client, unit, await client.require(units, unit), "Scrap");
+      return op("unit.scrap", { unit, how });
+    }),
+  report: ({ shown }) => `Scrapped ${shown.unit}.`,
+});
+
+export const retireUnit = task({
+  name: "unit.retire",
+  title: "Retire",
+  summary: "Retire a unit at the end of its life",
+  examples: ["WHEEL-HUB-1 --how recycled --as cy"],
+  input: { ...unitFields({ where: liveAndOwned }), how: DISPOSAL },
+  execute: (client, { unit, how }, run) =>
+    run.submitOnly(async () => {
+      await confirmDisposal(client, unit, await requireLive(client, unit), "Retire");
+      return op("unit.retire", { unit, how });
+    }),
+  report: ({ shown }) => `Retired ${shown.unit}.`,
+});

@@ -1,0 +1,160 @@
+/** The documents in a unit's digital thread: rework, concessions, notes and fingerprints. */
+
+import { InputError, op, shortId } from "@touchmark/client";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  designs,
+  designVersions,
+  hasRole,
+  orders,
+  participants,
+  publicUnits,
+  type Unit,
+  units,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { unitFields, wherePrivate } from "../fields/units.ts";
+import { submitWithDocument } from "../files/documents.ts";
+import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { requireActingAs } from "../records/checks.ts";
+import { readOutermost } from "../records/live-units.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { suggest, task } from "../runtime/task.ts";
+
+/** The design's owner, the maker and the buyer, who decide about a unit that failed inspection. */
+export async function partiesToUnit(
+  client: WorkflowClient,
+  { version, maker, order }: Pick<Unit, "version" | "maker"> & Partial<Pick<Unit, "order">>,
+): Promise<readonly (Id<"acct"> | undefined)[]> {
+  const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
+  return [owner, maker, order && (await client.require(orders, order)).terms.buyer];
+}
+
+async function requireFailed(client: WorkflowClient, id: Id<"unit">) {
+  const unit = await client.get(publicUnits, id);
+  if (unit?.quality === "FAIL") return unit;
+  const name = unit?.serial ?? shortId("unit", id);
+  throw new InputError(`${name} has not failed an inspection`, "Check the serial number.", "WRONG_STATUS");
+}
+
+export const reworkUnit = task({
+  name: "unit.rework",
+  title: "Record rework",
+  summary: "Record the rework of a unit that failed inspection",
+  details: "The buyer and the design's owner can read the description.",
+  examples: ['WHEEL-HUB-1 --note "Reamed the bore" --as mia'],
+  input: {
+    ...unitFields({
+      where: wherePrivate((it, { isMe }) => it.quality === "FAIL" && [it.owner, it.maker].some(isMe)),
+    }),
+    ...noteFields("What was done"),
+  },
+  execute: (client, input, run) =>
+    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+      await requireFailed(client, input.unit);
+      const unit = await client.require(units, input.unit);
+      await requireActingAs(client, [unit.owner, unit.maker], `rework ${unit.serial}`);
+      return {
+        readers: await partiesToUnit(client, unit),
+        ops: op("unit.rework", { unit: input.unit, digest }),
+      };
+    }),
+  report: ({ input, shown, result }) => ({
+    message: `Recorded the rework. ${shown.unit} must be inspected again.`,
+    fields: fileOutput(result),
+    next: [suggest("unit.inspect", idToText("unit", input.unit))],
+  }),
+});
+
+const BOTH_MUST_CONCEDE = "The design's owner and the buyer must both accept, with the same note or file.";
+
+export const concedeUnit = task({
+  name: "unit.concede",
+  title: "Accept the deviation",
+  summary: "Accept a unit although it failed inspection",
+  details: BOTH_MUST_CONCEDE,
+  examples: ['WHEEL-HUB-1 --note "0.1mm too wide" --as ada'],
+  input: { ...unitFields({ where: (it) => it.quality === "FAIL" }), ...noteFields("The deviation") },
+  execute: (client, input, run) =>
+    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+      // The design's owner may not read the unit's private record, so only the public one is used.
+      const readers = await partiesToUnit(client, await requireFailed(client, input.unit));
+      return { readers, ops: op("unit.concede", { unit: input.unit, digest }) };
+    }),
+  async report({ client, input, shown, result }) {
+    const isAgreed = (await client.get(publicUnits, input.unit))?.quality === "CONCESSION";
+    const message = isAgreed
+      ? `${shown.unit} is accepted with its deviation.`
+      : `Recorded your consent. ${BOTH_MUST_CONCEDE}`;
+    return { message, fields: fileOutput(result) };
+  },
+});
+
+/** Only a unit's maker, its custodian and certifiers can add to its record. */
+async function requireWitness(client: WorkflowClient, id: Id<"unit">): Promise<void> {
+  const me = await client.me();
+  const maker = (await client.get(publicUnits, id))?.maker;
+  if (maker !== undefined && equalBytes(maker, me)) return;
+  if (hasRole(await client.require(participants, me), "certifier", client.now())) return;
+  const unit = await client.require(units, id);
+  const { custodian } = await readOutermost(client, unit);
+  await requireActingAs(
+    client,
+    [maker, custodian],
+    `add to the record of ${unit.serial}, apart from certifiers`,
+  );
+}
+
+const WITNESSED_UNIT = unitFields({
+  where: wherePrivate((it, { isMe }) => [it.maker, it.custodian].some(isMe)),
+});
+
+export const addUnitNote = task({
+  name: "unit.note",
+  title: "Add a note",
+  summary: "Add a note to a unit's digital thread",
+  examples: ['WHEEL-HUB-1 --note "Serviced" --public --as cy'],
+  input: {
+    ...WITNESSED_UNIT,
+    ...noteFields("The note"),
+    public: field.flag(
+      "Public",
+      "Let anyone read it. Otherwise it is stored encrypted, and you can share its file",
+    ),
+    corrects: field
+      .integer(
+        "Corrected event",
+        "The earlier event that it corrects, counting from 0",
+        0,
+        Number.MAX_SAFE_INTEGER,
+      )
+      .optional(),
+  },
+  execute: (client, input, run) =>
+    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+      const { unit, corrects } = input;
+      await requireWitness(client, unit);
+      return { readers: input.public ? "public" : [], ops: op("unit.note", { unit, digest, corrects }) };
+    }),
+  report: ({ shown, result }) => ({ message: `Added a note to ${shown.unit}.`, fields: fileOutput(result) }),
+});
+
+export const fingerprintUnit = task({
+  name: "unit.fingerprint",
+  title: "Add a fingerprint",
+  summary: "Record a scan that identifies the physical unit",
+  examples: ["WHEEL-HUB-1 --scan surface.png --as mia"],
+  input: {
+    ...WITNESSED_UNIT,
+    scan: field.file("Scan", "For example an image of its surface. It is stored encrypted"),
+  },
+  execute: (client, { unit, scan }, run) =>
+    submitWithDocument(client, run, scan, async (fingerprint) => {
+      await requireWitness(client, unit);
+      return { readers: [], ops: op("unit.fingerprint", { unit, fingerprint }) };
+    }),
+  report: ({ shown, result }) => ({
+    message: `Added a fingerprint to ${shown.unit}.`,
+    fields: fileOutput(result),
+  }),
+});

@@ -1,0 +1,71 @@
+/** Finds a seal by its own id, or by its unit. */
+
+import { InputError, shortId } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import { type PublicSeal } from "@touchmark/state";
+import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
+import { field } from "../fields/field.ts";
+import { type RecordOptions } from "../fields/records.ts";
+import { makerField } from "../fields/units.ts";
+import { namedSeals, resolveSeal, resolveUnit } from "../records/production-names.ts";
+import { WorkflowClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
+
+export interface SealQuery {
+  /** The serial number or id of a unit, or the id of a seal. */
+  readonly text: string;
+  readonly slot?: string | undefined;
+  readonly maker?: Id<"acct"> | undefined;
+}
+
+/** `prefer` chooses among the seals of a unit that has several. */
+export async function findSeal(
+  client: WorkflowClient,
+  { text, slot, maker }: SealQuery,
+  prefer: (seal: PublicSeal, id: Id<"seal">) => boolean | Promise<boolean>,
+): Promise<UnitSeal> {
+  if (text.startsWith("seal1")) {
+    const { id, record } = await resolveSeal(client, text);
+    return { seal: id, record, serial: shortId("seal", id) };
+  }
+  const { id, record } = await resolveUnit(client, text, { maker });
+  const found = (await sealsOnUnits(client, [id])).filter(
+    (it) => it.record.slot === (slot ?? it.record.slot),
+  );
+  const isPreferred = await Promise.all(found.map((it) => prefer(it.record, it.seal)));
+  const choices = found.filter((_, at) => isPreferred[at] || !isPreferred.includes(true));
+  const [first, second] = choices;
+  if (second !== undefined)
+    throw new InputError(
+      `${choices.length} seals fit`,
+      `Choose a slot:${choices.map((it) => `\n  ${it.record.slot}`).join("")}`,
+      "AMBIGUOUS",
+    );
+  if (first !== undefined) return first;
+  throw new InputError(
+    `${record.serial} has no seal${slot === undefined ? "" : " in that slot"}`,
+    "Check the unit's state.",
+    "NOT_FOUND",
+    {
+      fix: suggest("unit.verify", idToText("unit", id)),
+    },
+  );
+}
+
+/** The first fields of a task for one seal. */
+export function sealFields(where: NonNullable<RecordOptions<"seal", PublicSeal>["where"]>) {
+  const slot = field.text("Slot", "Which seal, if the unit has several").optional().hiddenBy("seal");
+  const maker = makerField.hiddenBy("seal");
+  const seal = field.record(namedSeals, {
+    label: "Unit or seal",
+    hint: "The unit's serial number or id, or the seal's id",
+    where,
+    async find(text, context, fits) {
+      const query = { text, slot: await context.valueOf(slot), maker: await context.valueOf(maker) };
+      return { id: (await findSeal(context.client, query, fits)).seal };
+    },
+  });
+  return { seal: seal.flag("unit").positional(), slot, maker };
+}
+
+export const SLOT_FIELD = field.text("Slot", "Where the seal is on the unit").default("body");

@@ -1,0 +1,156 @@
+/** Reporting, suspending and retiring seals. */
+
+import { op, shortId } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import {
+  arbiterRoster,
+  hasRole,
+  participants,
+  publicSeals,
+  type Seal,
+  SINGLETON_KEY,
+  seals as sealRecords,
+  units,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { submitWithDocument, textDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
+import { requireOwnRole, requireStatus } from "../records/checks.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { sealFields } from "./seal-fields.ts";
+
+async function requireSeal(client: WorkflowClient, id: Id<"seal">, status: Seal["status"]) {
+  const seal = (await client.get(publicSeals, id)) ?? (await client.require(sealRecords, id));
+  requireStatus(`seal ${shortId("seal", id)}`, seal.status, [status], "Check the seal's state.");
+  return seal;
+}
+
+const SHOW_SEAL = { WRONG_STATUS: "unit.seal.show" };
+
+export const reportSeal = task({
+  name: "unit.seal.report",
+  title: "Report the seal",
+  summary: "Report a unit's seal as suspect, against a bond",
+  examples: ['WHEEL-HUB-1 --reason "The chip was glued on" --as cy'],
+  input: {
+    ...sealFields((it) => it.status === "ACTIVE"),
+    reason: field.text("Reason", "The arbiters and the seal's issuer can read it", { isLong: true }),
+    currency: field.currency("The currency of the bond, if the network has several"),
+  },
+  execute: (client, { seal, currency, reason }, run) =>
+    submitWithDocument(client, run, textDocument(reason), async (digest) => {
+      const { issuer } = await requireSeal(client, seal, "ACTIVE");
+      await client.confirm({
+        title: `Report seal ${shortId("seal", seal)} as suspect`,
+        lines: [
+          { label: "Your bond", value: await client.money(await client.parameter("reportBond"), currency) },
+        ],
+        notes: ["You lose the bond unless an arbiter finds in time that the seal is not genuine."],
+      });
+      const arbiters = (await client.get(arbiterRoster, SINGLETON_KEY)) ?? [];
+      return { readers: [issuer, ...arbiters], ops: op("seal.report", { seal, currency, digest }) };
+    }),
+  fixes: SHOW_SEAL,
+  report: ({ input, result }) => ({
+    message: "Reported the seal. An arbiter must now decide.",
+    fields: fileOutput(result),
+    next: [{ ...suggest("unit.seal.rule", idToText("seal", input.seal)), by: "an arbiter" }],
+  }),
+});
+
+export const ruleOnSeal = task({
+  name: "unit.seal.rule",
+  title: "Rule on the seal",
+  summary: "Decide whether a suspect seal is genuine, as an arbiter",
+  examples: ["WHEEL-HUB-1 --finding genuine --as arbiter"],
+  input: {
+    ...sealFields(
+      async (it, { client, now }) =>
+        it.status === "SUSPECT" &&
+        hasRole(await client.require(participants, await client.me()), "arbiter", now),
+    ),
+    finding: field.choice("Finding", "Your decision", ["genuine", "counterfeit"]),
+    reason: field
+      .text("Reason", "The reasons for your decision. They are public", { isLong: true })
+      .optional(),
+  },
+  inbox: ["seal.rule"],
+  execute: (client, { seal, finding, reason }, run) =>
+    submitWithDocument(
+      client,
+      run,
+      reason === undefined ? undefined : textDocument(reason),
+      async (digest) => {
+        const isGenuine = finding === "genuine";
+        await requireOwnRole(client, "arbiter");
+        await requireSeal(client, seal, "SUSPECT");
+        const effect = isGenuine
+          ? "The seal becomes active, and a reporter loses its bond."
+          : "The seal is retired, its unit is marked permanently, and a reporter's bond is returned.";
+        const title = `Rule that seal ${shortId("seal", seal)} is ${finding}`;
+        await client.confirm({ title, lines: [], notes: [effect] });
+        return { readers: "public", ops: op("seal.clear", { seal, isGenuine, digest }) };
+      },
+    ),
+  fixes: SHOW_SEAL,
+  report: ({ shown, result }) => ({
+    message: `Ruled that the seal is ${shown.finding}.`,
+    fields: fileOutput(result),
+  }),
+});
+
+/** A seal in one of these states, for its issuer or the owner of its unit. */
+function ownSealFields(...statuses: readonly Seal["status"][]) {
+  return sealFields(
+    async ({ status, issuer, unit }, { client, isMe }) =>
+      statuses.includes(status) &&
+      (isMe(issuer) || isMe(unit && (await getIfReadable(client, units, unit))?.owner)),
+  );
+}
+
+export const suspendSeal = task({
+  name: "unit.seal.suspend",
+  title: "Suspend the seal",
+  summary: "Suspend a seal, as its unit's owner or its issuer",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  input: ownSealFields("ACTIVE"),
+  execute: (client, { seal }, run) =>
+    run.submitOnly(async () => {
+      await requireSeal(client, seal, "ACTIVE");
+      return op("seal.suspend", { seal });
+    }),
+  fixes: SHOW_SEAL,
+  report: "Suspended the seal.",
+});
+
+export const resumeSeal = task({
+  name: "unit.seal.resume",
+  title: "Resume the seal",
+  summary: "Reactivate a suspended seal",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  input: ownSealFields("SUSPENDED"),
+  execute: (client, { seal }, run) =>
+    run.submitOnly(async () => {
+      await requireSeal(client, seal, "SUSPENDED");
+      return op("seal.resume", { seal });
+    }),
+  fixes: SHOW_SEAL,
+  report: "Resumed the seal.",
+});
+
+export const retireSeal = task({
+  name: "unit.seal.retire",
+  title: "Retire the seal",
+  summary: "Retire a seal permanently, which frees its slot",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  input: ownSealFields("BOUND", "ACTIVE", "SUSPENDED", "TAMPERED"),
+  execute: (client, { seal }, run) =>
+    run.submitOnly(async () => {
+      const notes = ["Its unit is not genuine until a new seal is activated. This cannot be undone."];
+      await client.confirm({ title: `Retire seal ${shortId("seal", seal)}`, lines: [], notes });
+      return op("seal.retire", { seal });
+    }),
+  report: "Retired the seal.",
+});

@@ -1,0 +1,209 @@
+/** Selling, lending and pledging a unit, and reporting it as missing. */
+
+import { InputError, op } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { jobs, type Unit, units } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
+import { unitFields, wherePrivate } from "../fields/units.ts";
+import { confirmPurchase, dueLines } from "../payments/sales.ts";
+import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
+import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { requireLive } from "../records/live-units.ts";
+import { suggest, task } from "../runtime/task.ts";
+
+const whereOwned = (fits: (unit: Unit) => boolean) =>
+  wherePrivate((it, { isMe }) => isMe(it.owner) && fits(it));
+
+export const transferUnit = task({
+  name: "unit.transfer",
+  title: "Transfer",
+  summary: "Offer a unit to another participant",
+  examples: ["WHEEL-HUB-1 --to ben --price 12.50 --as cy"],
+  input: {
+    ...unitFields({
+      where: wherePrivate(
+        (it, { isMe }) => it.offer === undefined && it.flag === "none" && [it.owner, it.custodian].some(isMe),
+      ),
+    }),
+    ...TRANSFER_FIELDS,
+    only: field
+      .choice(
+        "Transfer only",
+        "Leave it out to transfer both rights. Custody alone is for a loan or a repair",
+        ["ownership", "custody"],
+      )
+      .optional(),
+    coreDeposit: priceField("Core deposit", "The buyer gets it back for a used unit of this design").under(
+      "Ask for a used unit in return",
+    ),
+    coreTerm: field
+      .duration("Time to return a core", "How long the buyer has to return the used unit")
+      .default("90d")
+      .under("Ask for a used unit in return"),
+  },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { unit, only, coreDeposit, coreTerm: term } = input;
+      const [what, terms] = [only ?? "both", transferTerms(client, input)] as const;
+      const isSale = what !== "custody" || terms.price !== undefined;
+      const { serial, owner, custodian, offer } = await (isSale
+        ? requireLive(client, unit)
+        : client.require(units, unit));
+      if (what !== "custody") await requireActingAs(client, [owner], `transfer the ownership of ${serial}`);
+      if (what !== "ownership")
+        await requireActingAs(client, [custodian], `transfer the custody of ${serial}`);
+      if (offer !== undefined && offer.until > client.now())
+        throw new InputError(`${serial} is already offered`, "Cancel that offer first.", "WRONG_STATUS", {
+          fix: suggest("unit.cancel-transfer", idToText("unit", unit)),
+        });
+      const coreCharge = coreDeposit?.amount ? { ...coreDeposit, term } : undefined;
+      return op("unit.offer", { unit, what, ...terms, coreCharge });
+    }),
+  report: ({ input, shown }) => ({
+    message: `Offered ${shown.unit} to ${shown.to}.`,
+    next: [{ ...suggest("unit.accept", idToText("unit", input.unit)), by: shown.to }],
+  }),
+});
+
+const OFFERED_UNIT = unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.offer?.to)) });
+
+export const acceptUnit = task({
+  name: "unit.accept",
+  title: "Accept",
+  summary: "Accept a unit that is offered to you, and pay its price",
+  examples: ["WHEEL-HUB-1 --as ben"],
+  input: { ...OFFERED_UNIT, acknowledgeRecall: acknowledgeRecallField },
+  inbox: ["unit.accept"],
+  execute: (client, { unit, acknowledgeRecall }, run) =>
+    run.submitOnly(async () => {
+      const { serial, offer, owner, custodian } = await client.require(units, unit);
+      const seller = offer?.what === "custody" ? custodian : owner;
+      if (offer === undefined || seller === undefined)
+        throw new InputError(
+          `${serial} is not offered`,
+          "Ask its owner to transfer it to you.",
+          "WRONG_STATUS",
+        );
+      const { to, what, price, coreCharge } = offer;
+      await requireActingAs(client, [to], `accept ${serial}`);
+      const acknowledged =
+        what === "custody"
+          ? undefined
+          : await acknowledgementFor(
+              client,
+              unit,
+              acknowledgeRecall,
+              suggest("unit.accept", idToText("unit", unit)),
+            );
+      await confirmPurchase(
+        client,
+        what === "both" ? serial : `the ${what} of ${serial}`,
+        seller,
+        price,
+        coreCharge,
+      );
+      return op("unit.accept", { unit, acknowledged, what, price, coreCharge });
+    }),
+  report: ({ input, shown }) => ({
+    message: `Accepted ${shown.unit}.`,
+    next: [suggest("unit.seal.scan", idToText("unit", input.unit))],
+  }),
+});
+
+export const rejectUnit = task({
+  name: "unit.reject",
+  title: "Reject the transfer",
+  summary: "Reject a unit that is offered to you",
+  examples: ["WHEEL-HUB-1 --as ben"],
+  input: OFFERED_UNIT,
+  inbox: ["unit.accept"],
+  execute: (_, { unit }, run) => run.submitOnly(() => op("unit.rescind", { unit })),
+  report: ({ shown }) => `Rejected the offer of ${shown.unit}.`,
+});
+
+export const cancelUnitTransfer = task({
+  name: "unit.cancel-transfer",
+  title: "Cancel the transfer",
+  summary: "Cancel your offer of a unit",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  input: unitFields({
+    where: wherePrivate(
+      ({ offer, owner, custodian }, { isMe }) =>
+        !!offer && isMe(offer.what === "custody" ? custodian : owner),
+    ),
+  }),
+  execute: (_, { unit }, run) => run.submitOnly(() => op("unit.rescind", { unit })),
+  report: ({ shown }) => `Cancelled the offer of ${shown.unit}.`,
+});
+
+export const pledgeUnit = task({
+  name: "unit.pledge",
+  title: "Pledge",
+  summary: "Pledge a unit to a financier as collateral",
+  examples: ["WHEEL-HUB-1 --to financier --as cy"],
+  input: {
+    ...unitFields({ where: whereOwned((it) => it.status === "LIVE" && !it.lien && !it.offer) }),
+    to: field.participant("Financier", "Only this participant can release the unit", "financier"),
+  },
+  execute: (client, { unit, to }, run) =>
+    run.submitOnly(async () => {
+      await requireLive(client, unit);
+      return op("unit.pledge", { unit, to });
+    }),
+  report: ({ shown }) => `Pledged ${shown.unit} to ${shown.to}.`,
+});
+
+export const releaseUnit = task({
+  name: "unit.release",
+  title: "Release the pledge",
+  summary: "Release a unit that is pledged to you",
+  examples: ["WHEEL-HUB-1 --as financier"],
+  input: unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.lien)) }),
+  execute: (_, { unit }, run) => run.submitOnly(() => op("unit.release", { unit })),
+  report: ({ shown }) => `Released ${shown.unit}.`,
+});
+
+export const regulariseUnit = task({
+  name: "unit.regularise",
+  title: "Pay the royalties",
+  summary: "Pay the royalties of a unit whose order failed, so that you can sell it",
+  examples: ["WHEEL-HUB-1 --as mia"],
+  input: unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.maker) && it.royalty === "DUE") }),
+  execute: (client, { unit }, run) =>
+    run.submitOnly(async () => {
+      const { serial, maker, royalty, job } = await client.require(units, unit);
+      await requireActingAs(client, [maker], `regularise ${serial}`);
+      requireStatus(`the royalty of ${serial}`, royalty, ["DUE"], "Nothing is owed.");
+      const lines = await dueLines(client, await client.require(jobs, job), 1);
+      if (lines.length > 0) await client.confirm({ title: `Pay what is due on ${serial}`, lines });
+      return op("unit.regularise", { unit });
+    }),
+  report: ({ input, shown }) => ({
+    message: `${shown.unit} can now be sold.`,
+    next: [suggest("unit.transfer", idToText("unit", input.unit))],
+  }),
+});
+
+export const flagUnit = task({
+  name: "unit.flag",
+  title: "Report missing",
+  summary: "Flag your unit as stolen or lost. Its passport then shows a warning, and it cannot be sold",
+  examples: ["WHEEL-HUB-1 stolen --as cy"],
+  input: {
+    ...unitFields({ where: whereOwned((it) => it.flag === "none") }),
+    flag: field.choice("What happened", undefined, ["stolen", "lost"]).positional(),
+  },
+  execute: (_, { unit, flag }, run) => run.submitOnly(() => op("unit.flag", { unit, flag })),
+  report: ({ shown }) => `Flagged ${shown.unit} as ${shown.flag}.`,
+});
+
+export const unflagUnit = task({
+  name: "unit.unflag",
+  title: "Report as found",
+  summary: "Clear a unit's stolen or lost flag",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  input: unitFields({ where: whereOwned((it) => it.flag !== "none") }),
+  execute: (_, { unit }, run) => run.submitOnly(() => op("unit.unflag", { unit })),
+  report: ({ shown }) => `Cleared the flag of ${shown.unit}.`,
+});
