@@ -1,13 +1,6 @@
-import {
-  Api,
-  ApiError,
-  type BatchResponse,
-  op,
-  ProofBuilder,
-  type SignedTransaction,
-  Submitter,
-  TransactionBuilder,
-} from "@touchmark/client";
+import type { BatchResponse } from "@touchmark/api";
+import { Api, ApiError, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
+import { ProofBuilder } from "@touchmark/client/light";
 import {
   Amount,
   Duration,

@@ -1,5 +1,4 @@
-import { DAY, Duration, idToText } from "@touchmark/client";
-import { must } from "@touchmark/core";
+import { DAY, Duration, idToText, must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { expect, test } from "vitest";

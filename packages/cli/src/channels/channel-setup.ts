@@ -2,8 +2,10 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Api, type Channel, ClientError, equalBytes, InputError, idToText, type Json } from "@touchmark/client";
+import { Api, ClientError, InputError } from "@touchmark/client";
 import { readPublicKey, writeDurably } from "@touchmark/client/native";
+import { equalBytes, idToText, type Json } from "@touchmark/core";
+import { type Channel } from "@touchmark/state";
 import { participantName, storageName } from "@touchmark/tasks";
 import { type ChannelGenesis, type ChannelInvitation, type ChannelPlan, type ChannelRequest, channelGenesisOf, isRetiredChannelKey, joinChannel, openInvitation, parseInvitation, planChannel, provenPeers, requestChannelMembership, requireChannelName, verifyChannelRequest } from "@touchmark/tasks/channels";
 import { type Command } from "commander";
@@ -217,7 +219,7 @@ async function acceptInvitation(
   cli.done({
     message: `Joined ${name}.`,
     fields: { ...(await statusFields(cli, genesis, record)), nodeHome: node.home },
-    next: [`start --channel ${name}`, ...(isReplacement ? [`node validator replace --channel ${name}`] : [])],
+    next: [`node start --channel ${name}`, ...(isReplacement ? [`node validator replace --channel ${name}`] : [])],
   });
 }
 
@@ -273,7 +275,7 @@ async function create(cli: Invocation, name: string, flags: CreateFlags, program
   cli.done({
     message: `Created ${name}. Send the invitation to the others, who run: touchmark channel join ${name} --invitation ${shellQuote(file)}${" --module PACKAGE".repeat(modules.length)}`,
     fields: { ...(await statusFields(cli, invitation.genesis, record)), invitation: file, nodeHome },
-    next: [`start --channel ${name}`, `channel relay ${name}`],
+    next: [`node start --channel ${name}`, `channel relay ${name}`],
   });
 }
 

@@ -1,19 +1,12 @@
 /** Prints the outcome of a transaction, with advice that cannot lead to a double payment. */
-import {
-  bytesToHex,
-  failureDetails,
-  isRejection,
-  isSafeToSignAgain,
-  type Outcome,
-  readTransaction,
-  TransactionError,
-} from "@touchmark/client";
-import { Journal } from "@touchmark/client/native";
+import { failureDetails, isSafeToSignAgain, type Outcome, readTransaction, TransactionError } from "@touchmark/client";
+import { bytesToHex, isRejection } from "@touchmark/core";
 import { StepReceipt } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";
+import { Journal } from "@touchmark/client/native";
 import { refusalError } from "./refusals.ts";
-import type { Session } from "./session.ts";
+import { type Session } from "./session.ts";
 
 export function outcomeRow({ txid, kind, code, title, height }: Outcome) {
   return { txid: bytesToHex(txid), status: kind, height, code, reason: title };

@@ -1,18 +1,11 @@
 /** Prints the authenticity result, which comes first wherever a unit or seal is shown. */
-import {
-  ApiError,
-  type Authenticity,
-  ClientError,
-  FAULT_TEXT,
-  type Id,
-  idToText,
-  isTap,
-  shortId,
-  unitGtin,
-} from "@touchmark/client";
-import { participantName, readUnitUsage, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { ApiError, ClientError } from "@touchmark/client";
+import { type Authenticity, FAULT_TEXT, isTap, unitGtin } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { participantName, versionTitle, type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
-import type { Session } from "../session/session.ts";
+import { type Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 

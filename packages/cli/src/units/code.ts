@@ -1,11 +1,12 @@
 /** N-317: prints scratch-off codes, their checks and the diversion report. */
 
-import { type Diversion, idToText, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/client";
+import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { idToText } from "@touchmark/core";
 import { type Entries, performTask } from "@touchmark/tasks";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
-import type { Command } from "commander";
+import { type Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
@@ -43,7 +44,8 @@ async function printDiversions({ client, out }: Invocation): Promise<void> {
   const items: Diversion[] = [];
   let after: string | undefined;
   do {
-    const page = await listDiversions(client.api, await client.me(), {
+    const page = await client.api.call(listDiversions, {
+      participant: await client.me(),
       limit: SEARCH_PAGE_MAX,
       ...(after && { after }),
     });

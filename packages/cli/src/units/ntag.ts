@@ -1,11 +1,12 @@
 /** N-614: the commands that submit the tap of an NFC tag, which can be in a file. */
 
-import { findTappedSeal, verifyAuthenticity } from "@touchmark/client";
+import { findTappedSeal } from "@touchmark/client";
+import { verifyAuthenticity } from "@touchmark/client/light";
 import { checkTap, performTask } from "@touchmark/tasks";
 import { activateByTap, receiveByTap } from "@touchmark/tasks/units";
-import type { Command } from "commander";
+import { type Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";
 import { readText } from "../terminal/files.ts";
 import { group } from "../terminal/groups.ts";

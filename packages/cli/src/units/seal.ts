@@ -2,9 +2,10 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { ClientError, DEFAULT_CHIP_TYPE, equalBytes, sealUids } from "@touchmark/client";
+import { ClientError, DEFAULT_CHIP_TYPE } from "@touchmark/client";
+import { equalBytes } from "@touchmark/core";
+import { sealUids, type PublicSeal } from "@touchmark/state";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
-import { type PublicSeal } from "@touchmark/state";
 import { checkSeal, chipOf, performTask } from "@touchmark/tasks";
 import { createSeals, findSeal } from "@touchmark/tasks/units";
 import { type Command, Option } from "commander";

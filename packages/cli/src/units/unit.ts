@@ -1,17 +1,11 @@
-import { formatMeasurement, idToText, parseNamedMeasurement, publicUnits, shortId } from "@touchmark/client";
+import { formatMeasurement, parseNamedMeasurement, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { publicUnits } from "@touchmark/state";
 import { formatTolerance, inspectUnits } from "@touchmark/tasks/production";
 import { type Command } from "commander";
 import { defineCommand, onWrite } from "../session/invocation.ts";
-import {
-  fileField,
-  findMachine,
-  findUnits,
-  optionalFile,
-  optionalStandard,
-  type UnitsFlags,
-  withUnitsFlags,
-} from "../session/production.ts";
-import type { SessionOf } from "../session/session.ts";
+import { fileField, findMachine, findUnits, optionalFile, optionalStandard, type UnitsFlags, withUnitsFlags } from "../session/production.ts";
+import { type SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { collect } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";

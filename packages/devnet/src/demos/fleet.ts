@@ -1,35 +1,16 @@
 /** The fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
 
-import {
-  DAY,
-  Duration,
-  type Id,
-  MINUTE,
-  newKey,
-  op,
-  type PlannedMeter,
-  readMaintenance,
-  SECOND,
-  type Signer,
-  signerOf,
-} from "@touchmark/client";
+import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { op } from "@touchmark/client";
+import { type PlannedMeter } from "@touchmark/state";
 import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
-import {
-  authoriseService,
-  bindMeter,
-  certifyTotals,
-  declareServicePlan,
-  readServiceHistory,
-  recordService,
-  reportDamage,
-  type SignedReading,
-  signReading,
-  submitReading,
-} from "@touchmark/tasks/service";
+import { authoriseService, bindMeter, certifyTotals, declareServicePlan, readServiceHistory, recordService, reportDamage, type SignedReading, signReading, submitReading } from "@touchmark/tasks/service";
 import { removeUnit, installUnit } from "@touchmark/tasks/units";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
+import { getUnitMaintenance } from "@touchmark/api";
 
 const SERVICE_HOURS = 500;
 const FAN_LIFE_HOURS = 1_000;
@@ -114,7 +95,9 @@ async function expectHours(client: WorkflowClient, { unit, serial }: Part, hours
 }
 
 async function showDue({ demo, owner, engines }: Fleet, expected: readonly string[]): Promise<void> {
-  const found = await Promise.all(engines.map(({ unit }) => readMaintenance(owner.api, { unit })));
+  const found = await Promise.all(
+    engines.map(({ unit }) => owner.api.call(getUnitMaintenance, { id: unit })),
+  );
   const items = found.flatMap((it) => it.items);
   demo.out.note("");
   demo.out.maintenance(items);

@@ -1,4 +1,4 @@
-import { Amount, type Id } from "@touchmark/client";
+import { Amount, type Id } from "@touchmark/core";
 import { giveMoney } from "../faucet.ts";
 import { assignDemoGtins } from "../gtins.ts";
 import { publishCatalogue } from "./catalogue.ts";

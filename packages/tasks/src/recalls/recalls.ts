@@ -1,32 +1,10 @@
 /** Creating, extending, funding and cancelling recalls. */
 
-import {
-  InputError,
-  op,
-  type RecallSteps,
-  readRecallSteps,
-  shortId,
-  timeFromText,
-  timeToText,
-} from "@touchmark/client";
+import { InputError, op, timeFromText } from "@touchmark/client";
+import { type RecallSteps, getRecallSteps } from "@touchmark/api";
+import { shortId, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
-import {
-  certificates,
-  designs,
-  designVersions,
-  jobs,
-  lots,
-  type Op,
-  publicLots,
-  publicMachines,
-  publicUnits,
-  RECALL_REASON_BYTES_MAX,
-  RECALL_UNITS_MAX,
-  type Recall,
-  type RecallSource,
-  recallFunds,
-  recalls,
-} from "@touchmark/state";
+import { certificates, designs, designVersions, jobs, lots, type Op, publicLots, publicMachines, publicUnits, RECALL_REASON_BYTES_MAX, RECALL_UNITS_MAX, type Recall, type RecallSource, recallFunds, recalls } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
@@ -37,7 +15,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { type Values } from "../runtime/field.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -235,7 +213,7 @@ async function extendInRun(client: WorkflowClient, run: Run, recall: Id<"rcll">)
   let done = 0;
   return await followRecallSteps(
     recall,
-    (after) => readRecallSteps(client.api, recall, { after, signal: client.signal }),
+    (after) => client.api.call(getRecallSteps, { id: recall, after, signal: client.signal }),
     async (ops) => {
       client.progress({ message: `Extending the recall (${done} steps done)` });
       await run.submit(`extend ${attempt} ${done}`, () => ops);

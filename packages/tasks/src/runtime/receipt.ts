@@ -1,7 +1,10 @@
 /** The proven result of a transaction that succeeded. */
 
-import type { Api, LightClient, ReceiptProofResponse } from "@touchmark/client";
-import { ClientError, digestOfEvent, proveReceiptSummary, valueOfEvent } from "@touchmark/client";
+import type { ReceiptProofResponse } from "@touchmark/api";
+import type { Api } from "@touchmark/client";
+import { ClientError } from "@touchmark/client";
+import type { LightClient } from "@touchmark/client/light";
+import { digestOfEvent, proveReceiptSummary, valueOfEvent } from "@touchmark/client/light";
 import {
   deriveId,
   equalBytes,

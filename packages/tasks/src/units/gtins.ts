@@ -1,17 +1,8 @@
 /** Gives units and lots their GTINs. */
 
-import {
-  findCompanyPrefix,
-  InputError,
-  lotGtin,
-  op,
-  parseGtin,
-  requireGs1Text,
-  type Suggestion,
-  serialAfter,
-  shortId,
-  unitGtin,
-} from "@touchmark/client";
+import { findCompanyPrefix, lotGtin, unitGtin } from "@touchmark/client/light";
+import { InputError, op, type Suggestion, serialAfter } from "@touchmark/client";
+import { parseGtin, requireGs1Text, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { gtinAuthorizations, JOB_UNITS_MAX, jobs, lots, publicUnits, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -21,7 +12,7 @@ import { participantName, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 

@@ -1,34 +1,17 @@
 /** N-317: scratch-off codes, and the market for which a unit is intended. */
 
-import {
-  type AuthenticityReason,
-  ClientError,
-  type FieldsOf,
-  InputError,
-  keyFromSeed,
-  op,
-  shortId,
-  signerOf,
-  TransactionError,
-  timeToText,
-  verifyAuthenticity,
-} from "@touchmark/client";
+import { type AuthenticityReason, verifyAuthenticity } from "@touchmark/client/light";
+import { ClientError, type FieldsOf, InputError, op, TransactionError, timeToText } from "@touchmark/client";
+import { keyFromSeed, signerOf } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, utf8ToBytes } from "@touchmark/core";
-import {
-  type ChainHasher,
-  CODE_NONCE_BYTES,
-  chainDigest,
-  codeUseDigest,
-  publicUnits,
-  scratchCodes,
-  units,
-} from "@touchmark/state";
+import { type ChainHasher, CODE_NONCE_BYTES, chainDigest, codeUseDigest, publicUnits, scratchCodes, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 

@@ -1,6 +1,7 @@
 /** N-614: seals whose chip is an NFC tag. The tag cannot sign, so its verifiers attest each tap (SE-5). */
 
-import { findTappedSeal, InputError, newTapSalt, op, shortId, tapDigest } from "@touchmark/client";
+import { findTappedSeal, InputError, newTapSalt, op, tapDigest } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, hexToBytes, type Id, idToText } from "@touchmark/core";
 import { orders, type ProofPurpose, publicSeals, seals, sealUids, units } from "@touchmark/state";
 import { submitTap } from "../chips/submit-tap.ts";
@@ -8,7 +9,7 @@ import { field } from "../fields/field.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { type Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";

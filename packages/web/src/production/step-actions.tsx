@@ -1,15 +1,10 @@
 /** The controls for one production step of the viewer. */
 
-import { type Id, InputError, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import { InputError } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
 import { type OrderProduction, type ProductionStep, type SealedUnit } from "@touchmark/tasks/production";
-import {
-  assembleOrder,
-  deliverOrder,
-  receiveOrder,
-  settlesOnCustody,
-  shipOrder,
-} from "@touchmark/tasks/trade";
+import { assembleOrder, deliverOrder, receiveOrder, settlesOnCustody, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, reworkUnit, scrapUnit } from "@touchmark/tasks/units";
 import { ActionButton } from "../account/action-controls.tsx";
 import { chipsInReach } from "../account/chips.ts";

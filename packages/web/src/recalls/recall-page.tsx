@@ -1,16 +1,7 @@
-import {
-  completionOf,
-  type Id,
-  idToText,
-  listRecalledUnits,
-  type RecalledUnit,
-  readRecallProgress,
-  recallFunds,
-  recalls,
-  SEARCH_PAGE_MAX,
-} from "@touchmark/client";
+import { completionOf, listRecalledUnits, type RecalledUnit, SEARCH_PAGE_MAX, getRecallProgress } from "@touchmark/api";
+import { type Id, idToText } from "@touchmark/core";
+import { recallFunds, recalls } from "@touchmark/state";
 import { tasksIn, type WorkflowClient } from "@touchmark/tasks";
-import * as recallTasks from "@touchmark/tasks/recalls";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
@@ -30,6 +21,7 @@ import { type Column, Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { RecallStatus } from "./recall-status.tsx";
+import * as recallTasks from "@touchmark/tasks/recalls";
 
 /** The list of affected units has the button that extends the recall. */
 const TASKS = tasksIn(recallTasks).filter((it) => it !== extendRecall);
@@ -129,8 +121,8 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
   const { api } = useClient();
   const read = () =>
     Promise.all([
-      readRecallProgress(api, recall),
-      listRecalledUnits(api, recall, { limit: SEARCH_PAGE_MAX }),
+      api.call(getRecallProgress, { id: recall }),
+      api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX }),
     ]);
   const load = useLoad(read, [api, idToText("rcll", recall)]);
   const extend = (

@@ -2,12 +2,11 @@
 
 import {
   type Authenticity,
-  type Id,
-  idToText,
   isUnrepaired,
   type UnitRecall,
   verifyAuthenticity,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { type Id, idToText } from "@touchmark/core";
 import { acceptRemedy, availableRemedies } from "@touchmark/tasks/recalls";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

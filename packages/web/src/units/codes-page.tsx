@@ -1,14 +1,9 @@
 /** Scratch-off codes, intended markets and the diversion report. */
 
-import { type Diversion, idToText, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/client";
+import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { idToText } from "@touchmark/core";
 import { type Fields, performTask, type Task } from "@touchmark/tasks";
-import {
-  assignMarket,
-  type CodeCheck,
-  checkCode,
-  createCodes,
-  type IssuedCode,
-} from "@touchmark/tasks/units";
+import { assignMarket, type CodeCheck, checkCode, createCodes, type IssuedCode } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
@@ -151,7 +146,7 @@ const DIVERSION_COLUMNS: readonly Column<Diversion>[] = [
 
 function Diversions({ me }: { readonly me: Me }) {
   const { api } = useClient();
-  const load = useLoad(() => listDiversions(api, me.id, { limit: SEARCH_PAGE_MAX }), [api]);
+  const load = useLoad(() => api.call(listDiversions, { participant: me.id, limit: SEARCH_PAGE_MAX }), [api]);
   const empty = <p class="muted small">No recent sale or scan is outside its market.</p>;
   return (
     <Card

@@ -1,6 +1,7 @@
 /** One unit that the viewer owns, holds or is offered. */
 
-import { type Id, idToText, type Unit, units } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import { type Unit, units } from "@touchmark/state";
 import { type Found, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
