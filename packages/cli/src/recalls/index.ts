@@ -1,17 +1,10 @@
 /** The commands that show a recall and its units. */
 
-import {
-  completionOf,
-  type Id,
-  idToText,
-  listRecalledUnits,
-  readRecallProgress,
-  recallFunds,
-  recalls,
-  SEARCH_PAGE_MAX,
-  shortId,
-  toJson,
-} from "@touchmark/client";
+import { completionOf, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { readRecallProgress } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { recallFunds, recalls } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
 import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
 import type { Command } from "commander";

@@ -5,16 +5,15 @@ import { verifyAuthenticity } from "@touchmark/client/light";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, equalBytes, type Id } from "@touchmark/core";
 import { holds, recallFunds } from "@touchmark/state";
-import { hashFile } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot, splitLot } from "@touchmark/tasks/production";
-import { acceptRemedy, fundRecall, offerRemedy, createRecall } from "@touchmark/tasks/recalls";
+import { acceptRemedy, createRecall, fundRecall, offerRemedy } from "@touchmark/tasks/recalls";
 import {
   acceptUnit,
   assignMarket,
   checkCode,
-  installUnit,
   createCodes,
+  installUnit,
   transferUnit,
 } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";

@@ -1,10 +1,26 @@
 /** Creating, extending, funding and cancelling recalls. */
 
-import { InputError, op, timeFromText } from "@touchmark/client";
-import { type RecallSteps, getRecallSteps } from "@touchmark/api";
-import { shortId, timeToText } from "@touchmark/client/text";
+import { getRecallSteps, type RecallSteps } from "@touchmark/api";
+import { InputError, op } from "@touchmark/client";
+import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
-import { certificates, designs, designVersions, jobs, lots, type Op, publicLots, publicMachines, publicUnits, RECALL_REASON_BYTES_MAX, RECALL_UNITS_MAX, type Recall, type RecallSource, recallFunds, recalls } from "@touchmark/state";
+import {
+  certificates,
+  designs,
+  designVersions,
+  jobs,
+  lots,
+  type Op,
+  publicLots,
+  publicMachines,
+  publicUnits,
+  RECALL_REASON_BYTES_MAX,
+  RECALL_UNITS_MAX,
+  type Recall,
+  type RecallSource,
+  recallFunds,
+  recalls,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";

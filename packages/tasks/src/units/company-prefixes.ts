@@ -1,6 +1,7 @@
 /** GS1 Company Prefixes, which registrars confirm. */
 
-import { InputError, op, requirePrefixFormat } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { requirePrefixFormat } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import { companyPrefixes } from "@touchmark/state";
 import { field } from "../fields/field.ts";

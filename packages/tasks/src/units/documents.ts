@@ -1,6 +1,7 @@
 /** The documents in a unit's digital thread: rework, concessions, notes and fingerprints. */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designs,

@@ -1,8 +1,8 @@
 /** Gives units and lots their GTINs. */
 
+import { InputError, op, type Suggestion } from "@touchmark/client";
 import { findCompanyPrefix, lotGtin, unitGtin } from "@touchmark/client/light";
-import { InputError, op, type Suggestion, serialAfter } from "@touchmark/client";
-import { parseGtin, requireGs1Text, shortId } from "@touchmark/client/text";
+import { parseGtin, requireGs1Text, serialAfter, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { gtinAuthorizations, JOB_UNITS_MAX, jobs, lots, publicUnits, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";

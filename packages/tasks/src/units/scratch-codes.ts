@@ -1,11 +1,19 @@
 /** N-317: scratch-off codes, and the market for which a unit is intended. */
 
-import { type AuthenticityReason, verifyAuthenticity } from "@touchmark/client/light";
-import { ClientError, type FieldsOf, InputError, op, TransactionError, timeToText } from "@touchmark/client";
+import { ClientError, type FieldsOf, InputError, op, TransactionError } from "@touchmark/client";
 import { keyFromSeed, signerOf } from "@touchmark/client/keys";
-import { shortId } from "@touchmark/client/text";
+import { type AuthenticityReason, verifyAuthenticity } from "@touchmark/client/light";
+import { shortId, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, utf8ToBytes } from "@touchmark/core";
-import { type ChainHasher, CODE_NONCE_BYTES, chainDigest, codeUseDigest, publicUnits, scratchCodes, units } from "@touchmark/state";
+import {
+  type ChainHasher,
+  CODE_NONCE_BYTES,
+  chainDigest,
+  codeUseDigest,
+  publicUnits,
+  scratchCodes,
+  units,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs } from "../records/checks.ts";

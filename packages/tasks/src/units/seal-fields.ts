@@ -1,6 +1,7 @@
 /** Finds a seal by its own id, or by its unit. */
 
-import { InputError, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type PublicSeal } from "@touchmark/state";
 import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";

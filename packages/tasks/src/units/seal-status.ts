@@ -1,6 +1,7 @@
 /** Reporting, suspending and retiring seals. */
 
-import { op, shortId } from "@touchmark/client";
+import { op } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import {
   arbiterRoster,
