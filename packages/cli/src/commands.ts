@@ -53,9 +53,6 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
   participant: async (program, { sessionOf }) => {
     (await import("./chain/queries.ts")).addAccountCommands(program, sessionOf);
   },
-  pay: async (program, { sessionOf }) => {
-    (await import("./chain/queries.ts")).addBalanceCommand(program, sessionOf);
-  },
   key: async (program, { sessionOf }) => {
     (await import("./settings/key.ts")).addKeyCommands(program, sessionOf);
     (await import("./settings/auth.ts")).addAuthCommands(program, sessionOf);

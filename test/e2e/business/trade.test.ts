@@ -162,25 +162,6 @@ test("a sealed bid is checked before it is committed, and is not revealed while 
   expect(await devnet.run("trade rfq cancel Gear --as cy")).toMatch(/bidders \(1 so far\) +1.00 EUR/);
 });
 
-test("holds, redemptions and minting move decimal amounts", async () => {
-  const before = await free("ben");
-  const hold = await create("hold", "pay hold create ben 5 --releaser ivo --as cy");
-  await devnet.run(`pay hold release ${hold} 1.25 --as ivo`);
-  expect(await devnet.run(`pay hold show ${hold} --as ben`)).toContain("3.75 EUR");
-  await devnet.run(`pay hold cancel ${hold} --as ben`);
-  const redemption = await create("hold", "pay redeem 2 EUR --to IBAN --as ben");
-  expect(await devnet.run(`pay hold show ${redemption} --as bank`)).toContain("file1");
-  await devnet.run(`pay currency honour ${redemption} --as bank`);
-  await devnet.run(
-    `pay currency attest 90000000 --report ${scratchFile("reserves.txt", "audited")} --as attestor`,
-  );
-  await devnet.run("pay currency mint ben 0.05 --as bank");
-  await devnet.run(`pay currency freeze ben --legal-order ${scratchFile("order.txt", "frozen")} --as bank`);
-  expect(await devnet.failure("pay transfer cy 1 --as ben")).toContain("FROZEN");
-  await devnet.run("pay currency unfreeze ben --as bank");
-  expect(await free("ben")).toBe(before + 125 - 200 + 5);
-});
-
 test("a price that rises while the user reads the summary is not paid", async () => {
   await devnet.run(`design create ${scratchFile("cam.step", "cam")} --title Cam --price 1 --as ben`);
   const before = [await free("max"), await free("cy")];

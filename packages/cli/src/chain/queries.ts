@@ -1,23 +1,14 @@
 import {
-  type BalancesResponse,
   blockResponse,
   blocksResponse,
   bytesToHex,
   clocksResponse,
-  currencies,
   eachPage,
   type FeedEvent,
   type FeedOptions,
   feedEvent,
-  formatDecimal,
   Height,
-  hexToBytes,
-  type Id,
-  idFromText,
-  idToText,
-  isRejection,
   type LedgerVersions,
-  type LightClient,
   parseCursor,
   participants,
   peersResponse,
@@ -32,7 +23,7 @@ import { KeyFileError } from "@touchmark/client/native";
 import { describeCredit } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
 import { participantFields } from "../identity/participant-output.ts";
-import { accountOfKey, listBalances, proveBalances } from "../session/accounts.ts";
+import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
 import { withInvocation } from "../session/invocation.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { parseLimit, withCsv } from "../terminal/csv.ts";
@@ -41,48 +32,8 @@ import { parseInteger, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
 
-const ACCOUNT_ADVICE = "Pass an account id, a public key in hex, or the name of one of your keys.";
-const KEY_BYTES = 32;
-const CURRENCIES_MAX = 1_000;
 const BLOCKS_MAX = 1_000;
 const TRANSACTION_COLUMNS = ["txid", "time", "expired"];
-/** N-115: the flag that reads state as of a past height. */
-const AS_OF = ["--height <height>", "Read as of this height (requires storage.history on the node)"] as const;
-
-interface AsOf {
-  readonly height?: string;
-}
-
-function asOf(text: string | undefined): { readonly height?: Height } {
-  if (text === undefined) return {};
-  return { height: Height.of(parseInteger("--height", text, 0, Number.MAX_SAFE_INTEGER)) };
-}
-
-/** Resolves an account id, a public key or a local key name. With a genesis, also a name or an id prefix. */
-async function resolveAccount(session: Session, text: string): Promise<Id<"acct">> {
-  const id = idFromText("acct", text);
-  if (!isRejection(id)) return id;
-  const isKey = hexToBytes(text)?.length === KEY_BYTES || session.keys.names().includes(text);
-  if (!isKey && (await session.trusted()) !== undefined)
-    return await withInvocation(session, {}, (cli) => cli.participant(text));
-  const key = hexToBytes(text) ?? hexToBytes(await session.keys.publicKey(text));
-  if (key?.length !== KEY_BYTES) throw usageError(`invalid account ${text}`, ACCOUNT_ADVICE);
-  return await accountOfKey(session, key);
-}
-
-/** Nodes prove only the latest state. */
-async function lightAsOf(session: Session, height: string | undefined): Promise<LightClient | undefined> {
-  return height === undefined ? await session.light() : undefined;
-}
-
-function printVerification(
-  { out }: Session,
-  light: LightClient | undefined,
-  height: string | undefined,
-): void {
-  if (height === undefined) out.verification(light !== undefined);
-  else out.unproven("Only the latest state has proofs.");
-}
 
 /** CSV has every block unless --limit is given. A table has one page. */
 async function listBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
@@ -205,57 +156,6 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
       });
     });
   withExample(clocks, "clocks");
-}
-
-/** Text shows decimal money. JSON keeps the ledger's minor units, and adds the number of decimals. */
-async function balanceRow(
-  { api, isJson }: Session,
-  light: LightClient | undefined,
-  { currency, balance: { free, held, frozen } }: BalancesResponse["items"][number],
-): Promise<Row> {
-  const record =
-    light === undefined
-      ? (await api.list(currencies, { limit: CURRENCIES_MAX })).items.find((it) => it.id === currency)?.record
-      : (await light.read(currencies, currency)).value;
-  const decimals = record?.decimals;
-  if (isJson) return { currency, free, held, frozen: frozen && bytesToHex(frozen), decimals };
-  const format = (amount: number) =>
-    decimals === undefined ? `${amount} minor units` : formatDecimal(amount, decimals);
-  return { currency, free: format(free), held: format(held), frozen: frozen && "yes" };
-}
-
-/** Commands that take an account id, a public key or a local key name. */
-export function addBalanceCommand(program: Command, sessionOf: SessionOf): void {
-  const balanceCommand = withCsv(group(program, "pay").command("balance [account]"))
-    .description("Show an account's free money, and the money on hold for orders, bids and payments")
-    .option("--as <name>", "Use the account of this key")
-    .option(...AS_OF)
-    .action(async (text: string | undefined, { as, height }: { as?: string } & AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const [only] = session.keys.names();
-      const name = text ?? as ?? only;
-      if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
-      session.readAccess.prefer(name);
-      const account = await resolveAccount(session, name);
-      const listed = await listBalances(session.api, account, asOf(height).height);
-      const light = await lightAsOf(session, height);
-      const items = light === undefined ? listed : await proveBalances(light, account, listed);
-      const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));
-      const owned = rows.map((it) => ({
-        account: idToText("acct", account),
-        ...it,
-        isProven: light !== undefined,
-      }));
-      const columns = [
-        "currency",
-        "free",
-        "held",
-        ...(session.isCsv || items.some((it) => it.balance.frozen) ? ["frozen"] : []),
-      ];
-      session.out.list(columns, owned, "No balances.", { csvColumns: ["account"] });
-      printVerification(session, light, height);
-    });
-  withExample(balanceCommand, "pay balance --as ada", "pay balance acct1…");
 }
 
 export function addAccountCommands(program: Command, sessionOf: SessionOf): void {

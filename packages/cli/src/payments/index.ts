@@ -1,9 +1,9 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../session/session.ts";
-import { addPayCommands } from "./pay.ts";
-import { addCurrencyCommands } from "./currency.ts";
+import { addBalanceCommand } from "./balance.ts";
+import { addHoldCommands } from "./hold.ts";
 
 export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addPayCommands(program, sessionOf);
-  addCurrencyCommands(program, sessionOf);
+  addBalanceCommand(program, sessionOf);
+  addHoldCommands(program, sessionOf);
 }

@@ -1,7 +1,7 @@
 /** Deposits and withdrawals, from the first signature to the proven outcome. */
 
 import { ApiError, ClientError, durationInWords, InputError, op } from "@touchmark/client";
-import { Duration, equalBytes, HOUR, type Id, type Nanos, type Txid } from "@touchmark/core";
+import { Amount, Duration, equalBytes, HOUR, type Id, type Nanos, type Txid } from "@touchmark/core";
 import {
   type Channel,
   channelLink,
@@ -11,7 +11,7 @@ import {
   SINGLETON_KEY,
   sentTransfers,
 } from "@touchmark/state";
-import { type Money, requireFunds } from "../payments/payments.ts";
+import { requireFunds } from "../payments/payments.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { requireChannelStatus } from "./closing.ts";
@@ -20,7 +20,9 @@ import { type ChainName, otherChain, transferNoun } from "./relay-chain.ts";
 import { describeTransfer, type TransferRef, transientMessage } from "./relay-plan.ts";
 import { type ChannelClients, Relayer } from "./relayer.ts";
 
-export interface ChannelTransferInput extends Money {
+export interface ChannelTransferInput {
+  readonly amount: Amount;
+  readonly currency: string;
   /** After this long, a transfer that has not arrived is refunded. The default is 30 minutes. */
   readonly deadlineIn?: Duration | undefined;
   /**

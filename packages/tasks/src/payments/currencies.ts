@@ -1,13 +1,15 @@
 /** The work of a currency's issuer and attestor. */
 
 import { InputError, op } from "@touchmark/client";
-import { Duration, equalBytes, type Id, type Txid } from "@touchmark/core";
+import { bytesToHex, Duration, equalBytes, idToText } from "@touchmark/core";
 import { type Currency, currencies, holds } from "@touchmark/state";
-import { type HashedFile, storeDocuments } from "../files/order-documents.ts";
+import { field } from "../fields/field.ts";
+import { hashFile, storeDocuments } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { type Money, requireFunds } from "./payments.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { MONEY_FIELDS, requireFunds } from "./payments.ts";
 
 async function requireOffice(
   client: WorkflowClient,
@@ -16,130 +18,171 @@ async function requireOffice(
 ): Promise<Currency> {
   const currency = await client.require(currencies, code);
   if (equalBytes(currency[office], await client.me())) return currency;
-  const advice = `Only ${await participantName(client, currency[office])} can do this. Check --as.`;
+  const advice = `Only ${await participantName(client, currency[office])} can do this.`;
   throw new InputError(`you are not the ${office} of ${code}`, advice, "NOT_YOURS");
 }
 
-export interface AttestationInput extends Money {
-  /** It is stored as a public file, because every holder relies on it. */
-  readonly report: HashedFile;
-  /** The default is the longest time that the network allows, less a tenth. */
-  readonly expiresIn?: Duration | undefined;
-}
-
-/** Confirms the issuer's reserves, which limit how much it can mint. */
-export function attestReserves(
-  client: WorkflowClient,
-  { amount, currency, report, expiresIn }: AttestationInput,
-): Promise<{ readonly files: readonly Id<"file">[] }> {
-  const fields = { amount, currency, digest: report.digest };
-  return client.run("currency.attest", { ...fields, expiresIn }, async (run) => {
+export const attestReserves = task({
+  name: "pay.currency.attest",
+  title: "Attest the reserves",
+  summary: "Confirm the issuer's total reserves, as the attestor",
+  details: "The issuer can mint until the supply reaches this amount.",
+  examples: ["20000000 EUR --report reserves.pdf --as attestor"],
+  input: {
+    ...MONEY_FIELDS,
+    report: field.file("Report", "Your report, which is stored as a public file"),
+    expires: field
+      .duration("Expires", "How long the attestation lasts. By default, nine tenths of the network's limit")
+      .optional(),
+  },
+  async execute(client, { amount, currency, expires, ...input }, run) {
+    const report = await hashFile(input.report);
     await run.submit("attest", async () => {
       await requireOffice(client, currency, "attestor");
       const max = await client.parameter("attestationMax");
-      return op("currency.attest", {
-        ...fields,
-        until: client.after(expiresIn ?? Duration.of(max - max / 10n)),
-      });
+      const until = client.after(expires ?? Duration.of(max - max / 10n));
+      return op("currency.attest", { amount, currency, digest: report.digest, until });
     });
     return { files: await storeDocuments(client, run, [report], "public") };
-  });
-}
+  },
+  report: ({ input, shown, result }) => ({
+    message: `Attested reserves of ${shown.amount}.`,
+    fields: { files: result.files.map((it) => idToText("file", it)) },
+    next: [suggest("pay.currency.show", input.currency)],
+  }),
+});
 
-export async function mintMoney(
-  client: WorkflowClient,
-  input: Money & { readonly to: Id<"acct"> },
-): Promise<{ readonly txid: Txid }> {
-  const { to, amount, currency } = input;
-  const { txid } = await client.submit("currency.mint", input, async () => {
-    const { supply, attested, attestedUntil, attestor } = await requireOffice(client, currency, "issuer");
-    const available = client.now() > attestedUntil ? 0 : Math.max(0, attested - supply);
-    if (amount > available)
-      throw new InputError(
-        `the attested reserves cover only ${await client.money(available, currency)} more`,
-        `Ask ${await participantName(client, attestor)} to run \`touchmark currency attest\`.`,
-        "RESERVES_EXCEEDED",
-      );
-    await client.confirm({
-      title: `Mint ${currency}`,
-      lines: [
-        await moneyLine(client, `To ${await participantName(client, to)}`, amount, currency),
-        await moneyLine(client, "Supply afterwards", supply + amount, currency),
-        await moneyLine(client, "Attested reserves", attested, currency),
-      ],
-    });
-    return op("currency.mint", { to, amount, currency });
-  });
-  return { txid };
-}
+export const mintMoney = task({
+  name: "pay.currency.mint",
+  title: "Mint money",
+  summary: "Create money in a participant's account, as the issuer",
+  examples: ["cy 500 EUR --as bank"],
+  input: { to: field.participant("Recipient", "The participant's name or id").positional(), ...MONEY_FIELDS },
+  execute: (client, { to, amount, currency }, run) =>
+    run.submitOnly(async () => {
+      const { supply, attested, attestedUntil, attestor } = await requireOffice(client, currency, "issuer");
+      const available = client.now() > attestedUntil ? 0 : Math.max(0, attested - supply);
+      if (amount > available)
+        throw new InputError(
+          `the attested reserves cover only ${await client.money(available, currency)} more`,
+          `Ask ${await participantName(client, attestor)} to attest the current reserves.`,
+          "RESERVES_EXCEEDED",
+        );
+      await client.confirm({
+        title: `Mint ${currency}`,
+        lines: [
+          await moneyLine(client, `To ${await participantName(client, to)}`, amount, currency),
+          await moneyLine(client, "Supply afterwards", supply + amount, currency),
+          await moneyLine(client, "Attested reserves", attested, currency),
+        ],
+      });
+      return op("currency.mint", { to, amount, currency });
+    }),
+  report: ({ shown, result }) => ({
+    message: `Minted ${shown.amount} for ${shown.to}.`,
+    fields: { txid: bytesToHex(result.txid) },
+  }),
+});
 
-/** Destroys money in the issuer's own account. */
-export async function burnMoney(client: WorkflowClient, input: Money): Promise<{ readonly txid: Txid }> {
-  const { amount, currency } = input;
-  const { txid } = await client.submit("currency.burn", input, async () => {
-    await requireOffice(client, currency, "issuer");
-    await requireFunds(client, amount, currency);
-    const lines = [await moneyLine(client, "Destroyed from your balance", amount, currency)];
-    await client.confirm({ title: `Burn ${currency}`, lines });
-    return op("currency.burn", { amount, currency });
-  });
-  return { txid };
-}
+export const burnMoney = task({
+  name: "pay.currency.burn",
+  title: "Burn money",
+  summary: "Destroy money in your own account, as the issuer",
+  examples: ["500 EUR --as bank"],
+  input: MONEY_FIELDS,
+  execute: (client, { amount, currency }, run) =>
+    run.submitOnly(async () => {
+      await requireOffice(client, currency, "issuer");
+      await requireFunds(client, amount, currency);
+      const lines = [await moneyLine(client, "Destroyed from your balance", amount, currency)];
+      await client.confirm({ title: `Burn ${currency}`, lines });
+      return op("currency.burn", { amount, currency });
+    }),
+  report: ({ shown, result }) => ({
+    message: `Burned ${shown.amount}.`,
+    fields: { txid: bytesToHex(result.txid) },
+  }),
+});
 
-/** Confirms that a redemption was paid out off the ledger. */
-export async function honourRedemption(
-  client: WorkflowClient,
-  input: { readonly hold: Id<"hold"> },
-): Promise<{ readonly txid: Txid }> {
-  const { txid } = await client.submit("currency.honour", input, async () => {
-    const { payer, left, currency, owner } = await client.require(holds, input.hold);
-    if (owner.kind !== "redemption")
-      throw new InputError(
-        "this hold is not a redemption",
-        "Use the id that `touchmark pay redeem` printed.",
-        "HOLD_OWNED",
-      );
-    await requireOffice(client, currency, "issuer");
-    await client.confirm({
-      title: `Confirm that you have paid out ${await participantName(client, payer)}`,
-      lines: [await moneyLine(client, "Destroyed on the ledger", left, currency)],
-    });
-    return op("currency.honour", input);
-  });
-  return { txid };
-}
+export const honourRedemption = task({
+  name: "pay.currency.honour",
+  title: "Confirm the payout",
+  summary: "Confirm that you have paid out a redemption, as the issuer",
+  details: "The hold's details name the file with the holder's bank account.",
+  examples: ["hold1… --as bank"],
+  input: {
+    hold: field
+      .record(holds, { where: ({ owner }, { isMe }) => owner.kind === "redemption" && isMe(owner.issuer) })
+      .positional(),
+  },
+  inbox: ["hold.honour"],
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { payer, left, currency, owner } = await client.require(holds, input.hold);
+      if (owner.kind !== "redemption")
+        throw new InputError(
+          "this hold is not a redemption",
+          "Use the id of a redemption from your inbox.",
+          "HOLD_OWNED",
+        );
+      await requireOffice(client, currency, "issuer");
+      await client.confirm({
+        title: `Confirm that you have paid out ${await participantName(client, payer)}`,
+        lines: [await moneyLine(client, "Destroyed on the ledger", left, currency)],
+      });
+      return op("currency.honour", input);
+    }),
+  report: ({ result }) => ({ message: "Confirmed the payout.", fields: { txid: bytesToHex(result.txid) } }),
+});
 
-export interface AccountInCurrency {
-  readonly account: Id<"acct">;
-  readonly currency: string;
-}
+const BALANCE_FIELDS = {
+  account: field.participant("Account holder", "The participant's name or id").positional(),
+  currency: MONEY_FIELDS.currency,
+};
 
-/** Stops debits of a balance. The account's holder can read `legalOrder`. */
-export function freezeBalance(
-  client: WorkflowClient,
-  { account, currency, legalOrder }: AccountInCurrency & { readonly legalOrder: HashedFile },
-): Promise<{ readonly files: readonly Id<"file">[] }> {
-  const fields = { account, currency, order: legalOrder.digest };
-  return client.run("pay.freeze", fields, async (run) => {
+export const freezeBalance = task({
+  name: "pay.currency.freeze",
+  title: "Freeze a balance",
+  summary: "Stop debits of a participant's balance, as the issuer",
+  examples: ["ben EUR --legal-order court-order.pdf --as bank"],
+  input: {
+    ...BALANCE_FIELDS,
+    legalOrder: field.file(
+      "Legal order",
+      "The order that requires the freeze. The account holder can read this file",
+    ),
+  },
+  async execute(client, { account, currency, ...input }, run) {
+    const legalOrder = await hashFile(input.legalOrder);
     await run.submit("freeze", async () => {
       await requireOffice(client, currency, "issuer");
       await client.confirm({
         title: `Freeze the ${currency} of ${await participantName(client, account)}`,
         lines: [],
       });
-      return op("pay.freeze", fields);
+      return op("pay.freeze", { account, currency, order: legalOrder.digest });
     });
     return { files: await storeDocuments(client, run, [legalOrder], [account]) };
-  });
-}
+  },
+  report: ({ shown, result }) => ({
+    message: `Froze the ${shown.currency} of ${shown.account}.`,
+    fields: { files: result.files.map((it) => idToText("file", it)) },
+  }),
+});
 
-export async function unfreezeBalance(
-  client: WorkflowClient,
-  input: AccountInCurrency,
-): Promise<{ readonly txid: Txid }> {
-  const { txid } = await client.submit("pay.unfreeze", input, async () => {
-    await requireOffice(client, input.currency, "issuer");
-    return op("pay.unfreeze", input);
-  });
-  return { txid };
-}
+export const unfreezeBalance = task({
+  name: "pay.currency.unfreeze",
+  title: "Unfreeze a balance",
+  summary: "Allow debits of a frozen balance again, as the issuer",
+  examples: ["ben EUR --as bank"],
+  input: BALANCE_FIELDS,
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      await requireOffice(client, input.currency, "issuer");
+      return op("pay.unfreeze", input);
+    }),
+  report: ({ shown, result }) => ({
+    message: `Unfroze the ${shown.currency} of ${shown.account}.`,
+    fields: { txid: bytesToHex(result.txid) },
+  }),
+});

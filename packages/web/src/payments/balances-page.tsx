@@ -1,10 +1,17 @@
-import { type CurrencyBalance, readBalances } from "@touchmark/tasks/payments";
-import { ShieldCheck, Wallet } from "lucide-preact";
+import {
+  type CurrencyBalance,
+  createHold,
+  readBalances,
+  redeemMoney,
+  transferMoney,
+} from "@touchmark/tasks/payments";
+import { Send, ShieldCheck, Wallet } from "lucide-preact";
 import { type Me, useClient, useMe } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { TestMoneyButton } from "../identity/test-money.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { Money } from "../records/money.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -12,14 +19,19 @@ import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { Holds } from "./holds.tsx";
+import { Holds, HoldsOfOthers } from "./holds.tsx";
 import { Statement } from "./statement.tsx";
-import { TransferPrompt } from "./transfer-prompt.tsx";
 import "./payments.css";
 
 function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
   const { currency, free, held, frozen, isPaused } = balance;
   const canSend = free > 0 && frozen === undefined && !isPaused;
+  const note = (
+    <p>
+      You have <Money amount={free} currency={currency} /> available.
+    </p>
+  );
+  const inCurrency = { fixed: { currency }, currency, note };
   return (
     <section class="card" aria-label={`${currency} balance`}>
       <div class="row-between">
@@ -29,7 +41,13 @@ function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
             <ShieldCheck size={13} /> Verified
           </Badge>
         </div>
-        {canSend && <TransferPrompt balance={balance} />}
+        {canSend && (
+          <div class="row">
+            <TaskButton task={transferMoney} icon={Send} {...inCurrency} />
+            <TaskButton task={createHold} {...inCurrency} />
+            <TaskButton task={redeemMoney} {...inCurrency} />
+          </div>
+        )}
       </div>
       <dl class="figures">
         <div>
@@ -99,6 +117,7 @@ function Balances({ me }: { readonly me: Me }) {
   return (
     <>
       <Loaded load={balances}>{(it) => <BalanceCards balances={it} />}</Loaded>
+      <HoldsOfOthers />
       <Statement me={me} />
     </>
   );

@@ -1,10 +1,20 @@
 import { type HoldPurpose, idToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
-import { type CurrencyBalance, type ProvenHold, readHolds, unexplainedHeld } from "@touchmark/tasks/payments";
+import { type Hold, holds } from "@touchmark/state";
+import { type Found, tasksIn, type WorkflowClient } from "@touchmark/tasks";
+import * as payments from "@touchmark/tasks/payments";
+import {
+  type CurrencyBalance,
+  type ProvenHold,
+  readHolds,
+  readHoldsOfOthers,
+  unexplainedHeld,
+} from "@touchmark/tasks/payments";
 import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { recordHref } from "../tasks/suggestions.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -43,6 +53,14 @@ function Subject({ hold: { owner, record } }: { readonly hold: ProvenHold }) {
   return <ParticipantLink id={owner.kind === "parties" ? owner.payee : owner.issuer} />;
 }
 
+function HoldTasks({ id, record }: Found<"hold", Hold>) {
+  return (
+    <div class="row">
+      <RecordTasks small tasks={tasksIn(payments)} entity={holds} id={id} record={record} />
+    </div>
+  );
+}
+
 const COLUMNS: readonly Column<ProvenHold>[] = [
   {
     header: "Held for",
@@ -50,6 +68,7 @@ const COLUMNS: readonly Column<ProvenHold>[] = [
       <>
         <div>{PURPOSES[it.purpose][0]}</div>
         <Subject hold={it} />
+        {it.owner.kind === "parties" && <HoldTasks id={it.id} record={it} />}
       </>
     ),
   },
@@ -75,11 +94,11 @@ const ROWS_AT_FIRST = 6;
 
 /** The proven totals show whether the node's list is complete. */
 async function readReconciled(client: WorkflowClient, balances: readonly CurrencyBalance[]) {
-  const holds = await readHolds(client);
+  const listed = await readHolds(client);
   const gaps = balances
-    .map((it) => ({ currency: it.currency, amount: unexplainedHeld(it, holds) }))
+    .map((it) => ({ currency: it.currency, amount: unexplainedHeld(it, listed) }))
     .filter((it) => it.amount > 0);
-  return { holds: holds.toSorted((a, b) => a.record.localeCompare(b.record) || b.left - a.left), gaps };
+  return { listed: listed.toSorted((a, b) => a.record.localeCompare(b.record) || b.left - a.left), gaps };
 }
 
 export function Holds({ balances }: { readonly balances: readonly CurrencyBalance[] }) {
@@ -93,9 +112,9 @@ export function Holds({ balances }: { readonly balances: readonly CurrencyBalanc
       description="This money is still yours, but you cannot spend it. Each amount is verified."
     >
       <Loaded load={load}>
-        {({ holds, gaps }) => (
+        {({ listed, gaps }) => (
           <>
-            <PagedRows first={ROWS_AT_FIRST} items={holds}>
+            <PagedRows first={ROWS_AT_FIRST} items={listed}>
               {(rows, every) => (
                 <Table
                   label="Holds"
@@ -113,6 +132,61 @@ export function Holds({ balances }: { readonly balances: readonly CurrencyBalanc
               </Notice>
             ))}
           </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+const OTHERS_COLUMNS: readonly Column<Found<"hold", Hold>>[] = [
+  {
+    header: "Payer",
+    cell: (it) => (
+      <>
+        <ParticipantLink id={it.record.payer} />
+        <HoldTasks {...it} />
+      </>
+    ),
+  },
+  {
+    header: "Paid to",
+    cell: ({ id, record: { owner } }) =>
+      owner.kind === "parties" ? (
+        <ParticipantLink id={owner.payee} />
+      ) : (
+        <a href={recordHref(idToText("hold", id))}>The payer's bank</a>
+      ),
+  },
+  {
+    header: "Expires",
+    wideOnly: true,
+    cell: ({ record: { until } }) => until !== undefined && <Time value={until} />,
+  },
+  {
+    header: "Amount",
+    number: true,
+    cell: ({ record }) => <Money amount={record.left} currency={record.currency} />,
+  },
+];
+
+/** The holds that the viewer can release, cancel or pay out. It renders nothing if there are none. */
+export function HoldsOfOthers() {
+  const client = useClient();
+  const load = useLoad(() => readHoldsOfOthers(client), [client], { live: true });
+  if (load.status === "loading" || valueOfLoad(load)?.length === 0) return null;
+  return (
+    <Card
+      title="Set aside by others"
+      description="You are the payee, the releaser or the issuer of this money."
+    >
+      <Loaded load={load}>
+        {(rows) => (
+          <Table
+            label="Holds of others"
+            columns={OTHERS_COLUMNS}
+            rows={rows}
+            keyOf={(it) => idToText("hold", it.id)}
+          />
         )}
       </Loaded>
     </Card>

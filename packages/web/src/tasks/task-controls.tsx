@@ -66,10 +66,12 @@ export function TaskForm(
 interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
   /** With several tasks, the form lets the user choose one, and the children are the button's text. */
   readonly task: AnyTask | readonly [AnyTask, ...AnyTask[]];
+  /** Shown above the fields, such as the money that is available. */
+  readonly note?: ComponentChildren;
 }
 
 /** Opens the task's form in a dialog, or starts the task if the page has fixed all of its fields. */
-export function TaskButton({ task: offered, children, ...props }: TaskButtonProps) {
+export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
   const [{ fixed = {} }, [first], open] = [props, tasks, tasks.find((it) => it.name === openName)];
@@ -98,6 +100,7 @@ export function TaskButton({ task: offered, children, ...props }: TaskButtonProp
             ) : (
               <p class="muted">{open.summary}.</p>
             )}
+            {note}
           </TaskForm>
         </Dialog>
       )}
