@@ -1,36 +1,17 @@
-import {
-  blockResponse,
-  blocksResponse,
-  bytesToHex,
-  clocksResponse,
-  eachPage,
-  type FeedEvent,
-  type FeedOptions,
-  feedEvent,
-  Height,
-  type LedgerVersions,
-  parseCursor,
-  participants,
-  peersResponse,
-  readEvents,
-  readVerifiedEvents,
-  statusResponse,
-  toJson,
-  validatorsResponse,
-  versionsResponse,
-} from "@touchmark/client";
+import { blockResponse, blocksResponse, bytesToHex, clocksResponse, eachPage, type FeedEvent, type FeedOptions, feedEvent, Height, type LedgerVersions, parseCursor, participants, peersResponse, readEvents, readVerifiedEvents, statusResponse, toJson, validatorsResponse, versionsResponse, type BalancesResponse, currencies, formatDecimal, idToText, type LightClient } from "@touchmark/client";
 import { KeyFileError } from "@touchmark/client/native";
 import { describeCredit } from "@touchmark/tasks/trade";
-import type { Command } from "commander";
+import { type Command } from "commander";
 import { participantFields } from "../identity/participant-output.ts";
-import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
+import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount, ACCOUNT_ADVICE } from "../session/as-of.ts";
 import { withInvocation } from "../session/invocation.ts";
-import type { Session, SessionOf } from "../session/session.ts";
+import { type Session, type SessionOf } from "../session/session.ts";
 import { parseLimit, withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
+import { listBalances, proveBalances } from "../session/accounts.ts";
 
 const BLOCKS_MAX = 1_000;
 const TRANSACTION_COLUMNS = ["txid", "time", "expired"];
@@ -158,49 +139,6 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
   withExample(clocks, "clocks");
 }
 
-export function addAccountCommands(program: Command, sessionOf: SessionOf): void {
-  const reputation = withCsv(group(program, "participant").command("reputation <account>"))
-    .description("Show a participant's reputation, as counts of distinct trading partners")
-    .option(...AS_OF)
-    .action(async (text: string, { height }: AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const account = await resolveAccount(session, text);
-      const counts = await session.api.reputation(account, asOf(height));
-      const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
-      session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
-      session.out.unproven();
-      if (session.isJson || height !== undefined || (await session.trusted()) === undefined) return;
-      await withInvocation(session, {}, async ({ client }) => {
-        session.out.note(await describeCredit(client, account));
-      });
-    });
-  withExample(reputation, "participant reputation mia");
-
-  const show = group(program, "participant")
-    .command("show <account>")
-    .description("Show a participant by name, id, public key or key name")
-    .option(...AS_OF)
-    .action(async (text: string, { height }: AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const id = await resolveAccount(session, text);
-      const light = await lightAsOf(session, height);
-      const record = light
-        ? (await light.read(participants, id)).value
-        : (await session.api.participant(id, asOf(height))).record;
-      if (record === undefined)
-        throw new CliError(
-          "RECORD_NOT_FOUND",
-          EXIT.notFound,
-          `${text} not found`,
-          "Check the id, and that you are using the right network.",
-        );
-      session.out.record({
-        ...participantFields(id, record),
-        ...(session.isJson ? { isProven: light !== undefined } : {}),
-      });
-      printVerification(session, light, height);
-    });
-  withExample(show, "participant show mia");
 }
 
 interface EventsOptions {

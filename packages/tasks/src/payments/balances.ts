@@ -62,26 +62,3 @@ export async function readHolds(client: WorkflowClient): Promise<readonly Proven
 export function unexplainedHeld({ currency, held }: CurrencyBalance, listed: readonly Hold[]): number {
   return listed.reduce((rest, it) => (it.currency === currency ? rest - it.left : rest), held);
 }
-
-/** The holds of other payers in which the caller is the payee, the releaser or the issuer. The node could leave some out. */
-export async function readHoldsOfOthers(client: WorkflowClient): Promise<readonly Found<"hold", Hold>[]> {
-  const me = await client.me();
-  const isMe = (id: Id<"acct">) => equalBytes(id, me);
-  const isOthers = ({ payer, owner }: Hold) =>
-    !isMe(payer) &&
-    (owner.kind === "parties"
-      ? isMe(owner.payee) || isMe(owner.releaser)
-      : owner.kind === "redemption" && isMe(owner.issuer));
-  const { items } = await client.api.list(holds, {
-    of: idToText("acct", me),
-    limit: PAGE_MAX,
-    signal: client.signal,
-  });
-  const proven = items
-    .filter((it) => isOthers(it.record))
-    .map(async ({ id }) => {
-      const record = await getIfReadable(client, holds, id);
-      return record !== undefined && isOthers(record) ? [{ id, record }] : [];
-    });
-  return (await Promise.all(proven)).flat();
-}
