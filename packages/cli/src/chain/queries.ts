@@ -2,7 +2,6 @@ import { blockResponse, blocksResponse, bytesToHex, clocksResponse, eachPage, ty
 import { KeyFileError } from "@touchmark/client/native";
 import { describeCredit } from "@touchmark/tasks/trade";
 import { type Command } from "commander";
-import { participantFields } from "../identity/participant-output.ts";
 import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount, ACCOUNT_ADVICE } from "../session/as-of.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { type Session, type SessionOf } from "../session/session.ts";
@@ -139,7 +138,6 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
   withExample(clocks, "clocks");
 }
 
-}
 
 interface EventsOptions {
   readonly from?: string;

@@ -1,9 +1,8 @@
 /** A participant's proven balances, and the holds that make up the held money. */
 
 import { type HoldPurpose, listHolds, PAGE_MAX } from "@touchmark/client";
-import { bytesToKey, equalBytes, fromBech32m, type Id, idToText, isRejection } from "@touchmark/core";
+import { bytesToKey, equalBytes, fromBech32m, type Id, isRejection } from "@touchmark/core";
 import { type Balance, balances, currencies, type Hold, holds } from "@touchmark/state";
-import { type Found } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 

@@ -2,18 +2,11 @@ import { type HoldPurpose, idToText } from "@touchmark/client";
 import { type Hold, holds } from "@touchmark/state";
 import { type Found, tasksIn, type WorkflowClient } from "@touchmark/tasks";
 import * as payments from "@touchmark/tasks/payments";
-import {
-  type CurrencyBalance,
-  type ProvenHold,
-  readHolds,
-  
-  unexplainedHeld,
-} from "@touchmark/tasks/payments";
+import { type CurrencyBalance, type ProvenHold, readHolds, unexplainedHeld } from "@touchmark/tasks/payments";
 import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { recordHref } from "../tasks/suggestions.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
