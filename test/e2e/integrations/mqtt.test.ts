@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { MILLISECOND } from "@touchmark/client";
+import { MILLISECOND } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import type { Factory } from "./support/gateway.ts";
@@ -60,7 +60,7 @@ test("the example records a step with its telemetry and a warning", async () => 
   const job = await factory.openJob("Bracket");
   const text = readFileSync(join(EXAMPLE, "gateway.yaml"), "utf8");
   const config = factory.write("example/gateway.yaml", text.replace(":1883", `:${broker.port}`));
-  expect(await factory.run(`gateway --config ${config} --check --as mia-printer`)).toContain("is valid");
+  expect(await factory.run(`production gateway --config ${config} --check --as mia-printer`)).toContain("is valid");
   const gateway = factory.startGateway(config);
   await gateway.logged("subscribed to");
   await promisify(execFile)(process.execPath, [join(EXAMPLE, "machine.ts"), `${broker.port}`]);

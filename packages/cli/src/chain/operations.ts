@@ -1,11 +1,14 @@
 import { createHash } from "node:crypto";
-import { bytesToHex, fingerprintOf, HOUR, hexToBytes, isRejection, type Op, type OperationText, operationTexts, opFromTexts, SECOND, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
-import { Journal } from "@touchmark/client/native";
+import { fingerprintOf, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
+import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
+import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
+import { type Op } from "@touchmark/state";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
 import { fullId } from "../session/ids.ts";
+import { Journal } from "@touchmark/client/native";
 import { printOutcome, settle } from "../session/outcomes.ts";
-import type { Session, SessionOf } from "../session/session.ts";
+import { type Session, type SessionOf } from "../session/session.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

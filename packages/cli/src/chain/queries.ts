@@ -1,27 +1,26 @@
-import { blockResponse, blocksResponse, bytesToHex, clocksResponse, eachPage, type FeedEvent, type FeedOptions, feedEvent, Height, type LedgerVersions, parseCursor, participants, peersResponse, readEvents, readVerifiedEvents, statusResponse, toJson, validatorsResponse, versionsResponse, type BalancesResponse, currencies, formatDecimal, idToText, type LightClient } from "@touchmark/client";
+import { blockResponse, blocksResponse, clocksResponse, type FeedEvent, feedEvent, type LedgerVersions, peersResponse, statusResponse, validatorsResponse, versionsResponse, getLedgerVersions, listBlocks, listClocks, listPeers, listValidators } from "@touchmark/api";
+import { bytesToHex, Height, toJson } from "@touchmark/core";
+import { eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
+import { readVerifiedEvents } from "@touchmark/client/light";
 import { KeyFileError } from "@touchmark/client/native";
-import { describeCredit } from "@touchmark/tasks/trade";
 import { type Command } from "commander";
-import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount, ACCOUNT_ADVICE } from "../session/as-of.ts";
-import { withInvocation } from "../session/invocation.ts";
 import { type Session, type SessionOf } from "../session/session.ts";
 import { parseLimit, withCsv } from "../terminal/csv.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { CliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
-import { listBalances, proveBalances } from "../session/accounts.ts";
 
 const BLOCKS_MAX = 1_000;
 const TRANSACTION_COLUMNS = ["txid", "time", "expired"];
 
 /** CSV has every block unless --limit is given. A table has one page. */
-async function listBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
+async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
   const count = isCsv
     ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
     : parseInteger("--limit", limit, 1, BLOCKS_MAX);
   const read = async (before: Height | undefined) => {
-    const page = await api.blocks({
+    const page = await api.call(listBlocks, {
       limit: Math.min(count, BLOCKS_MAX),
       ...(before !== undefined && { before }),
     });
@@ -54,7 +53,7 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
     .action(async (text: string | undefined, { limit }: { limit: string }, self: Command) => {
       const session = sessionOf(self);
       const { api, out, isJson } = session;
-      if (text === undefined) return await listBlocks(session, limit);
+      if (text === undefined) return await printBlocks(session, limit);
       const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
       const { transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
       out.record(isJson ? { ...block, transactions, finality } : block);
@@ -64,7 +63,7 @@ function addBlockCommand(program: Command, sessionOf: SessionOf): void {
         await listLaterTransactions(session, response.height, response.next);
       out.unproven();
     });
-  withExample(command, "block", "block 12");
+  withExample(command, "chain block", "chain block 12");
 }
 
 function versionFields({ active, scheduled, supported, validators }: LedgerVersions): Row {
@@ -89,22 +88,24 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("Show the node's status and the ledger versions")
     .action(async (_: object, command: Command) => {
       const { api, out, isJson } = sessionOf(command);
-      const [nodeStatus, versions] = await Promise.all([api.status(), api.versions()]);
+      const [nodeStatus, versions] = await Promise.all([api.status(), api.call(getLedgerVersions)]);
       const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
       out.record({ ...objectOf(toJson(statusResponse, nodeStatus)), ...details });
     });
-  withExample(status, "status --node http://127.0.0.1:7702");
+  withExample(status, "chain status --node http://127.0.0.1:7702");
   addBlockCommand(program, sessionOf);
 
   const validators = withCsv(group(program, "chain").command("validators"))
     .description("List validators")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
-      const rows = rowsOf(toJson(validatorsResponse, await api.validators())).map(({ record, ...it }) => ({
-        ...it,
-        ...objectOf(record),
-        hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
-      }));
+      const rows = rowsOf(toJson(validatorsResponse, await api.call(listValidators))).map(
+        ({ record, ...it }) => ({
+          ...it,
+          ...objectOf(record),
+          hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
+        }),
+      );
       out.list(["key", "status", "isInSet", "hasRecoveryKey", "participant"], rows, "No validators.");
       out.unproven();
     });
@@ -114,8 +115,8 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("List the node's peers with their roles and scores, and its bans")
     .action(async (_: object, command: Command) => {
       const { api, out, isCsv } = sessionOf(command);
-      const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.peers()));
-      const members = rowsOf(toJson(validatorsResponse, await api.validators()));
+      const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.call(listPeers)));
+      const members = rowsOf(toJson(validatorsResponse, await api.call(listValidators)));
       const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
       const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
       const columns = ["key", "role", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
@@ -130,7 +131,7 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     .description("Show each validator's clock offset from the node, in nanoseconds")
     .action(async (_: object, command: Command) => {
       const { api, out } = sessionOf(command);
-      const rows = rowsOf(toJson(clocksResponse, await api.clocks()));
+      const rows = rowsOf(toJson(clocksResponse, await api.call(listClocks)));
       out.list(["key", "offset", "measuredAt"], rows, "No clock measurements yet.", {
         times: ["measuredAt"],
       });
@@ -212,5 +213,5 @@ export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
         }
       }
     });
-  withExample(events, "events --from 0.0 --limit 20");
+  withExample(events, "chain events --from 0.0 --limit 20");
 }

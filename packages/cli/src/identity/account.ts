@@ -1,14 +1,8 @@
 /** The commands that show a participant and its reputation. */
 
-import {
-  bytesToHex,
-  type Id,
-  idToText,
-  type Nanos,
-  type Participant,
-  participants,
-  timeToText,
-} from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { bytesToHex, type Id, idToText, type Nanos } from "@touchmark/core";
+import { type Participant, participants } from "@touchmark/state";
 import { describeCredit } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
 import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";

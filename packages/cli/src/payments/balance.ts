@@ -1,4 +1,6 @@
-import { type BalancesResponse, formatDecimal, LightClient } from "@touchmark/client";
+import { type BalancesResponse } from "@touchmark/api";
+import { LightClient } from "@touchmark/client/light";
+import { formatDecimal } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { currencies } from "@touchmark/state";
 import type { Command } from "commander";

@@ -1,4 +1,5 @@
-import { fileDigests, holds, idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { fileDigests, holds } from "@touchmark/state";
 import { formatDeadline, getIfReadable, participantName, resolve } from "@touchmark/tasks";
 import { type Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";

@@ -1,6 +1,7 @@
 /** The parts that commands share to read an account, now or as of a past height. */
 
-import { Height, hexToBytes, type Id, idFromText, isRejection, type LightClient } from "@touchmark/client";
+import { type LightClient } from "@touchmark/client/light";
+import { Height, hexToBytes, type Id, idFromText, isRejection } from "@touchmark/core";
 import { usageError } from "../terminal/errors.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { accountOfKey } from "./accounts.ts";

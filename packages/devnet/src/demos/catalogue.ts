@@ -2,11 +2,12 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, DAY, Duration, type Id, parseMaterial, parseTolerances } from "@touchmark/client";
-import { writeDurably } from "@touchmark/client/native";
+import { parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { publishOffer } from "@touchmark/tasks/trade";
-import type { Actors } from "../actors.ts";
+import { writeDurably } from "@touchmark/client/native";
+import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { CATALOGUE, type CatalogueDesign } from "./catalogue-designs.ts";

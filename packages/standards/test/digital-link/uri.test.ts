@@ -1,4 +1,5 @@
-import { idToText, parseDigitalLinkPath, serialisedGtinIn, toId } from "@touchmark/client";
+import { parseDigitalLinkPath, serialisedGtinIn } from "@touchmark/client/text";
+import { idToText, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { baseUrlOf } from "../../src/digital-link/uri.ts";
 import { digitalLinkPath, unitUrl } from "../../src/index.ts";

@@ -1,18 +1,11 @@
 /** Deposits and withdrawals, from the first signature to the proven outcome. */
 
-import { ApiError, ClientError, durationInWords, InputError, op } from "@touchmark/client";
+import { ApiError, ClientError, InputError, op } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
 import { Amount, Duration, equalBytes, HOUR, type Id, type Nanos, type Txid } from "@touchmark/core";
-import {
-  type Channel,
-  channelLink,
-  channels,
-  receivedTransfers,
-  type SentTransfer,
-  SINGLETON_KEY,
-  sentTransfers,
-} from "@touchmark/state";
+import { type Channel, channelLink, channels, receivedTransfers, type SentTransfer, SINGLETON_KEY, sentTransfers } from "@touchmark/state";
 import { requireFunds } from "../payments/payments.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { requireChannelStatus } from "./closing.ts";
 import { deliveryObstacle } from "./delivery-obstacle.ts";

@@ -1,22 +1,15 @@
 /** Meter devices and their readings. See docs/guide/how-to/maintenance.md. */
 
-import type { AsyncSigner, FileInput } from "@touchmark/client";
-import { type FieldsOf, formatTotals, InputError, op, shortId, timeToText } from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { type FileInput } from "@touchmark/client/files";
+import { type AsyncSigner } from "@touchmark/client/keys";
+import { formatTotals, shortId, timeToText } from "@touchmark/client/text";
 import { fromJson, type Id, isRejection, portableHasher, tuple } from "@touchmark/core";
-import {
-  METER_TOTAL_MAX,
-  METERS,
-  type Meter,
-  type MeterValues,
-  meterReadingDigest,
-  meterStateOf,
-  signedReadingFields,
-  unitUsage,
-} from "@touchmark/state";
+import { METER_TOTAL_MAX, METERS, type Meter, type MeterValues, meterReadingDigest, meterStateOf, signedReadingFields, unitUsage } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { requireOwnRole } from "../records/checks.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { readUnitUsage } from "../records/unit-usage.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */
 export type SignedReading = FieldsOf<"meter.submit">;

@@ -1,7 +1,7 @@
-import { type HoldPurpose, idToText } from "@touchmark/client";
+import { type HoldPurpose } from "@touchmark/api";
+import { idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
 import { type Found, tasksIn, type WorkflowClient } from "@touchmark/tasks";
-import * as payments from "@touchmark/tasks/payments";
 import { type CurrencyBalance, type ProvenHold, readHolds, unexplainedHeld } from "@touchmark/tasks/payments";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
@@ -15,6 +15,7 @@ import { PagedRows } from "../ui/tables/paged-rows.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
+import * as payments from "@touchmark/tasks/payments";
 
 const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: string]>> = {
   escrow: ["Order payment", "Paid out when the order settles"],

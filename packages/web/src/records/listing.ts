@@ -1,4 +1,6 @@
-import { type Api, type ListedEntity, type ListingOptions, PAGE_MAX } from "@touchmark/client";
+import { PAGE_MAX } from "@touchmark/api";
+import type { Api, ListingOptions } from "@touchmark/client";
+import type { ListedEntity } from "@touchmark/state";
 
 const PAGES_MAX = 5;
 

@@ -1,18 +1,8 @@
 /** The values of the order form, and the request that they stand for. */
-import {
-  type CurrencyFormat,
-  designs,
-  designVersions,
-  equalBytes,
-  type Id,
-  idToText,
-  type Offer,
-  ORDER_UNITS_MAX,
-  parseMoney,
-  SEARCH_PAGE_MAX,
-  searchMakers,
-  type Version,
-} from "@touchmark/client";
+import { SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
+import { type CurrencyFormat, parseMoney } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { designs, designVersions, type Offer, ORDER_UNITS_MAX, type Version } from "@touchmark/state";
 import {
   type Found,
   participantName,
@@ -65,7 +55,7 @@ export async function readOrderChoices(client: WorkflowClient, id: Id<"vers">): 
 
 async function listMakers({ api }: WorkflowClient, me: Id<"acct">): Promise<OrderChoices["makers"]> {
   // Ordering does not depend on the node's index.
-  const page = await searchMakers(api, { limit: SEARCH_PAGE_MAX }).catch(() => undefined);
+  const page = await api.call(searchMakers, { limit: SEARCH_PAGE_MAX }).catch(() => undefined);
   if (page === undefined || page.next !== undefined) return [];
   return page.items
     .filter((it) => !equalBytes(it.maker, me))
