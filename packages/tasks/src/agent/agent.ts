@@ -5,7 +5,7 @@
 
 import { type InboxItem, InputError, readInbox } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
-import { needsRekey, rekeyFile } from "../files/rekey.ts";
+import { needsRekey, shareKeyAgain } from "../files/rekey.ts";
 import type { MachineKeys } from "../production/machines.ts";
 import { WorkflowClient, type WorkflowOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
@@ -46,8 +46,8 @@ function describe(error: unknown): string {
 /** F-8: a node only suggests the file. The proven state decides whether it needs new shares. */
 async function renewShares({ client, log }: AgentContext, text: string): Promise<void> {
   const file = idFromText("file", text);
-  if (isRejection(file) || !(await needsRekey(client, { file }))) return;
-  const { threshold, custodians } = await rekeyFile(client, { file });
+  if (isRejection(file) || !(await needsRekey(client, file))) return;
+  const { threshold, custodians } = await shareKeyAgain(client, file);
   log("rekey", `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`);
 }
 

@@ -55,12 +55,11 @@ async function requireUnpublished(client: WorkflowClient, { name, digest }: Clai
   const { design, wrongful, authors } = await client.require(designVersions, id);
   if (wrongful && authors.every((it) => equalBytes(it.payee, me))) return;
   const { owner } = await client.require(designs, design);
-  const version = shortId("vers", id);
+  const isOwn = equalBytes(owner, me);
   throw new InputError(
     `${name} is already published as ${await quotedTitle(client, id)} by ${await participantName(client, owner)}`,
-    equalBytes(owner, me)
-      ? `A file can be published only once. See it with \`touchmark design show ${version}\`.`
-      : `If it is your work, run \`touchmark design contest ${version} --evidence FILE\`.`,
+    isOwn ? "A file can be published only once." : "If it is your work, you can contest the design.",
     "DUPLICATE",
+    { fix: suggest(isOwn ? "design.show" : "design.contest.create", idToText("vers", id)) },
   );
 }

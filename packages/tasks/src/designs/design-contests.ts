@@ -19,29 +19,28 @@ import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 
-export interface ContestDesignInput {
-  readonly version: Id<"vers">;
-  /** Encrypted, and readable by the arbiter and the design's owner. */
-  readonly evidence: FileInput;
-}
-
-/** Deposits the smallest bond that the ledger accepts. The ledger shares the evidence with the arbiter (AR-3). */
-export async function contestDesign(
-  client: WorkflowClient,
-  { version, evidence: document }: ContestDesignInput,
-): Promise<{ readonly evidence: Id<"file"> }> {
-  const request = { version, document };
-  const { file } = await submitWithDocument(client, "design.contest", request, async (reason) => {
+export const createContest = task({
+name: "design.contest.create",
+title: "Contest the authorship",
+summary: "Claim that you are the real author of a design",
+details: "You deposit a bond. The design's royalties are withheld until an arbiter decides.",
+examples: ['"Wheel hub" --evidence drawings.pdf --as ben'],
+input: {
+version: designField(async (it, viewer) => it.status !== "CONTESTED" && !(await isOwner(it, viewer))),
+evidence: field.file("Evidence", "Your evidence, which the arbiter and the owner can read") },
+async execute(client, { version, evidence }, run) {
+  const { file } = await submitWithDocument(client, run, evidence, async (reason) => {
     const owner = await ownerOf(client, version);
     const bond = await confirmContest(client, version, owner);
+    // AR-3: the ledger shares the evidence with the arbiter.
     return { readers: [owner], ops: op("design.contest", { version, bond, reason }) };
   });
   return { evidence: must(file, "the stored evidence") };
-}
-
-async function ownerOf(client: WorkflowClient, id: Id<"vers">): Promise<Id<"acct">> {
-  return (await client.require(designs, (await client.require(designVersions, id)).design)).owner;
-}
+},
+report: ({ input, shown, result }) => ({
+...versionReport(input.version, `Contested ${shown.version}. An arbiter will be drawn.`),
+fields: { evidence: idToText("file", result.evidence) } }),
+});
 
 async function confirmContest(client: WorkflowClient, id: Id<"vers">, owner: Id<"acct">) {
   const contester = await client.me();
@@ -71,20 +70,27 @@ async function confirmContest(client: WorkflowClient, id: Id<"vers">, owner: Id<
   return bond;
 }
 
-export interface ResolveContestInput {
-  readonly version: Id<"vers">;
-  readonly upheld: boolean;
-  /** The arbiter's reasons. Encrypted, and readable by the contester, the design's owner and the authors. */
-  readonly reasons: FileInput;
+function contestedField(where: (contest: Contest, viewer: Viewer, id: Id<"vers">) => boolean | Promise<boolean>) {
+  return designField(async ({ status }, viewer, id) => {
+    const contest = status === "CONTESTED" ? await getIfReadable(viewer.client, contests, id) : undefined;
+    return contest !== undefined && (await where(contest, viewer, id));
+  });
 }
 
-export async function resolveContest(
-  client: WorkflowClient,
-  input: ResolveContestInput,
-): Promise<{ readonly reasons: Id<"file"> }> {
-  const { version, upheld, reasons: document } = input;
-  const request = { version, upheld, document };
-  const { file } = await submitWithDocument(client, "design.resolve", request, async (reason) => {
+export const ruleOnContest = task({
+name: "design.contest.rule",
+title: "Rule on the contest",
+summary: "Decide a contest, as its arbiter",
+details: "The design's page names the evidence, which you can download. Ask the owner for a grant of the design file. You may rule against an owner who refuses.",
+examples: ['"Wheel hub" --dismiss --reasons decision.pdf --as arbiter'],
+input: {
+version: contestedField((it, { isMe }) => isMe(it.arbiter)),
+ruling: field.choice("Ruling", "Uphold the contest if the contester is the real author", ["uphold", "dismiss"], { isFlags: true }),
+reasons: field.file("Reasons", "Your reasons, which both sides can read") },
+inbox: ["contest.resolve"],
+async execute(client, { version, ruling, reasons }, run) {
+const upheld = ruling === "uphold";
+const { file } = await submitWithDocument(client, run, reasons, async (reason) => {
     const contest = await requireOwnContest(client, version);
     await confirmDecision(client, version, contest, upheld);
     return {
@@ -93,7 +99,11 @@ export async function resolveContest(
     };
   });
   return { reasons: must(file, "the stored reasons") };
-}
+},
+report: ({ input, shown, result }) => ({
+...versionReport(input.version, `${input.ruling === "uphold" ? "Upheld" : "Dismissed"} the contest of ${shown.version}.`),
+fields: { reasons: idToText("file", result.reasons) } }),
+});
 
 async function payeesOf(client: WorkflowClient, id: Id<"vers">): Promise<readonly Id<"acct">[]> {
   return (await client.require(designVersions, id)).authors.map((it) => it.payee);
@@ -104,8 +114,7 @@ async function requireContest(client: WorkflowClient, id: Id<"vers">): Promise<C
   if (contest !== undefined) return contest;
   throw new InputError(
     `${await quotedTitle(client, id)} is not contested`,
-    `Run \`touchmark design show ${shortId("vers", id)}\`.`,
-    "WRONG_STATUS",
+    "", "WRONG_STATUS", { fix: suggest("design.show", idToText("vers", id)) },
   );
 }
 
@@ -154,21 +163,27 @@ async function confirmDecision(client: WorkflowClient, id: Id<"vers">, contest: 
   });
 }
 
-export interface AppealContestInput {
-  readonly version: Id<"vers">;
-  /**
-   * Encrypted, and readable by the contester, the design's owner and the second arbiter. Optional, because a
-   * participant that is suspended or has no storage quota left cannot store a file.
-   */
-  readonly reasons?: FileInput | undefined;
+/** The participants that lost the first ruling. */
+async function losersOf(client: WorkflowClient, id: Id<"vers">, { ruling, contester }: Contest) {
+  if (ruling === undefined) return [];
+  return ruling.upheld ? [await ownerOf(client, id), ...(await payeesOf(client, id))] : [contester];
 }
 
-export async function appealContest(
-  client: WorkflowClient,
-  { version, reasons: document }: AppealContestInput,
-): Promise<{ readonly reasons: Id<"file"> | undefined }> {
-  const request = { version, document };
-  const { file } = await submitWithDocument(client, "design.appeal", request, async (reason) => {
+export const appealContest = task({
+name: "design.contest.appeal",
+title: "Appeal",
+summary: "Take the ruling on a contest to a second arbiter",
+details: "The side that lost can appeal once, before the ruling takes effect. If no second arbiter decides, the first ruling stands. Leave out the reasons if you cannot store a file, for example while you are suspended.",
+examples: ['"Wheel hub" --reasons appeal.pdf --as ada'],
+input: {
+version: contestedField(async (it, { client, isMe }, id) => it.appeal === undefined && (await losersOf(client, id, it)).some(isMe)),
+statement: field.text("Reasons", "Your reasons, which the other side and the arbiter can read", { isLong: true }).optional(),
+reasons: field.file("Document", "A document with your reasons, instead of the text").optional() },
+inbox: ["contest.appeal"],
+async execute(client, { version, statement, reasons }, run) {
+if (statement !== undefined && reasons !== undefined) throw new InputError("the reasons are given twice", "Either write them, or attach a document.");
+const document = statement === undefined ? reasons : textDocument(statement);
+const { file } = await submitWithDocument(client, run, document, async (reason) => {
     const contest = await requireContest(client, version);
     const { contester, ruling, appeal } = contest;
     if (ruling === undefined || appeal !== undefined)
@@ -177,10 +192,12 @@ export async function appealContest(
         "Only the first ruling can be appealed, and only once.",
         "WRONG_STATUS",
       );
-    const owner = await ownerOf(client, version);
-    const losers = ruling.upheld ? [owner, ...(await payeesOf(client, version))] : [contester];
-    await requireActingAs(client, losers, "appeal this ruling");
-    return { readers: [contester, owner], ops: op("design.appeal", { version, reason }) };
-  });
-  return { reasons: file };
-}
+await requireActingAs(client, await losersOf(client, version, contest), "appeal this ruling");
+return { readers: [contester, await ownerOf(client, version)], ops: op("design.appeal", { version, reason }) };
+});
+return { reasons: file };
+},
+report: ({ input }) => ({ message: "Appealed the ruling. It stands unless a second arbiter reverses it.",
+next: [suggest("governance.arbiter.show", idToText("vers", input.version))] }),
+});
+

@@ -45,39 +45,6 @@ import {
 import type { ClaimedFile } from "./design-claim.ts";
 import type { RemixParent } from "./design-royalties.ts";
 
-/** A version's catalogue entry and terms. Each has a default, which for a revision is the previous version's. */
-export interface DesignOptions {
-  /** The default is the file's name. */
-  readonly title?: string | undefined;
-  readonly description?: string | undefined;
-  readonly tags?: readonly string[] | undefined;
-  /** A name such as `CC-BY-4.0`. */
-  readonly licence?: string | undefined;
-  /** The licence's text. It is public. */
-  readonly licenceFile?: FileInput | undefined;
-  readonly images?: readonly FileInput[] | undefined;
-  /** The default is `licensed`. The design file is encrypted unless the policy is `open`. */
-  readonly policy?: Version["policy"] | undefined;
-  /** The royalty per unit. Only an open design may leave it out, and is then free. */
-  readonly price?: Amount | undefined;
-  /** What each licence holder pays once for the design file. */
-  readonly accessFee?: Amount | undefined;
-  /** Shares in basis points. The publisher gets the rest. */
-  readonly coAuthors?: readonly { readonly payee: Id<"acct">; readonly bps: number }[] | undefined;
-  readonly parents?: readonly RemixParent[] | undefined;
-  /** Who may remix this version. The default is `open`, or `none` for a private design. */
-  readonly remix?: Version["remix"] | undefined;
-  /** The least share of a remix's price, and the least amount per unit, that this version receives. */
-  readonly remixBps?: number | undefined;
-  readonly remixFloor?: Amount | undefined;
-  readonly materials?: readonly Material[] | undefined;
-  /** The bill of materials: the versions that are installed in each unit. Bought-in parts are materials. */
-  readonly parts?: BillLines | undefined;
-  readonly tolerances?: readonly Tolerance[] | undefined;
-  /** The names of the production steps that every job must report. */
-  readonly steps?: readonly string[] | undefined;
-}
-
 export interface DraftInput extends DesignOptions {
   readonly file: FileInput;
   readonly currency: string;
@@ -85,7 +52,6 @@ export interface DraftInput extends DesignOptions {
   readonly restriction?: FileRecord["restriction"];
 }
 
-export const REMIX_BPS_DEFAULT = 1_000;
 /** The limit of the ledger's schemas for the names of materials, characteristics and steps. */
 const NAME_BYTES_MAX = 32;
 
@@ -170,12 +136,12 @@ function fieldsOf(
   if (price === undefined)
     throw new InputError(
       "the design has no price",
-      "Give the royalty per unit, as in `--price 2.50` or `--price 0`.",
+      "Give a price, which is the royalty per unit. It can be 0.",
     );
   if (policy === "open" && (input.accessFee ?? 0) > 0)
     throw new InputError(
       "an open design's file is public, so it cannot have an access fee",
-      "Use `--policy licensed`.",
+      "Choose the policy licensed.",
     );
   const characteristics = (input.tolerances ?? []).map((it) => characteristicOf(it, geometry?.dimensions));
   checkNames(

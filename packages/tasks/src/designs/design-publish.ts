@@ -33,18 +33,6 @@ import { claimFile } from "./design-claim.ts";
 import { type DesignOptions, type Draft, type DraftInput, draftVersion } from "./design-draft.ts";
 import { deriveFrom, requirePriceCovers } from "./design-royalties.ts";
 
-export interface PublishDesignInput extends DesignOptions {
-  readonly file: FileInput;
-  /** The currency of all amounts. */
-  readonly currency: string;
-}
-
-export interface ReviseDesignInput extends PublishDesignInput {
-  readonly design: Id<"dsgn">;
-  /** Retires the version that was the newest, once the new one is complete. */
-  readonly retirePrevious?: boolean | undefined;
-}
-
 export interface PublishedDesign {
   readonly design: Id<"dsgn">;
   readonly version: Id<"vers">;
@@ -53,58 +41,81 @@ export interface PublishedDesign {
   readonly metadata: DesignMetadata;
 }
 
-export async function publishDesign(
-  client: WorkflowClient,
-  input: PublishDesignInput,
-): Promise<PublishedDesign> {
-  const request = await withDigests(client, input);
-  const draft = await draftVersion(request, await client.me());
-  return await client.run("design.publish", identityOf(request), (run) =>
-    publishVersion(client, run, request, draft, undefined),
-  );
-}
-
-/** Adds a version to a design. Options that are left out keep the values of the newest version. */
-export async function reviseDesign(
-  client: WorkflowClient,
-  input: ReviseDesignInput,
-): Promise<PublishedDesign> {
-  const { design } = input;
-  const request = await withDigests(client, input);
-  return await client.run("design.revise", identityOf(request), async (run) => {
-    // A resumed run may already have made its own version the newest.
-    const head = await run.remember("previous", async () => (await requireOwnDesign(client, design)).head);
-    const previous = toId("vers", head);
-    const revision = await inherit(client, previous, request);
-    const draft = await draftVersion(revision, await client.me());
-    const published = await publishVersion(client, run, revision, draft, design);
-    if (input.retirePrevious === true && (await client.require(designVersions, previous)).status === "LIVE")
-      await run.submit("retire", () => op("design.retire", { version: previous }));
-    return published;
-  });
-}
-
-async function withDigests<Input extends PublishDesignInput>(
-  client: WorkflowClient,
-  input: Input,
-): Promise<Input> {
-  client.progress({ message: `Reading ${input.file.name}` });
-  const hashed = async (it: FileInput) => ({
-    ...it,
-    digest: it.digest ?? (await digestOfSource(it.source, client.hasher)),
-  });
+function publishedReport({ design, version, file }: PublishedDesign, message: string): TaskReport {
   return {
-    ...input,
-    file: await hashed(input.file),
-    licenceFile: input.licenceFile && (await hashed(input.licenceFile)),
-    images: input.images && (await Promise.all(input.images.map(hashed))),
+    ...versionReport(version, message),
+    fields: { design: idToText("dsgn", design), version: idToText("vers", version), file: idToText("file", file) },
   };
 }
 
-/** Identifies files by their digests, so that a run also resumes from another directory. */
-function identityOf({ file, licenceFile, images, ...options }: PublishDesignInput): unknown {
-  return [options, file.name, file.digest, licenceFile?.digest, images?.map((it) => it.digest)];
+export const createDesign = task({
+  name: "design.create",
+  title: "Publish a design",
+  summary: "Publish a design file in the catalogue",
+  details:
+    "The file is encrypted on this computer unless the policy is open. If publishing is interrupted, repeat it unchanged to resume.",
+  examples: [
+    'hub.stl --title "Wheel hub" --price 2.50 --material PLA=10g..60g --as ada',
+    'hub2.stl --title "Light hub" --remix-of "Wheel hub" --price 3 --as ben',
+  ],
+  input: {
+    file: DESIGN_FILE,
+    ...DESIGN_OPTIONS,
+    confirmsTerms: field.provided<boolean>("Confirm the terms", () => undefined).optional(),
+  },
+  async execute(client, input, run) {
+    const draft = await draftVersion(input, await client.me());
+    if (input.confirmsTerms && !(await run.isSigned("claim"))) await confirmTerms(client, draft, input.accessFee);
+    return await publishVersion(client, run, input, draft, undefined);
+  },
+  report: ({ result }) => publishedReport(result, `Published ${JSON.stringify(result.metadata.title)}.`),
+});
+
+/** Publishing takes several transactions, and a review of the first one shows only a digest. This covers all of them. */
+async function confirmTerms(client: WorkflowClient, { metadata, fields }: Draft, accessFee: Amount | undefined) {
+  const { policy, price, currency, remix, remixBps } = fields;
+  await client.confirm({
+    title: `Publish ${metadata.title}`,
+    lines: [
+      { label: "Access", value: policy },
+      await moneyLine(client, "Royalty per unit", price, currency),
+      ...(accessFee ? [await moneyLine(client, "Access fee", accessFee, currency)] : []),
+      { label: "Who may remix", value: { open: "any designer", approval: "designers that you approve", none: "nobody" }[remix] },
+      ...(remix === "none" ? [] : [{ label: "Your share of a remix", value: formatShare(remixBps) }]),
+    ],
+    notes: ["You sign a claim to the file first. Further transactions store the files and register these terms."],
+  });
 }
+
+export const reviseDesign = task({
+  name: "design.revise",
+  title: "New version",
+  summary: "Publish a new version of your design",
+  details: "Values that you leave out are those of the newest version. Licences are for one version only.",
+  examples: ['"Wheel hub" hub-v2.stl --retire-previous --as ada'],
+  input: {
+    version: designField((it, viewer) => it.status !== "CONTESTED" && isOwner(it, viewer)),
+    file: DESIGN_FILE,
+    retirePrevious: field.flag("Retire the previous version", "Stop new orders of the previous version. Existing orders continue"),
+    ...DESIGN_OPTIONS,
+  },
+  async execute(client, input, run) {
+    const { design } = await client.require(designVersions, input.version);
+    // A resumed run may already have made its own version the newest.
+    const head = await run.remember("previous", async () => (await requireOwnDesign(client, design)).head);
+    const previous = toId("vers", head);
+    const revision = await inherit(client, previous, input);
+    const draft = await draftVersion(revision, await client.me());
+    const published = await publishVersion(client, run, revision, draft, design);
+    if (input.retirePrevious && (await client.require(designVersions, previous)).status === "LIVE")
+      await run.submit("retire", () => op("design.retire", { version: previous }));
+    return published;
+  },
+  async report({ client, result }) {
+    const { seq } = await client.require(designVersions, result.version);
+    return publishedReport(result, `Published version ${seq} of ${JSON.stringify(result.metadata.title)}.`);
+  },
+});
 
 async function publishVersion(
   client: WorkflowClient,
@@ -204,7 +215,7 @@ async function copiesOf(client: WorkflowClient, version: Id<"vers">, role: "imag
 async function inherit(
   client: WorkflowClient,
   id: Id<"vers">,
-  input: PublishDesignInput,
+  input: DraftInput,
 ): Promise<DraftInput> {
   const previous = await client.require(designVersions, id);
   const metadata = await readMetadata(client, id);
@@ -241,22 +252,17 @@ async function inherit(
   };
 }
 
-export interface AddDesignFileInput {
-  readonly version: Id<"vers">;
-  readonly file: FileInput;
-}
-
-/**
- * Adds the version's content in another format, with the fee and the restriction of the main file. If the version
- * already names the file's digest, the file is stored again and replaces a missing or unreadable one.
- */
-export async function addDesignFile(
-  client: WorkflowClient,
-  { version: id, file }: AddDesignFileInput,
-): Promise<{ readonly file: Id<"file"> }> {
-  await readModel(file.name, file.source);
-  const digest = file.digest ?? (await digestOfSource(file.source, client.hasher));
-  return await client.run("design.addFile", [id, digest], async (run) => {
+export const addDesignFile = task({
+  name: "design.add-file",
+  title: "Add a file",
+  summary: "Add the same model in another file format",
+  details:
+    "The file gets the fee and the restriction of the main file. A file that the version already has is stored again, to replace a lost copy.",
+  examples: ['"Wheel hub" hub.step --as ada'],
+  input: { version: ownDesignField(), file: DESIGN_FILE },
+  async execute(client, { version: id, file }, run) {
+    await readModel(file.name, file.source);
+    const digest = await documentDigest(file);
     const version = await client.require(designVersions, id);
     const upload = { ...file, digest, isPublic: version.policy === "open" };
     const role = equalBytes(digest, version.contentDigest) ? "content" : "representation";
@@ -275,8 +281,12 @@ export async function addDesignFile(
       return [...(main === undefined ? [] : protect(stored.id, main)), attach];
     });
     return { file: stored.id };
-  });
-}
+  },
+  report: ({ input, shown, result }) => ({
+    ...versionReport(input.version, `Added ${shown.file} to ${shown.version}.`),
+    fields: { file: idToText("file", result.file) },
+  }),
+});
 
 async function requireCapacity(client: WorkflowClient, id: Id<"vers">): Promise<void> {
   if ((await requireOwnVersion(client, id)).representations.length < REPRESENTATIONS_MAX) return;

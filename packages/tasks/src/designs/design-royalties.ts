@@ -99,11 +99,12 @@ async function requireRemixable(client: WorkflowClient, id: Id<"vers">, parent: 
       "REMIX_REFUSED",
     );
   const me = await client.me();
-  const { owner } = await client.require(designs, parent.design);
+  const name = await participantName(client, (await client.require(designs, parent.design)).owner);
   throw new InputError(
     `${title} can be remixed only with its owner's approval`,
-    `Ask ${await participantName(client, owner)} to run \`touchmark design approve-remix ${shortId("vers", id)} --designer ${shortId("acct", me)}\`.`,
+    `Ask ${name} to approve you.`,
     "REMIX_REFUSED",
+    { fix: { ...suggest("design.approve-remix", idToText("vers", id), { designer: shortId("acct", me) }), by: name } },
   );
 }
 

@@ -1,4 +1,4 @@
-/** Changes to a published design: its price and status, remix approvals, authors' shares and its sale. */
+/** Changes to a published design: its price and status, remix approvals and authors' shares. */
 
 import { formatShare, InputError, op, shortId } from "@touchmark/client";
 import { type Amount, type Duration, equalBytes, type Id } from "@touchmark/core";
@@ -15,26 +15,26 @@ import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { requirePriceCovers } from "./design-royalties.ts";
 
-interface VersionInput {
-  readonly version: Id<"vers">;
-}
-
-interface DesignInput {
-  readonly design: Id<"dsgn">;
-}
-
-export async function repriceDesign(
-  client: WorkflowClient,
-  input: VersionInput & { readonly price: Amount },
-) {
-  await client.submit("design.reprice", input, async () => {
+export const repriceDesign = task({
+name: "design.reprice",
+title: "Change royalty",
+summary: "Change the royalty per unit for new orders",
+examples: ['"Wheel hub" --price 3 --as ada'],
+input: { version: ownDesignField(), price: field.money("New royalty per unit", "The new royalty for each unit. Existing orders keep their royalty, and makers' current offers end", { mayBeZero: true }) },
+execute: (client, input, run) => run.submitOnly(async () => {
     await requirePriceCovers(client, await requireOwnVersion(client, input.version), input.price);
     return op("design.reprice", input);
-  });
-}
+}),
+report: ({ input, shown }) => versionReport(input.version, `${shown.version} now costs ${shown.price} per unit.`),
+});
 
-export async function retireDesign(client: WorkflowClient, input: VersionInput): Promise<void> {
-  await client.submit("design.retire", input, async () => {
+export const retireDesign = task({
+name: "design.retire",
+title: "Retire",
+summary: "Stop new orders and remixes of a version, permanently",
+examples: ['"Wheel hub" --as ada'],
+input: { version: ownDesignField() },
+execute: (client, input, run) => run.submitOnly(async () => {
     const { seq } = await requireOwnVersion(client, input.version);
     await client.confirm({
       title: `Retire version ${seq} of ${await quotedTitle(client, input.version)}`,
@@ -42,14 +42,20 @@ export async function retireDesign(client: WorkflowClient, input: VersionInput):
       notes: ["This cannot be undone, and its file can never be published again. Existing orders continue."],
     });
     return op("design.retire", input);
-  });
-}
+}),
+async report({ client, input: { version }, shown }) {
+const { seq } = await client.require(designVersions, version);
+return versionReport(version, `Retired version ${seq} of ${shown.version}.`);
+},
+});
 
-export async function approveRemix(
-  client: WorkflowClient,
-  input: VersionInput & { readonly designer: Id<"acct"> },
-) {
-  await client.submit("design.approveRemix", input, async () => {
+export const approveRemix = task({
+name: "design.approve-remix",
+title: "Approve remix",
+summary: "Let a designer remix a design whose remixes need your approval",
+examples: ['"Wheel hub" --designer ben --as ada'],
+input: { version: ownDesignField((it) => it.remix === "approval"), designer: field.participant("Designer", "The designer who may remix it. You cannot take an approval back", "designer") },
+execute: (client, input, run) => run.submitOnly(async () => {
     const { remix } = await requireOwnVersion(client, input.version);
     const title = await quotedTitle(client, input.version);
     if (remix === "open")
@@ -57,7 +63,7 @@ export async function approveRemix(
     if (remix === "none")
       throw new InputError(
         `${title} does not allow remixes`,
-        "Publish a revision with `--remix approval`.",
+        "Publish a revision that allows remixes with your approval.",
         "WRONG_STATUS",
       );
     if ((await client.get(remixApprovals, input)) !== undefined)
@@ -67,12 +73,19 @@ export async function approveRemix(
         "DUPLICATE",
       );
     return op("design.approveRemix", input);
-  });
-}
+}),
+report: ({ input, shown }) => ({
+message: `${shown.designer} may now remix ${shown.version}.`,
+next: [{ ...suggest("design.create", undefined, { parents: shortId("vers", input.version) }), by: shown.designer }] }),
+});
 
-/** Gives the caller's whole share of a version's royalties to another participant. */
-export async function assignShare(client: WorkflowClient, input: VersionInput & { readonly to: Id<"acct"> }) {
-  await client.submit("design.assign", input, async () => {
+export const assignShare = task({
+name: "design.assign",
+title: "Assign your share",
+summary: "Give your share of a version's royalties to another participant",
+examples: ['"Wheel hub" --to ben --as ada'],
+input: { version: designField(({ authors }, { isMe }) => authors.some((it) => isMe(it.payee))), to: field.participant("Receiver", "The receiver of your future royalties") },
+execute: (client, input, run) => run.submitOnly(async () => {
     const me = await client.me();
     const { authors, seq } = await client.require(designVersions, input.version);
     const title = `version ${seq} of ${await quotedTitle(client, input.version)}`;
@@ -80,8 +93,7 @@ export async function assignShare(client: WorkflowClient, input: VersionInput & 
     if (share === undefined)
       throw new InputError(
         `you have no share of ${title}`,
-        `See its authors with \`touchmark design show ${shortId("vers", input.version)}\`.`,
-        "NOT_YOURS",
+        "The design's page lists its authors.", "NOT_YOURS", { fix: suggest("design.show", idToText("vers", input.version)) },
       );
     await client.confirm({
       title: `Assign your share of ${title}`,
@@ -91,12 +103,19 @@ export async function assignShare(client: WorkflowClient, input: VersionInput & 
       notes: ["All future royalties of this share go to the receiver. Only the receiver can assign it back."],
     });
     return op("design.assign", input);
-  });
-}
+}),
+report: ({ input, shown }) => versionReport(input.version, `Assigned your share of ${shown.version} to ${shown.to}.`),
+});
 
-/** D-11: agrees to be shown as an author of a version whose registration named the caller. */
-export async function confirmAuthorship(client: WorkflowClient, input: VersionInput): Promise<void> {
-  await client.submit("design.confirm", input, async () => {
+/** D-11. */
+export const confirmAuthorship = task({
+name: "design.confirm",
+title: "Show me as an author",
+summary: "Agree to be shown as an author of a version that names you",
+details: "You receive your royalties without this, but passports do not name you.",
+examples: ['"Wheel hub" --as ben'],
+input: { version: designField((it, { isMe }) => it.unconfirmedAuthors.some(isMe)) },
+execute: (client, input, run) => run.submitOnly(async () => {
     const { confirmedAuthors, unconfirmedAuthors, seq } = await client.require(designVersions, input.version);
     const title = `version ${seq} of ${await quotedTitle(client, input.version)}`;
     await requireActingAs(
@@ -114,98 +133,7 @@ export async function confirmAuthorship(client: WorkflowClient, input: VersionIn
     const notes = ["Passports of its units will name you as a designer. This cannot be undone."];
     await client.confirm({ title: `Be shown as an author of ${title}`, lines: [], notes });
     return op("design.confirm", input);
-  });
-}
+}),
+report: ({ input, shown }) => versionReport(input.version, `You are now shown as an author of ${shown.version}.`),
+});
 
-const SHARES_STAY =
-  "The new owner controls prices, licences and files. The authors keep their royalty shares.";
-
-function formatPrice(client: WorkflowClient, price: Price): Promise<string> {
-  return price === undefined ? Promise.resolve("nothing") : client.money(price.amount, price.currency);
-}
-
-export interface OfferDesignInput extends DesignInput {
-  readonly to: Id<"acct">;
-  /** Undefined for a gift. */
-  readonly price: Price;
-  readonly validFor: Duration;
-  /** Lets the buyer check the files before it pays. It can then also read them without buying. */
-  readonly sharesKeys?: boolean | undefined;
-}
-
-export async function offerDesign(client: WorkflowClient, input: OfferDesignInput): Promise<void> {
-  const { design, to, price, validFor, sharesKeys = false } = input;
-  await client.submit("design.offer", input, async () => {
-    const { head } = await requireOwnDesign(client, design);
-    const buyer = await participantName(client, to);
-    await client.confirm({
-      title: `Offer ${await quotedTitle(client, head)} with all its versions to ${buyer}`,
-      lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],
-      notes: [
-        SHARES_STAY,
-        sharesKeys
-          ? `${buyer} gets the keys of the encrypted files now, and can read and keep the files without paying.`
-          : `The offer gives ${buyer} no keys, so ${buyer} cannot check the encrypted files before paying.`,
-      ],
-    });
-    await prepareKeysForSale(client, design, sharesKeys ? to : undefined);
-    return op("design.offer", { design, to, price, until: client.after(validFor) });
-  });
-}
-
-async function requireOffer(client: WorkflowClient, id: Id<"dsgn">) {
-  const design = await client.require(designs, id);
-  const title = await quotedTitle(client, design.head);
-  const offer = await pendingDesignOffer(client, id);
-  if (offer !== undefined) return { ...design, ...offer, title };
-  throw new InputError(
-    `${title} is not on offer`,
-    `Its owner can offer it with \`touchmark design offer ${shortId("dsgn", id)} --to PARTICIPANT\`.`,
-    "WRONG_STATUS",
-  );
-}
-
-export interface AcceptDesignInput extends DesignInput {
-  /** Buys without decrypting the design's files first. */
-  readonly isUnchecked?: boolean | undefined;
-}
-
-export async function acceptDesign(client: WorkflowClient, input: AcceptDesignInput): Promise<void> {
-  await client.submit("design.accept", input, async () => {
-    const { title, owner, head, current, to, price, offeredAt } = await requireOffer(client, input.design);
-    if (!equalBytes(to, await client.me()))
-      throw new InputError(
-        `${title} is offered to ${await participantName(client, to)}`,
-        "Only the receiver can accept.",
-        "NOT_YOURS",
-      );
-    if (input.isUnchecked !== true) await requireReadableFiles(client, input.design);
-    const contested = (await versionsOf(client, input.design)).filter(
-      (it) => it.record.status === "CONTESTED",
-    );
-    await client.confirm({
-      title: `Become the owner of ${title}`,
-      lines: [
-        { label: `You pay ${await participantName(client, owner)}`, value: await formatPrice(client, price) },
-        { label: "Available versions", value: `${current}` },
-      ],
-      notes: [
-        SHARES_STAY,
-        input.isUnchecked === true
-          ? "You have not checked the files. You get no refund if a file is missing or does not decrypt."
-          : "Every encrypted file decrypts and matches its digest.",
-        ...contested.map((it) => `Version ${it.record.seq} is contested, and an arbiter may retire it.`),
-      ],
-    });
-    return op("design.accept", { design: input.design, head, current, price, offeredAt });
-  });
-  await rekeyBoughtFiles(client, input.design);
-}
-
-/** Ends an offer, as its owner or its receiver. */
-export async function rescindDesignOffer(client: WorkflowClient, input: DesignInput): Promise<void> {
-  await client.submit("design.rescind", input, async () => {
-    await requireOffer(client, input.design);
-    return op("design.rescind", input);
-  });
-}

@@ -8,30 +8,31 @@ import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 
-/** Both files are encrypted. The holders of a licence for the kit can read them. */
-export interface PublishKitInput {
-  readonly job: Id<"job">;
-  /** The settings file that the job was started with. */
-  readonly settings: FileInput;
-  readonly report?: FileInput | undefined;
-  /** Per unit, in the currency of the design. */
-  readonly fee: Amount;
+const SETTINGS = field.file("Settings", "The settings file that the test job was started with");
+
+async function withDigest(file: FileInput): Promise<HashedFile> {
+  return { ...file, digest: await documentDigest(file) };
 }
 
-export interface PublishedKit {
-  readonly kit: Id<"kit">;
-  readonly settings: Id<"file">;
-  readonly report: Id<"file"> | undefined;
-}
-
-export async function publishKit(client: WorkflowClient, input: PublishKitInput): Promise<PublishedKit> {
-  const { job, fee } = input;
-  const settings = { ...input.settings, digest: await digestOfSource(input.settings.source, client.hasher) };
-  const report = input.report && {
-    ...input.report,
-    digest: await digestOfSource(input.report.source, client.hasher),
-  };
-  return await client.run("kit.publish", [job, fee, settings.digest, report?.digest], async (run) => {
+export const createKit = task({
+name: "design.kit.create",
+title: "Publish a kit",
+summary: "Publish the machine settings of a passed test job",
+details: "The files are encrypted. Makers get them with a licence from you, and pay the fee for each unit made with the settings.",
+examples: ['"Wheel hub" --settings hub.ini --fee 0.20 --as mia'],
+input: {
+job: field.record(jobs, {
+where: (it, { isMe }) => it.type === "test" && it.status === "COMPLETED" && it.failed === 0 && isMe(it.maker),
+async find(text, context, fits) {
+const { name, digest } = await withDigest(await context.valueOf(SETTINGS));
+const where = (it: Job, id: Id<"job">) => equalBytes(it.settingsDigest, digest) && fits(it, id);
+return await resolve(context.client, jobs, text, { where, that: `of yours that tested ${name} without failures` });
+} }).positional(),
+settings: SETTINGS,
+fee: field.money("Fee", "Your fee for each unit", { mayBeZero: true }),
+report: field.file("Report", "Your test report").optional() },
+async execute(client, { job, fee, ...input }, run) {
+const [settings, report] = [await withDigest(input.settings), input.report && (await withDigest(input.report))];
     // Publishing first means that a refusal leaves no stored files behind.
     const receipt = await run.submit("publish", async () => {
       await requirePublishable(client, job, settings);
@@ -57,8 +58,15 @@ export async function publishKit(client: WorkflowClient, input: PublishKitInput)
       settings: await attach(settings, "settings"),
       report: report && (await attach(report, "report")),
     };
-  });
-}
+},
+async report({ client, shown, result: { kit, settings, report } }) {
+const { version } = await client.require(kits, kit);
+return {
+message: `Published a kit for ${await quotedTitle(client, version)} at ${shown.fee} per unit.`,
+fields: { kit: idToText("kit", kit), settings: idToText("file", settings), report: report && idToText("file", report) },
+next: [suggest("design.licence.grant-kit", idToText("kit", kit))] };
+},
+});
 
 async function requirePublishable(
   client: WorkflowClient,
@@ -67,18 +75,14 @@ async function requirePublishable(
 ): Promise<void> {
   const { type, status, passed, failed, version, settingsDigest } = await client.require(jobs, id);
   const job = shortId("job", id);
-  const startAgain = `Run a test job with \`touchmark job start ${shortId("vers", version)} --test --settings FILE\`.`;
-  const notPassed = (problem: string, advice: string) =>
-    new InputError(`${job} ${problem}`, advice, "TEST_NOT_PASSED");
-  if (type !== "test") throw notPassed("is not a test job", startAgain);
-  if (failed > 0) throw notPassed("has units that failed inspection", startAgain);
-  if (status === "ABORTED") throw notPassed("was aborted", startAgain);
-  if (passed === 0)
-    throw notPassed(
-      "has no inspected unit",
-      "Finish the job, and ask an inspector to run `touchmark unit inspect`.",
-    );
-  if (status !== "COMPLETED") throw notPassed("is still open", `Run \`touchmark job close ${job}\`.`);
+  const notPassed = (problem: string, advice = "Run a new test job.", fix?: Suggestion) =>
+    new InputError(`${job} ${problem}`, advice, "TEST_NOT_PASSED", { fix });
+  if (type !== "test") throw notPassed("is not a test job");
+  if (failed > 0) throw notPassed("has units that failed inspection");
+  if (status === "ABORTED") throw notPassed("was aborted");
+  if (passed === 0) throw notPassed("has no inspected unit", "Finish the job, and have its units inspected.");
+  if (status !== "COMPLETED")
+    throw notPassed("is still open", "Close it first.", suggest("production.job.close", idToText("job", id)));
   if (!equalBytes(settings.digest, settingsDigest))
     throw new InputError(
       `${settings.name} differs from the settings that ${job} was started with`,
@@ -89,12 +93,13 @@ async function requirePublishable(
   if (existing !== undefined)
     throw new InputError(
       "these settings are already published for this design",
-      `Run \`touchmark kit show ${shortId("kit", existing)}\`.`,
-      "DUPLICATE",
+      "", "DUPLICATE", { fix: suggest("design.kit.show", idToText("kit", existing)) },
     );
 }
 
-async function requireOwnKit(client: WorkflowClient, id: Id<"kit">) {
+export const OWN_KIT = field.record(kits, { where: (it, { isMe }) => it.status === "LIVE" && isMe(it.author) }).positional();
+
+export async function requireOwnKit(client: WorkflowClient, id: Id<"kit">) {
   const kit = await client.require(kits, id);
   if (!equalBytes(kit.author, await client.me()))
     throw new InputError(
@@ -107,18 +112,26 @@ async function requireOwnKit(client: WorkflowClient, id: Id<"kit">) {
   return kit;
 }
 
-export async function repriceKit(
-  client: WorkflowClient,
-  input: { readonly kit: Id<"kit">; readonly fee: Amount },
-) {
-  await client.submit("kit.reprice", input, async () => {
+export const repriceKit = task({
+name: "design.kit.reprice",
+title: "Change the fee",
+summary: "Change a kit's fee for new orders",
+examples: ['"Wheel hub" --fee 0.30 --as mia'],
+input: { kit: OWN_KIT, fee: field.money("Fee", "The new fee for each unit", { mayBeZero: true }) },
+execute: (client, input, run) => run.submitOnly(async () => {
     await requireOwnKit(client, input.kit);
     return op("kit.reprice", input);
-  });
-}
+}),
+report: ({ input, shown }) => ({ message: `The kit now costs ${shown.fee} per unit.`, next: [suggest("design.kit.show", idToText("kit", input.kit))] }),
+});
 
-export async function retireKit(client: WorkflowClient, input: { readonly kit: Id<"kit"> }): Promise<void> {
-  await client.submit("kit.retire", input, async () => {
+export const retireKit = task({
+name: "design.kit.retire",
+title: "Retire the kit",
+summary: "Retire a kit, which makes its settings free to use",
+examples: ['"Wheel hub" --as mia'],
+input: { kit: OWN_KIT },
+execute: (client, input, run) => run.submitOnly(async () => {
     const { version } = await requireOwnKit(client, input.kit);
     await client.confirm({
       title: `Retire your kit for ${await quotedTitle(client, version)}`,
@@ -126,5 +139,7 @@ export async function retireKit(client: WorkflowClient, input: { readonly kit: I
       notes: ["This cannot be undone. The settings become free to use. Existing orders still pay the fee."],
     });
     return op("kit.retire", input);
-  });
-}
+}),
+report: ({ input }) => ({ message: "Retired the kit.", next: [suggest("design.kit.show", idToText("kit", input.kit))] }),
+});
+

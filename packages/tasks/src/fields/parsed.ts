@@ -1,7 +1,7 @@
 import { InputError } from "@touchmark/client";
 import { type Control, Field, type FieldContext, type FieldKind } from "../runtime/field.ts";
 
-interface TextKind<V> extends Pick<FieldKind<V>, "display" | "identify"> {
+interface TextKind<V> extends Pick<FieldKind<V>, "currencyOf" | "display" | "identify"> {
   readonly control?: Control;
   readonly argument?: string;
   parse(text: string, context: FieldContext): V | Promise<V>;

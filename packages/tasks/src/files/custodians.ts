@@ -75,7 +75,7 @@ export async function describeCustodyImpact(
   if (!isRemoval || (status !== "OPEN" && status !== "PASSED")) return undefined;
   try {
     const { files, atRisk, unreadable } = await readCustodyOutlook(client.api, action.participant, client);
-    const advice = atRisk === 0 ? "" : " Their owners can restore access with `touchmark file rekey --all`.";
+    const advice = atRisk === 0 ? "" : " Their owners can restore access by rekeying their files.";
     return `Of ${files} encrypted files, ${atRisk} would have fewer than k + f key shares among the validators, and ${unreadable} fewer than the k that a reader needs (not verified).${advice}`;
   } catch (error) {
     if (error instanceof ApiError) return `Unknown, because the node did not count them: ${error.message}`;

@@ -70,7 +70,7 @@ export async function fetchFile(
       const own = isFileFault(error) ? await keyFromOwnCopy(client, file) : undefined;
       if (own === undefined) throw error;
       client.warn(
-        "The custodians did not release the key, so your own copy of it is used. To restore access for others, run `touchmark file rekey --all`.",
+        "The custodians did not release the key, so your own copy of it is used. To restore access for others, rekey your files.",
       );
       return own;
     });

@@ -84,14 +84,14 @@ export async function findEntitlement(
     if (policy === "licensed") return { kind: "takeLicence", version: subject.id };
   }
   const [name, ownerName] = [await participantName(client, me), await participantName(client, owner)];
-  const grant = `touchmark file grant ${shortId("file", file.id)} ${shortId("acct", me)}`;
   const licence = subject === undefined ? "" : `A maker needs an active licence for the ${subject.kind}. `;
   throw new InputError(
     `${name} may not read ${shortId("file", file.id)}`,
     machine === undefined
-      ? `${licence}Its owner ${ownerName} can grant access: \`${grant}\`.`
+      ? `${licence}Its owner ${ownerName} can grant access.`
       : "A machine needs an active licence of its owner. Repeat the command with the owner's key first.",
     "NOT_ENTITLED",
+    { fix: machine ? undefined : { ...suggest("file.grant", idToText("file", file.id), { readers: shortId("acct", me) }), by: ownerName } },
   );
 }
 

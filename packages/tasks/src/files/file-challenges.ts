@@ -12,25 +12,45 @@ import { fileOwnerOf, mayReadFile } from "./file-access.ts";
 import { isFileFault } from "./file-key.ts";
 import { storeFile } from "./store-file.ts";
 
-export interface ChallengeResult {
-  readonly request: Id<"freq">;
-  readonly statement: Id<"file">;
+const STATEMENT = {
+  reason: field.text("Reasons", "Your reasons, which are stored encrypted for the other parties", { isLong: true }).optional(),
+  report: field.file("Report", "A document to store instead of the reasons").optional(),
+};
+
+function statementOf({ reason, report }: Values<typeof STATEMENT>): FileInput {
+  if (report !== undefined && reason === undefined) return report;
+  if (report === undefined && reason !== undefined) return textDocument(`${reason}\n`);
+  throw new InputError("give your reasons", "Either write them, or attach a report.");
 }
 
-/** `statement` says what is wrong. It is stored encrypted for the file's owner and the arbiter. */
-export async function challengeFile(
-  client: WorkflowClient,
-  { file, statement }: { readonly file: Id<"file">; readonly statement: FileInput },
-): Promise<ChallengeResult> {
-  const input = { file, document: statement };
-  const stored = await submitWithDocument(client, "file.challenge", input, async (digest) => {
-    const request = await challengeableRequest(client, file);
-    const owner = await fileOwnerOf(client, (await liveFile(client, file)).record);
-    return { readers: [owner], ops: op("file.challenge", { request, digest }) };
-  });
-  const request = stored.receipt.id("freq", "file.challenged", "request");
-  return { request, statement: must(stored.file, "the stored statement") };
+async function isChallengeable(_: FileRecord, { client }: Viewer, file: Id<"file">): Promise<boolean> {
+  const request = await client.get(firstRequests, { file, requester: await client.me() });
+  return request !== undefined && (await client.get(fileRequests, request))?.status === "PENDING";
 }
+
+export const challengeFile = task({
+  name: "file.challenge",
+  title: "Challenge the file",
+  summary: "Ask an arbiter to confirm that a licensed file is unavailable or wrong",
+  details: "If the arbiter agrees, you get the access fee back and may leave your order without penalty.",
+  examples: ['"Wheel hub" --reason "It does not decrypt" --as mia'],
+  input: { ...fileFields({ where: isChallengeable, isLicensed: true }), ...STATEMENT },
+  inbox: ["file.check"],
+  async execute(client, { file, ...statement }, run) {
+    const stored = await submitWithDocument(client, run, statementOf(statement), async (digest) => {
+      const request = await challengeableRequest(client, file);
+      const owner = await fileOwnerOf(client, (await liveFile(client, file)).record);
+      return { readers: [owner], ops: op("file.challenge", { request, digest }) };
+    });
+    const request = stored.receipt.id("freq", "file.challenged", "request");
+    return { request, statement: must(stored.file, "the stored statement") };
+  },
+  report: ({ input, result }) => ({
+    message: "Challenged the file. An arbiter will be drawn.",
+    fields: { request: idToText("freq", result.request), statement: idToText("file", result.statement) },
+    next: [suggest("file.log", idToText("file", input.file))],
+  }),
+});
 
 async function challengeableRequest(client: WorkflowClient, file: Id<"file">): Promise<Id<"freq">> {
   const name = shortId("file", file);
@@ -38,8 +58,7 @@ async function challengeableRequest(client: WorkflowClient, file: Id<"file">): P
   if (id === undefined)
     throw new InputError(
       `you have not requested ${name} under a licence`,
-      `Run \`touchmark file get ${name}\` first.`,
-      "NOT_FOUND",
+      "Try to download it first.", "NOT_FOUND", { fix: suggest("file.download", idToText("file", file)) },
     );
   const { status } = await client.require(fileRequests, id);
   if (status === "PENDING") return id;
@@ -47,26 +66,32 @@ async function challengeableRequest(client: WorkflowClient, file: Id<"file">): P
     status === "CHALLENGED"
       ? `you have already challenged ${name}`
       : `the challenge period for ${name} has ended`,
-    `Run \`touchmark file log ${name}\` to see the request.`,
-    "WRONG_STATUS",
+    "The access log shows the request.", "WRONG_STATUS", { fix: suggest("file.log", idToText("file", file)) },
   );
 }
 
-export interface RuleOnFileInput {
-  readonly request: Id<"freq">;
-  /** True refunds the fee. False pays it to the owner. */
-  readonly isUpheld: boolean;
-  /** The reasons, stored encrypted for both parties. */
-  readonly statement: FileInput;
-}
-
-/** Fetches the file, and shows the arbiter what happened before the ruling is signed. */
-export async function ruleOnFile(
-  client: WorkflowClient,
-  { request, isUpheld, statement }: RuleOnFileInput,
-): Promise<{ readonly statement: Id<"file"> }> {
-  const digest = await digestOfSource(statement.source, client.hasher);
-  return await client.run("file.rule", { request, isUpheld, digest }, async (run) => {
+export const ruleOnFile = task({
+  name: "file.rule",
+  title: "Rule on the challenge",
+  summary: "Decide a challenge, as its arbiter",
+  details: "The file is fetched first, and you see the result before you confirm.",
+  examples: ['freq1… --dismiss --reason "The file decrypts" --as arbiter'],
+  input: {
+    request: field
+      .record(fileRequests, { where: (it, { isMe }) => it.status === "CHALLENGED" && isMe(it.challenge?.arbiter) })
+      .positional(),
+    ruling: field.choice(
+      "Ruling",
+      "Upholding refunds the fee, and dismissing pays it to the file's owner",
+      ["uphold", "dismiss"],
+      { isFlags: true },
+    ),
+    ...STATEMENT,
+  },
+  inbox: ["file.rule"],
+  async execute(client, { request, ruling, ...reasons }, run) {
+    const [isUpheld, statement] = [ruling === "uphold", statementOf(reasons)];
+    const digest = await documentDigest(statement);
     const record = await client.require(fileRequests, request);
     const owner = await fileOwnerOf(client, (await liveFile(client, record.file)).record);
     await run.submit("rule", async () => {
@@ -94,11 +119,16 @@ export async function ruleOnFile(
     });
     const stored = await storeFile(client, { ...statement, digest, readers: [owner, record.requester] }, run);
     return { statement: stored.id };
-  });
-}
+  },
+  report: ({ input, result }) => ({
+    message: `${input.ruling === "uphold" ? "Upheld" : "Dismissed"} the challenge.`,
+    fields: { statement: idToText("file", result.statement) },
+    next: [suggest("inbox")],
+  }),
+});
 
 async function requireArbiter(client: WorkflowClient, id: Id<"freq">, { status, challenge }: FileRequest) {
-  const advice = "Run `touchmark inbox` to see the challenges that wait for you.";
+  const advice = "Your inbox lists the challenges that wait for you.";
   if (status !== "CHALLENGED" || challenge === undefined)
     throw new InputError(`${shortId("freq", id)} is ${status}, not CHALLENGED`, advice, "WRONG_STATUS");
   if (challenge.arbiter === undefined)

@@ -23,3 +23,10 @@ export function fileField({ kit, isLicensed, ...options }: FileOptions = {}): Fi
     },
   });
 }
+
+const kit = field.flag("Kit", "Use the settings file of the design's kit").hiddenBy("file");
+
+/** The fields with which a task names its file. */
+export function fileFields(options: Omit<FileOptions, "kit">) {
+  return { file: fileField({ ...options, kit }).positional(), kit };
+}

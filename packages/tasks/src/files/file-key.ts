@@ -160,10 +160,13 @@ async function describe(client: WorkflowClient, { custodian, outcome }: Custodia
   return `custodian ${await participantName(client, custodian)} ${OUTCOME_TEXTS[outcome.kind]}`;
 }
 
-/** The advice for a failure that an arbiter can confirm. */
-export function challengeAdvice({ id, record }: FileRef): string {
-  const challenge = `A licence holder can ask an arbiter to check: \`touchmark file challenge ${shortId("file", id)}\`.`;
-  return record.attachedTo === undefined ? "Ask the file's owner to store it again." : challenge;
+/** A failure that an arbiter can confirm. */
+export function faultError({ id, record }: FileRef, message: string, code: string, advice = ""): InputError {
+  if (record.attachedTo === undefined)
+    return new InputError(message, `${advice}Ask the file's owner to store it again.`, code);
+  return new InputError(message, `${advice}A licence holder can ask an arbiter to check the file.`, code, {
+    fix: suggest("file.challenge", idToText("file", id)),
+  });
 }
 
 /** N-196: skips wrong shares and names their custodians in a warning. */
@@ -182,13 +185,11 @@ export async function recoverKey(
   const shares = outcomes.flatMap(({ outcome }) => (outcome.kind === "valid" ? [outcome.share] : []));
   if (shares.length < custody.threshold) {
     const lines = await Promise.all(outcomes.map(async (it) => `  ${await describe(client, it)}`));
-    throw new InputError(
+    throw faultError(
+      file,
       `the key of ${name} needs ${custody.threshold} valid shares, but the custodians sent ${shares.length}`,
-      [
-        ...lines,
-        `Try again later, or through another node. If the custodians have left, the owner can run \`touchmark file rekey --all\`. ${challengeAdvice(file)}`,
-      ].join("\n"),
       "KEY_UNAVAILABLE",
+      `${lines.join("\n")}\nTry again later, or through another node. If the custodians have left, the owner can rekey the file. `,
     );
   }
   for (const it of outcomes)
@@ -196,7 +197,7 @@ export async function recoverKey(
       client.warn(await describe(client, it));
   const key = await combineShares(shares.slice(0, custody.threshold));
   if (key !== undefined) return key;
-  throw new InputError(`the shares of ${name} do not form a key`, challengeAdvice(file), "FILE_MISMATCH");
+  throw faultError(file, `the shares of ${name} do not form a key`, "FILE_MISMATCH");
 }
 
 export function bindingOf({ chainId }: WorkflowClient, { record }: FileRef): ShareBinding {

@@ -36,7 +36,7 @@ async function ownFileWith(client: WorkflowClient, digest: Uint8Array): Promise<
   if (file !== undefined) return file;
   throw new InputError(
     "you have no file with this digest",
-    "Pass --as with the key of its owner.",
+    "Only the participant that stored a file can find it by its digest.",
     "NOT_FOUND",
   );
 }

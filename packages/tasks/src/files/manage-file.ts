@@ -1,4 +1,4 @@
-/** The owner's workflows for a stored file: access (F-6), the fee (F-7) and removal. */
+/** The owner's tasks for a stored file: access (F-6), the fee (F-7) and removal. */
 
 import { ApiError, formatSize, InputError, op, shortId } from "@touchmark/client";
 import { type Amount, equalBytes, type Id, idToText } from "@touchmark/core";
@@ -28,7 +28,7 @@ async function ownFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef>
   const owner = await fileOwnerOf(client, file.record);
   if (equalBytes(owner, await client.me())) return file;
   const message = `${shortId("file", id)} belongs to ${await participantName(client, owner)}`;
-  throw new InputError(message, "Only a file's owner can do this. Choose its key with --as.", "NOT_YOURS");
+  throw new InputError(message, "Only a file's owner can do this.", "NOT_YOURS");
 }
 
 export async function ownEncryptedFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef> {
@@ -36,8 +36,9 @@ export async function ownEncryptedFile(client: WorkflowClient, id: Id<"file">): 
   if (file.record.plainDigest !== undefined) return file;
   throw new InputError(
     `${shortId("file", id)} is public, so access to it cannot be controlled`,
-    "Store an encrypted copy with `touchmark file put PATH`.",
+    "Store an encrypted copy.",
     "NOT_ENCRYPTED",
+{ fix: suggest("file.create") },
   );
 }
 
@@ -46,61 +47,151 @@ async function requireLicensable(client: WorkflowClient, id: Id<"file">): Promis
   if ((await ownEncryptedFile(client, id)).record.attachedTo !== undefined) return;
   throw new InputError(
     `${shortId("file", id)} does not belong to a design or kit, so nobody reads it under a licence`,
-    "Publish it with `touchmark design publish`, or choose its readers with `touchmark file grant`.",
+    "Publish it as a design, or grant access to its readers.", "USAGE", { fix: suggest("file.grant", idToText("file", id)) },
   );
 }
 
-export async function grantFile(
-  client: WorkflowClient,
-  input: AboutFile & { readonly readers: readonly Id<"acct">[] },
-): Promise<void> {
-  await ownEncryptedFile(client, input.file);
-  await client.run("file.grant", input, (run) => grantAccess(client, run, input.file, input.readers));
+export async function isOwnEncrypted(record: FileRecord, viewer: Viewer): Promise<boolean> {
+  return record.plainDigest !== undefined && (await isOwn(record, viewer));
 }
 
-export async function revokeFileGrant(
-  client: WorkflowClient,
-  { file, grantee }: AboutFile & { readonly grantee: Id<"acct"> },
-): Promise<void> {
-  await client.submit("file.revoke", { file, grantee }, async () => {
-    await ownFile(client, file);
-    if ((await client.get(fileGrants, { file, grantee })) !== undefined)
-      return op("file.revoke", { file, grantee });
-    throw new InputError(
-      `${await participantName(client, grantee)} has no grant for ${shortId("file", file)}`,
-      "To end the access of a licence holder, run `touchmark licence revoke`.",
-      "NOT_FOUND",
-    );
-  });
+async function isOwn(record: FileRecord, { client, isMe }: Viewer): Promise<boolean> {
+  return record.status === "LIVE" && isMe(await fileOwnerOf(client, record));
 }
 
-/** An undefined restriction lifts the current one. */
-export async function restrictFile(
-  client: WorkflowClient,
-  input: AboutFile & Pick<FileRecord, "restriction">,
-): Promise<void> {
-  await client.submit("file.restrict", input, async () => {
-    await requireLicensable(client, input.file);
-    return op("file.restrict", input);
-  });
+const LICENSED_FILE = fileFields({
+  where: (it, viewer) => it.attachedTo !== undefined && isOwnEncrypted(it, viewer),
+});
+
+export function fileReport(file: Id<"file">, message: string): TaskReport {
+  return { message, next: [suggest("file.show", idToText("file", file))] };
 }
 
-/** An amount of zero removes the fee. */
-export async function setFileFee(
-  client: WorkflowClient,
-  { file, ...fee }: AboutFile & { readonly amount: Amount; readonly currency: string },
-): Promise<void> {
-  await client.submit("file.setFee", { file, fee }, async () => {
-    await requireLicensable(client, file);
-    return op("file.setFee", { file, fee: fee.amount === 0 ? undefined : fee });
-  });
+export const grantFile = task({
+  name: "file.grant",
+  title: "Grant access",
+  summary: "Let participants read your encrypted file",
+  details: "They need no licence and pay no fee.",
+  examples: ['"Wheel hub" ivo --as ada'],
+  input: {
+    ...fileFields({ where: isOwnEncrypted }),
+    readers: field
+      .participant("Participant", "A reader keeps what it has downloaded, even if you revoke its access")
+      .list()
+      .positional()
+      .flag("participant"),
+  },
+  inbox: ["file.answer", "contest.answer"],
+  async execute(client, { file, readers }, run) {
+    await ownEncryptedFile(client, file);
+    await grantAccess(client, run, file, readers);
+  },
+  report: ({ input, shown }) => fileReport(input.file, `${shown.readers} can now read the file.`),
+});
+
+export const revokeFileGrant = task({
+  name: "file.revoke",
+  title: "Revoke access",
+  summary: "End a participant's grant",
+  details: "The participant keeps any copy that it has already decrypted.",
+  examples: ['"Wheel hub" ivo --as ada'],
+  input: {
+    ...fileFields({ where: isOwnEncrypted }),
+    grantee: field.participant("Participant").positional().flag("participant"),
+  },
+  execute: (client, { file, grantee }, run) =>
+    run.submitOnly(async () => {
+      await ownFile(client, file);
+      if ((await client.get(fileGrants, { file, grantee })) !== undefined)
+        return op("file.revoke", { file, grantee });
+      throw new InputError(
+        `${await participantName(client, grantee)} has no grant for ${shortId("file", file)}`,
+        "To end the access of a licence holder, revoke its licence.",
+        "NOT_FOUND",
+        { fix: suggest("design.licence.revoke") },
+      );
+    }),
+  report: ({ input, shown }) => fileReport(input.file, `Revoked the grant of ${shown.grantee}.`),
+});
+
+export const restrictFile = task({
+  name: "file.restrict",
+  title: "Restrict access",
+  summary: "Require a certificate from licence holders",
+  examples: ['"Wheel hub" --makers DEV-1 --as ada', '"Wheel hub" --none --as ada'],
+  input: {
+    ...LICENSED_FILE,
+    makers: field
+      .record(standards, { label: "Makers", hint: "Only makers that have a machine certified to this standard" })
+      .optional(),
+    machines: field
+      .record(standards, {
+        label: "Machines",
+        hint: "Only the machines that are certified to this standard, with the key in their certificate",
+      })
+      .optional(),
+    none: field.flag("No restriction", "Lift the restriction"),
+  },
+  async execute(client, { file, makers, machines, none }, run) {
+    if ([makers, machines, none].filter(Boolean).length !== 1)
+      throw new InputError("choose one restriction", "Name a standard for makers or for machines, or choose none.");
+    const [standard, kind] = makers ? ([makers, "certificate"] as const) : ([machines, "machine"] as const);
+    await run.submitOnly(async () => {
+      await requireLicensable(client, file);
+      return op("file.restrict", { file, restriction: standard && { kind, standard } });
+    });
+  },
+  async report({ client, input: { file, makers, machines } }) {
+    const standard = makers ?? machines;
+    if (standard === undefined) return fileReport(file, "Every licence holder can now read the file.");
+    const { code } = await client.require(standards, standard);
+    const who = makers === undefined ? "machines" : "makers with a machine";
+    return fileReport(file, `Licences now open the file only to ${who} certified to ${code}.`);
+  },
+});
+
+export const setFileFee = task({
+  name: "file.fee",
+  title: "Set the access fee",
+  summary: "Set the fee that a licence holder pays once to read the file",
+  details: "You receive a fee when its challenge period ends.",
+  examples: ['"Wheel hub" 5.00 --as ada'],
+  input: {
+    ...LICENSED_FILE,
+    amount: field.money("Access fee", "An amount of 0 removes the fee", { mayBeZero: true }).positional(),
+    currency: field.currency(),
+  },
+  execute: (client, { file, amount, currency }, run) =>
+    run.submitOnly(async () => {
+      await requireLicensable(client, file);
+      return op("file.setFee", { file, fee: amount === 0 ? undefined : { amount, currency } });
+    }),
+  report: ({ input, shown }) =>
+    fileReport(input.file, input.amount === 0 ? "Removed the access fee." : `The access fee is now ${shown.amount}.`),
+});
+
+async function isPublished(client: WorkflowClient, { id, record: { attachedTo } }: FileRef): Promise<boolean> {
+  const attached = attachedTo && (await client.get(attachments, attachedTo));
+  return attached?.some((it) => equalBytes(it.file, id)) === true;
 }
 
-export async function removeFile(client: WorkflowClient, { file }: AboutFile): Promise<void> {
-  await client.submit("file.remove", file, async () => {
-    const { attachedTo, mediaType, size } = (await ownFile(client, file)).record;
-    const attached = attachedTo && (await client.get(attachments, attachedTo));
-    if (attached?.some((it) => equalBytes(it.file, file)) === true)
+export const removeFile = task({
+  name: "file.remove",
+  title: "Remove",
+  summary: "Delete a file from every node, and free its storage quota",
+  examples: ["file1… --as ada"],
+  input: {
+    file: fileField({
+      hint: "The file's id, or the digest of its contents",
+      where: async (record, viewer, id) =>
+        (await isOwn(record, viewer)) && !(await isPublished(viewer.client, { id, record })),
+    }).positional(),
+  },
+  execute: (client, { file }, run) =>
+    run.submitOnly(async () => {
+      const own = await ownFile(client, file);
+      const { attachedTo, mediaType, size } = own.record;
+      if (await isPublished(client, own))
       throw new InputError(
         `${shortId("file", file)} belongs to a published ${attachedTo?.kind}, so it cannot be removed`,
         "Licence holders and arbiters may still need it. To stop new orders, retire the design or kit.",
@@ -112,8 +203,9 @@ export async function removeFile(client: WorkflowClient, { file }: AboutFile): P
       notes: ["Every node deletes its copy. This cannot be undone."],
     });
     return op("file.remove", { file });
-  });
-}
+    }),
+  report: () => ({ message: "Removed the file.", next: [suggest("file.list")] }),
+});
 
 export interface LoggedRequest {
   readonly id: Id<"freq">;

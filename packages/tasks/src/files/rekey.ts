@@ -25,11 +25,7 @@ import { bindingOf, isFileFault, keyFromOwnCopy, recoverKey, requestKey } from "
 import { ownEncryptedFile } from "./manage-file.ts";
 import { storeFile } from "./store-file.ts";
 
-interface AboutFile {
-  readonly file: Id<"file">;
-}
-
-/** An idempotency key covers one run of each name, and one command can change many files. */
+/** Each file has its own run, because one task can change many files, and a failure must not stop the others. */
 function runName(action: string, file: Id<"file">): string {
   return `${action} ${idToText("file", file)}`;
 }
@@ -55,12 +51,7 @@ async function verifiedKey(client: WorkflowClient, run: Run, file: FileRef): Pro
   return key;
 }
 
-export interface RekeyInput extends AboutFile {
-  /** A buyer of the file's design, who also gets a copy of the key and can read the file from then on. */
-  readonly buyer?: Id<"acct"> | undefined;
-}
-
-export interface RekeyResult {
+interface RekeyResult {
   readonly threshold: number;
   readonly custodians: readonly Id<"acct">[];
 }
@@ -68,11 +59,9 @@ export interface RekeyResult {
 /**
  * Shares the file's key among the current validators, and encrypts it to the owner's current key. The shares stay
  * bound to the registrant, so the buyer of a design can rekey a file that the seller registered.
+ * `buyer` also gets a copy of the key, and can read the file from then on.
  */
-export async function rekeyFile(
-  client: WorkflowClient,
-  { file: id, buyer }: RekeyInput,
-): Promise<RekeyResult> {
+export async function shareKeyAgain(client: WorkflowClient, id: Id<"file">, buyer?: Id<"acct">): Promise<RekeyResult> {
   const file = await ownEncryptedFile(client, id);
   const custodians = await currentCustodians(client);
   const owners = [await client.me(), ...(buyer === undefined ? [] : [buyer])];
@@ -90,7 +79,7 @@ export async function rekeyFile(
 /** Whether the file's shares are not those of the current custodians, or the caller's current key has no copy. */
 export async function needsRekey(
   client: WorkflowClient,
-  { file }: AboutFile,
+  file: Id<"file">,
   current?: Custodians,
 ): Promise<boolean> {
   const custody = await client.get(fileCustody, file);
@@ -173,44 +162,37 @@ async function changeEach(
   return failures;
 }
 
-function requireNoFailures(failures: readonly string[], total: number, command: string): void {
+function requireNoFailures(failures: readonly string[], total: number, taskName: string): void {
   if (failures.length === 0) return;
   throw new InputError(
     `${failures.length} of ${total} files could not be changed`,
-    [...failures, `The others are done. Run \`touchmark ${command} FILE\` for each of these later.`].join(
-      "\n",
-    ),
+    [...failures, "The others are done. Try each of these again later."].join("\n"),
     "KEY_UNAVAILABLE",
+    { fix: suggest(taskName, undefined, { file: "FILE" }) },
   );
 }
 
-export interface RekeyAllResult {
-  /** The caller's encrypted files, and how many of them needed new shares. */
-  readonly files: number;
-  readonly rekeyed: number;
-}
-
 /** Rekeys every file of the caller that needs it. Throws at the end if some of them failed. */
-export async function rekeyAllFiles(client: WorkflowClient): Promise<RekeyAllResult> {
+async function rekeyAllFiles(client: WorkflowClient) {
   const [own, custodians] = await Promise.all([ownEncryptedFiles(client), currentCustodians(client)]);
   const stale: FileRef[] = [];
-  for (const it of own) if (await needsRekey(client, { file: it.id }, custodians)) stale.push(it);
+  for (const it of own) if (await needsRekey(client, it.id, custodians)) stale.push(it);
   requireNoFailures(
-    await changeEach(client, stale, (file) => rekeyFile(client, { file })),
+    await changeEach(client, stale, (file) => shareKeyAgain(client, file)),
     stale.length,
-    "file rekey",
+    "file.rekey",
   );
   return { files: own.length, rekeyed: stale.length };
 }
 
 /** Gives every encrypted file of the caller a new key. Throws at the end if some of them failed. */
-export async function reencryptAllFiles(client: WorkflowClient): Promise<{ readonly files: number }> {
+async function reencryptAllFiles(client: WorkflowClient): Promise<{ readonly files: number }> {
   const own = await ownEncryptedFiles(client);
   const failures = await changeEach(client, own, async (file) => {
     // The list can include the temporary copy of an interrupted run, which resuming that run has removed.
-    if ((await client.require(files, file)).status === "LIVE") await reencryptFile(client, { file });
+    if ((await client.require(files, file)).status === "LIVE") await replaceKey(client, file);
   });
-  requireNoFailures(failures, own.length, "file reencrypt");
+  requireNoFailures(failures, own.length, "file.reencrypt");
   return { files: own.length };
 }
 
@@ -221,7 +203,7 @@ export async function prepareKeysForSale(
   buyer: Id<"acct"> | undefined,
 ): Promise<void> {
   const failures = await changeEach(client, await encryptedFilesOf(client, design), async (file) => {
-    if (buyer !== undefined || (await needsRekey(client, { file }))) await rekeyFile(client, { file, buyer });
+    if (buyer !== undefined || (await needsRekey(client, file))) await shareKeyAgain(client, file, buyer);
   });
   for (const it of failures) client.warn(`The buyer may get no key for ${it}.`);
 }
@@ -229,9 +211,9 @@ export async function prepareKeysForSale(
 /** Rekeys even the files that look current, because the seller may have made useless shares or copies. */
 export async function rekeyBoughtFiles(client: WorkflowClient, design: Id<"dsgn">): Promise<void> {
   const bought = await encryptedFilesOf(client, design);
-  for (const it of await changeEach(client, bought, (file) => rekeyFile(client, { file })))
+  for (const it of await changeEach(client, bought, (file) => shareKeyAgain(client, file)))
     client.warn(
-      `You own the design, but could not take over the key of ${it}. Try \`touchmark file rekey FILE\` later, or ask the seller for the file.`,
+      `You own the design, but could not take over the key of ${it}. Rekey the file later, or ask the seller for the file.`,
     );
 }
 
@@ -251,14 +233,15 @@ export async function requireReadableFiles(client: WorkflowClient, design: Id<"d
     "you cannot check the design's files before you pay",
     [
       ...problems,
-      "Ask the seller for a new offer with --share-keys, and accept it with your participant key. If you trust the seller, pass --unchecked: you then get no refund if a file is unusable.",
+      "Ask the seller for a new offer that shares the keys, and accept it with your participant key. If you trust the seller, you can buy without checking. You then get no refund if a file is unusable.",
     ].join("\n"),
     "KEY_UNAVAILABLE",
+{ fix: suggest("design.sale.accept", idToText("dsgn", design), { isUnchecked: "true" }) },
   );
 }
 
 /** Encrypts the file again under a new key. Its id, grants, fee and access log stay, and nodes delete the old bytes. */
-export async function reencryptFile(client: WorkflowClient, { file: id }: AboutFile): Promise<void> {
+async function replaceKey(client: WorkflowClient, id: Id<"file">): Promise<void> {
   await client.run(runName("file.reencrypt", id), {}, (run) =>
     run.submit("replace", async () => {
       const file = await ownEncryptedFile(client, id);
@@ -283,8 +266,7 @@ async function requireNotOnOffer(client: WorkflowClient, file: FileRef): Promise
   if (version === undefined || (await pendingDesignOffer(client, version.design)) === undefined) return;
   throw new InputError(
     "the file cannot change while its design is on offer",
-    `End the offer first: \`touchmark design rescind ${shortId("dsgn", version.design)}\`.`,
-    "WRONG_STATUS",
+    "Cancel the offer first.", "WRONG_STATUS", { fix: suggest("design.sale.cancel", idToText("dsgn", version.design)) },
   );
 }
 
@@ -301,3 +283,51 @@ async function requireReplaceable(client: WorkflowClient, file: FileRef): Promis
     "WRONG_STATUS",
   );
 }
+
+function fileOrAll(hint: string) {
+  const { file, kit } = fileFields({ where: isOwnEncrypted });
+  return { file: file.optional(), kit, all: field.flag("All files", hint).hiddenBy("file") };
+}
+
+function requireFileOrAll(file: Id<"file"> | undefined, all: boolean): void {
+  if ((file !== undefined) === all) throw new InputError("choose the files", "Name one file, or choose all.");
+}
+
+export const rekeyFile = task({
+  name: "file.rekey",
+  title: "Renew key shares",
+  summary: "Share the keys of your files among the current validators",
+  details:
+    "Do this after validators have left, or after you have replaced your key. It uses your own copy of each key, so it needs none of the former custodians. The file keys stay the same. After a leak, encrypt the files again instead.",
+  examples: ['"Wheel hub" --as ada', "--all --as ada"],
+  input: fileOrAll("Rekey every file of yours that needs it"),
+  inbox: ["file.rekey"],
+  async execute(client, { file, all }) {
+    requireFileOrAll(file, all);
+    return file === undefined ? await rekeyAllFiles(client) : await shareKeyAgain(client, file);
+  },
+  report: ({ result }) =>
+    "threshold" in result
+      ? `Shared the key again. Reading needs ${result.threshold} of ${result.custodians.length} custodians.`
+      : { message: "The current validators hold the keys of your files.", fields: result },
+});
+
+export const reencryptFile = task({
+  name: "file.reencrypt",
+  title: "Encrypt again",
+  summary: "Encrypt a file again under a new key",
+  details:
+    "Do this after a key has leaked. The file keeps its id and its readers, and nodes delete the old bytes. Anyone who kept those bytes and can get their key, such as former custodians, can still read them.",
+  examples: ['"Wheel hub" --as ada', "--all --as ada"],
+  input: fileOrAll("Give every encrypted file of yours a new key"),
+  async execute(client, { file, all }) {
+    requireFileOrAll(file, all);
+    if (file === undefined) return await reencryptAllFiles(client);
+    await replaceKey(client, file);
+    return {};
+  },
+  report: ({ input, result }) => ({
+    message: `Encrypted ${input.all ? "your files under new keys" : "the file under a new key"}. Anyone who kept the old bytes and their key can still read them.`,
+    fields: result,
+  }),
+});

@@ -53,6 +53,39 @@ const MIB = 1024 * 1024;
 /** `age` adds 16 bytes to every 64 KiB, and a short header. */
 const ENCRYPTED_SIZE_RATIO = 1.000_25;
 
+export const createFile = task({
+  name: "file.create",
+  title: "Store a file",
+  summary: "Encrypt a file and store it on the network",
+  details:
+    "The file is encrypted on this computer, and its name is not stored. Repeat an interrupted upload to resume it.",
+  examples: ["contract.pdf --grant mia --as ada", "manual.pdf --public --as ada"],
+  input: {
+    file: field.file("File", "The file to store").positional(),
+    isPublic: field
+      .flag("Public", "Store the file unencrypted, for anyone with access to the network")
+      .flag("public"),
+    readers: field.participant("Readers", "A participant that may read the file").list().optional().flag("grant"),
+    mediaType: field
+      .text("Media type", "For example application/pdf. The default depends on the file's extension")
+      .optional()
+      .under("Advanced"),
+  },
+  async execute(client, { file, isPublic, readers = [], mediaType = file.mediaType }, run) {
+    if (isPublic && readers.length > 0)
+      throw new InputError("a public file needs no grants", "Either make the file public, or name its readers.");
+    return await storeFile(client, { ...file, mediaType, isPublic, readers }, run);
+  },
+  report({ input: { file: { name }, isPublic }, result }) {
+    const file = idToText("file", result.id);
+    return {
+      message: `Stored ${name} (${formatSize(result.size)}), ${isPublic ? "unencrypted" : "encrypted"}.`,
+      fields: { file, digest: bytesToHex(result.digest) },
+      next: [suggest("file.download", file), ...(isPublic ? [] : [suggest("file.grant", file)])],
+    };
+  },
+});
+
 /** Resolves once f + 1 validators hold the file. With `run`, the steps become part of that workflow. */
 export async function storeFile(
   client: WorkflowClient,
@@ -210,8 +243,9 @@ function lostSource(id: Id<"file">, size: number, name: string): FileSource {
     stream() {
       throw new InputError(
         `the upload of ${name} cannot resume, because its encrypted copy was deleted`,
-        `Run \`touchmark file remove ${shortId("file", id)}\`, then repeat this command.`,
+        "Remove the file, and then store it again.",
         "UPLOAD_LOST",
+        { fix: suggest("file.remove", idToText("file", id)) },
       );
     },
   };

@@ -66,8 +66,7 @@ export async function requireOwnDesign(client: WorkflowClient, id: Id<"dsgn">): 
   if (offer === undefined || offer.until < client.now()) return design;
   throw new InputError(
     `${await quotedTitle(client, design.head)} cannot change while it is offered to ${await participantName(client, offer.to)}`,
-    `End the offer first: \`touchmark design rescind ${shortId("dsgn", id)}\`.`,
-    "WRONG_STATUS",
+    "Cancel the offer first.", "WRONG_STATUS", { fix: suggest("design.sale.cancel", idToText("dsgn", id)) },
   );
 }
 
@@ -79,9 +78,9 @@ export async function requireOwnVersion(client: WorkflowClient, id: Id<"vers">):
   throw new InputError(
     `${await quotedTitle(client, id)} is ${version.status}`,
     version.status === "RETIRED"
-      ? `Publish a new version with \`touchmark design revise ${shortId("dsgn", version.design)} FILE\`.`
+      ? "Publish a new version."
       : "Wait until the arbiter has decided the contest.",
-    "WRONG_STATUS",
+    "WRONG_STATUS", { fix: version.status === "RETIRED" ? suggest("design.revise", idToText("dsgn", version.design)) : undefined },
   );
 }
 

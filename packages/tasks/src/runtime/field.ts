@@ -51,6 +51,8 @@ export interface FieldKind<V> {
   display?(value: V, context: FieldContext): string | Promise<string>;
   /** Completes a value before the task runs, for example with a file's digest. */
   prepare?(value: V, context: FieldContext): Promise<V>;
+  /** The currency that the value implies, if the user names none. */
+  currencyOf?(value: V, context: FieldContext): Promise<string | undefined>;
   /** What identifies the value when a task resumes. It must not depend on the time or the ledger. The default is the value. */
   identify?(value: V): unknown;
 }
@@ -124,6 +126,7 @@ export class Field<V, IsRequired extends boolean = true> {
         display: async (values, context) =>
           (await each(values, (it) => kind.display?.(it, context) ?? "")).join(", "),
         prepare: (values, context) => each(values, (it) => kind.prepare?.(it, context) ?? it),
+        ...(kind.currencyOf && { currencyOf: async ([first], context) => first === undefined ? undefined : (await kind.currencyOf?.(first, context)) }),
         identify: (values) => values.map((it) => (kind.identify ? kind.identify(it) : it)),
       },
       { ...this.options, isList: true },

@@ -149,6 +149,9 @@ export class TaskInput implements FieldContext {
   private async recordCurrency(): Promise<string | undefined> {
     for (const [name, field] of Object.entries(this.fields)) {
       const { control } = field.kind;
+      const implying = field.kind.currencyOf && (await this.value(name, field));
+      const implied = implying === undefined ? undefined : await field.kind.currencyOf?.(implying, this);
+      if (implied !== undefined) return implied;
       if (control.kind !== "record") continue;
       const [id] = [await this.value(name, field)].flat();
       const code = id ? currencyOfRecord(await getIfReadable(this.client, control.entity, id)) : undefined;

@@ -1,0 +1,25 @@
+/** The fields that the tasks of this domain share. */
+
+export async function isOwner({ design }: Version, { client, isMe }: Viewer): Promise<boolean> {
+  return isMe((await client.require(designs, design)).owner);
+}
+
+type Where = NonNullable<RecordOptions<"vers", Version>["where"]>;
+
+/** The task's first argument. */
+export function designField(where: Where): Field<Id<"vers">> {
+  return versionField({ where }).positional().flag("design");
+}
+
+/** A LIVE version of a design that the user owns. */
+export function ownDesignField(where: (version: Version) => boolean = () => true): Field<Id<"vers">> {
+  return designField((it, viewer) => it.status === "LIVE" && where(it) && isOwner(it, viewer));
+}
+
+export function versionReport(version: Id<"vers">, message: string): TaskReport {
+  return { message, next: [suggest("design.show", idToText("vers", version))] };
+}
+
+export async function ownerOf(client: WorkflowClient, id: Id<"vers">): Promise<Id<"acct">> {
+  return (await client.require(designs, (await client.require(designVersions, id)).design)).owner;
+}
