@@ -1,4 +1,5 @@
 /** Publishing and maintaining designs on a real node in members mode. */
+
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -6,8 +7,14 @@ import { Api, bytesSource, type Fetch } from "@touchmark/client";
 import { directorySpool } from "@touchmark/client/native";
 import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
-import { memoryStore, readMetadata, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
-import { type PublishDesignInput, publishDesign } from "@touchmark/tasks/designs";
+import {
+  type Input,
+  memoryStore,
+  readMetadata,
+  WorkflowClient,
+  type WorkflowOptions,
+} from "@touchmark/tasks";
+import { createDesign } from "@touchmark/tasks/designs";
 import { expect, test, vi } from "vitest";
 import {
   BOX_TRIANGLES,
@@ -86,7 +93,7 @@ test("an interrupted publication resumes, and reveals the file's digest only aft
   const content = newStl();
   const digest = portableHasher.sha256(content);
   const file = { source: bytesSource(content), name: "strut.stl" };
-  const input: PublishDesignInput = { file, currency: "EUR", price: Amount.of(100) };
+  const input: Input<typeof createDesign.input> = { file, currency: "EUR", price: Amount.of(100) };
   const durable = { store: memoryStore(), spool: directorySpool(join(directory, "spool")) };
   const observer = await clientOf("ada");
   const before = await usageOf("ada");
@@ -103,7 +110,7 @@ test("an interrupted publication resumes, and reveals the file's digest only aft
       signal: interruption.signal,
       onProgress: ({ message }) => void (message.startsWith(stage) && interruption.abort()),
     });
-    await expect(publishDesign(client, input), stage).rejects.toMatchObject({ code: "ABORTED" });
+    await expect(createDesign(client, input), stage).rejects.toMatchObject({ code: "ABORTED" });
     // An observer who saw the digest in a file record could claim it and register it first.
     const isRevealed =
       (await observer.get(fileDigests, { registrant: await observer.me(), digest })) !== undefined;
@@ -114,7 +121,7 @@ test("an interrupted publication resumes, and reveals the file's digest only aft
       isRegistered: stage.endsWith("strut.stl"),
     });
   }
-  const { design, version } = await publishDesign(await clientOf("ada", durable), input);
+  const { design, version } = await createDesign(await clientOf("ada", durable), input);
   expect(await observer.require(designs, design)).toMatchObject({ seq: 1 });
   expect(await usageOf("ada")).toEqual({ open: before.open + 1, bytes: before.bytes + 2 * 65_536 });
   const copy = join(directory, "strut-copy.stl");

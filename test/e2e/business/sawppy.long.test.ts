@@ -23,7 +23,7 @@ import {
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
-import { publishDesign } from "@touchmark/tasks/designs";
+import { createDesign } from "@touchmark/tasks/designs";
 import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
 import { awardedOrder, publishRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -69,7 +69,7 @@ async function publishDrive(ada: WorkflowClient) {
       const file = fileOf(`${title}.stl`);
       const { geometry } = await readModel(file.name, file.source);
       const mg = Math.ceil(must(geometry?.volume, `the volume of ${title}`) * PLA_MG_PER_CUBIC_MM);
-      const { version } = await publishDesign(ada, {
+      const { version } = await createDesign(ada, {
         ...terms,
         title,
         file,
@@ -79,7 +79,7 @@ async function publishDrive(ada: WorkflowClient) {
     }),
   );
   const drive = { title: "Sawppy wheel drive", file: fileOf("Parts List.md"), parts };
-  return (await publishDesign(ada, { ...terms, ...drive, materials: [parseMaterial("LX-16A=1pcs")] }))
+  return (await createDesign(ada, { ...terms, ...drive, materials: [parseMaterial("LX-16A=1pcs")] }))
     .version;
 }
 

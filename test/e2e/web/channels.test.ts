@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { DevnetChannel } from "@touchmark/cli";
 import { Amount, bytesSource, bytesToHex, idToText, toId } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { publishDesign } from "@touchmark/tasks/designs";
+import { createDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob, registerMachine } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
@@ -31,7 +31,7 @@ const [main, mia] = await Promise.all([devnet.actors.as("mia"), actors.as("mia")
 /** Mia designs, makes and seals a unit in the channel. */
 async function makeUnit() {
   const file = { name: "winch.step", source: bytesSource(Buffer.from(TITLE)) };
-  const { version } = await publishDesign(mia, {
+  const { version } = await createDesign(mia, {
     file,
     title: TITLE,
     policy: "open",

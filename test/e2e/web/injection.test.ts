@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { Amount, bytesSource, type FileSource, idToText, newKey, signerOf } from "@touchmark/client";
 import { portableHasher } from "@touchmark/core";
 import { versionFiles, WorkflowClient } from "@touchmark/tasks";
-import { publishDesign } from "@touchmark/tasks/designs";
+import { createDesign } from "@touchmark/tasks/designs";
 import { storeFile } from "@touchmark/tasks/files";
 import { approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
 import { expect, test } from "vitest";
@@ -49,7 +49,7 @@ async function plantRecords() {
     mediaType: "text/html",
     source: bytesSource(Buffer.from(`<html>${SVG}</html>`)),
   };
-  const { version } = await publishDesign(attacker, {
+  const { version } = await createDesign(attacker, {
     file: { ...html, name: "<img src=x id=planted>.html" },
     images: [{ name: "cover.png", source: disguisedSvg(), digest: portableHasher.sha256(Buffer.from(SVG)) }],
     title: TITLE,

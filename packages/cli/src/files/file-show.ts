@@ -15,26 +15,34 @@ import {
   toJson,
 } from "@touchmark/client";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
-import { fileAccessLog, readFileDetails } from "@touchmark/tasks/files";
+import { fileAccessLog, readFileDetails, resolveFile } from "@touchmark/tasks/files";
 import type { Command } from "commander";
-import { type Invocation, onRead } from "../session/invocation.ts";
+import { type CommandHelp, defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { group } from "../terminal/groups.ts";
-import { defineFileTask, type FileFlags, findFile } from "./file-access.ts";
+
+interface FileFlags {
+  readonly kit?: true;
+}
+
+/** Adds a command whose first argument is a file's id or a design's title. */
+function defineFileCommand(file: Command, usage: string, help: CommandHelp): Command {
+  return defineCommand(file, usage, help).option("--kit", "Use the settings file of the design's kit");
+}
 
 async function namesOf(client: WorkflowClient, ids: readonly Id<"acct">[]): Promise<string> {
   return (await Promise.all(ids.map((it) => participantName(client, it)))).join(", ");
 }
 
 function addShow(parent: Command, sessionOf: SessionOf): void {
-  const command = defineFileTask(parent, "show <file>", {
+  const command = defineFileCommand(parent, "show <file>", {
     summary: "Show a file's owner, readers, fee, custodians and copies",
     examples: ['file show "Wheel hub" --as ada'],
   });
   onRead(command, sessionOf, async (cli, text: string, flags: FileFlags) => {
     const { client } = cli;
-    const id = await findFile(cli, text, flags);
+    const id = await resolveFile(cli.client, { text, isKit: flags.kit });
     const { record, owner, threshold, sharedAt, custodians, grantees, restriction, stored } =
       await readFileDetails(client, id);
     const { attachedTo, fee, status } = record;
@@ -79,13 +87,15 @@ async function statementOf({ client, session }: Invocation, registrant: Id<"acct
 }
 
 function addLog(parent: Command, sessionOf: SessionOf): void {
-  const command = defineFileTask(parent, "log <file>", {
+  const command = defineFileCommand(parent, "log <file>", {
     summary: "List who has requested a file's key",
     examples: ['file log "Wheel hub" --as ada'],
   });
   onRead(withCsv(command), sessionOf, async (cli, text: string, flags: FileFlags) => {
     const { client } = cli;
-    const log = await fileAccessLog(client, { file: await findFile(cli, text, flags) });
+    const log = await fileAccessLog(client, {
+      file: await resolveFile(cli.client, { text, isKit: flags.kit }),
+    });
     const rows = await Promise.all(
       log.map(async ({ id, record: { at, requester, machine, reason, fee, status, challenge } }) => ({
         time: cli.session.isJson ? `${at}` : cli.out.time(at),

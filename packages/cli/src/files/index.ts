@@ -1,11 +1,10 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../session/session.ts";
-import { addFileCommands } from "./file.ts";
+import { group } from "../terminal/groups.ts";
+import { addDownloadCommand } from "./download.ts";
 import { addFileShowCommands } from "./file-show.ts";
-import { addFileAccessCommands } from "./file-access.ts";
 
 export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addFileCommands(program, sessionOf);
+  addDownloadCommand(group(program, "file"), sessionOf);
   addFileShowCommands(program, sessionOf);
-  addFileAccessCommands(program, sessionOf);
 }

@@ -1,13 +1,5 @@
 /** `production job inspect --qif`, and the flags that give a design the tolerances of a QIF file. */
-import {
-  bytesToHex,
-  type Characteristic,
-  type Id,
-  InputError,
-  idToText,
-  jobs,
-  publicJobs,
-} from "@touchmark/client";
+import { bytesToHex, type Id, InputError, idToText, jobs, publicJobs } from "@touchmark/client";
 import type { QifImport } from "@touchmark/standards";
 import { resolve } from "@touchmark/tasks";
 import { formatFailures, verdictOf } from "@touchmark/tasks/production";
@@ -30,18 +22,6 @@ export function qifUnitsOption(): Option {
     "--qif-units <units>",
     "For a QIF file that states no units, such as in,deg (default: mm,deg)",
   );
-}
-
-export async function tolerancesOfQif(
-  cli: Invocation,
-  flags: QifFlags,
-): Promise<readonly Characteristic[] | undefined> {
-  if (flags.qif === undefined) return undefined;
-  const { qifTolerances, readQif } = await import("@touchmark/standards");
-  const document = await readQif(await fileInput(flags.qif), flags.qifUnits?.split(","));
-  const { tolerances, warnings } = qifTolerances(document);
-  for (const warning of warnings) cli.warn(warning);
-  return tolerances;
 }
 
 interface InspectFlags extends QifFlags {

@@ -9,9 +9,8 @@ import {
   shortId,
   timeToText,
 } from "@touchmark/client";
-import { quotedTitle, resolveOwnVersion, type WorkflowClient } from "@touchmark/tasks";
+import { type WorkflowClient } from "@touchmark/tasks";
 import {
-  grantRemanufacture,
   laterLifeOf,
   recycleUnit,
   refurbishUnit,
@@ -19,7 +18,7 @@ import {
   type WarrantyInput,
 } from "@touchmark/tasks/service";
 import type { Command } from "commander";
-import { defineCommand, type Invocation, onWrite, parsePeriod } from "../session/invocation.ts";
+import { type Invocation } from "../session/invocation.ts";
 import {
   fileField,
   findMachine,
@@ -28,13 +27,10 @@ import {
   optionalPrice,
 } from "../session/production.ts";
 import type { SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
-import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
+import { collect } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
 import { defineUnitTask, unitTask } from "../units/unit.ts";
-
-const QUOTA_MAX = 1_000_000_000;
 
 function dayOf(time: Nanos): string {
   return timeToText(time).replace(/T.*/, "");
@@ -52,49 +48,6 @@ export async function laterLifeFields(client: WorkflowClient, unit: Id<"unit">):
     ...Object.fromEntries(covers),
     material: recycledContent.map(recycledShareText).join(", ") || undefined,
   };
-}
-
-interface GrantFlags {
-  readonly to: string;
-  readonly qty: string;
-  readonly per: string;
-  readonly royalty?: string;
-  readonly valid: string;
-}
-
-function addGrant(noun: Command, sessionOf: SessionOf): void {
-  const grant = defineCommand(noun, "grant-remanufacture <design>", {
-    summary: "Let a maker remanufacture used units of your design",
-    details:
-      "The maker can download the design's files, but cannot make new units. End it with `design licence revoke`.",
-    examples: ['design licence grant-remanufacture "Wheel hub" --to max --qty 50 --royalty 0.40 --as ada'],
-  })
-    .addOption(requiredOption("--to <participant>", "The remanufacturer"))
-    .addOption(requiredOption("--qty <units>", "How many units it may remanufacture in each period"))
-    .option("--per <duration>", "The length of a period", "30d")
-    .option("--royalty <amount>", "What it pays the design's authors per unit (default: nothing)")
-    .option("--valid <duration>", "How long the licence lasts", "365d");
-  onWrite(grant, sessionOf, async (cli, name: string, flags: GrantFlags) => {
-    const { id: version, record } = await resolveOwnVersion(cli.client, name);
-    const { licence } = await grantRemanufacture(cli.client, {
-      version,
-      grantee: await cli.participant(flags.to),
-      quota: parseInteger("--qty", flags.qty, 1, QUOTA_MAX),
-      period: parsePeriod("--per", flags.per),
-      royalty:
-        flags.royalty === undefined ? undefined : (await cli.money(flags.royalty, record.currency)).amount,
-      validFor: parsePeriod("--valid", flags.valid),
-    });
-    const as = `--as ${shellQuote(flags.to)}`;
-    cli.done({
-      message: `${flags.to} may remanufacture ${flags.qty} × ${await quotedTitle(cli.client, version)} every ${flags.per}.`,
-      fields: { licence: idToText("licn", licence) },
-      next: [
-        `file download ${shortId("vers", version)} ${as}`,
-        `unit remanufacture UNIT --measure NAME=VALUE ${as}`,
-      ],
-    });
-  });
 }
 
 interface WorkFlags {
@@ -186,7 +139,6 @@ const REFURBISHMENTS = [
 
 export function addRemanufactureCommands(program: Command, sessionOf: SessionOf): void {
   const noun = group(program, "unit");
-  addGrant(group(program, "design licence"), sessionOf);
   addRemanufacture(noun, sessionOf);
   for (const [verb, work, summary, fraction] of REFURBISHMENTS) {
     const details = `The passport labels it as ${work}, and you owe a warranty of at most half the design's term. You must own the unit, or have its owner's authorisation to service it.`;

@@ -1,7 +1,7 @@
 /** D-1: the claim that must precede the registration of a design file. */
 
-import { InputError, op, shortId } from "@touchmark/client";
-import { DIGEST_BYTES, type Digest, equalBytes, MILLISECOND, toDigest } from "@touchmark/core";
+import { InputError, op } from "@touchmark/client";
+import { DIGEST_BYTES, type Digest, equalBytes, idToText, MILLISECOND, toDigest } from "@touchmark/core";
 import { CLAIM_AGE_MIN, contentDigests, designs, designVersions } from "@touchmark/state";
 import { checkStorable, type StoreFileInput } from "../files/store-file.ts";
 import { requireOwnRole } from "../records/checks.ts";
@@ -9,6 +9,7 @@ import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
 
 export interface ClaimedFile extends StoreFileInput {
   readonly digest: Digest;

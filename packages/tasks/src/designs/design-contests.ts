@@ -1,45 +1,50 @@
 /** D-8: contesting a version's authorship, deciding the contest, and appealing the ruling. */
 
-import type { FileInput } from "@touchmark/client";
-import { durationInWords, InputError, op, shortId, timeToText } from "@touchmark/client";
-import { Amount, equalBytes, type Id, must } from "@touchmark/core";
+import { durationInWords, InputError, op, timeToText } from "@touchmark/client";
+import { Amount, equalBytes, type Id, idToText, must } from "@touchmark/core";
 import {
   type Contest,
   contests,
-  designs,
   designVersions,
   isIndependent,
   lapsedContests,
   minContestBond,
 } from "@touchmark/state";
-import { submitWithDocument } from "../files/documents.ts";
+import { field } from "../fields/field.ts";
+import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { designField, isOwner, ownerOf, versionReport } from "./design-fields.ts";
 
 export const createContest = task({
-name: "design.contest.create",
-title: "Contest the authorship",
-summary: "Claim that you are the real author of a design",
-details: "You deposit a bond. The design's royalties are withheld until an arbiter decides.",
-examples: ['"Wheel hub" --evidence drawings.pdf --as ben'],
-input: {
-version: designField(async (it, viewer) => it.status !== "CONTESTED" && !(await isOwner(it, viewer))),
-evidence: field.file("Evidence", "Your evidence, which the arbiter and the owner can read") },
-async execute(client, { version, evidence }, run) {
-  const { file } = await submitWithDocument(client, run, evidence, async (reason) => {
-    const owner = await ownerOf(client, version);
-    const bond = await confirmContest(client, version, owner);
-    // AR-3: the ledger shares the evidence with the arbiter.
-    return { readers: [owner], ops: op("design.contest", { version, bond, reason }) };
-  });
-  return { evidence: must(file, "the stored evidence") };
-},
-report: ({ input, shown, result }) => ({
-...versionReport(input.version, `Contested ${shown.version}. An arbiter will be drawn.`),
-fields: { evidence: idToText("file", result.evidence) } }),
+  name: "design.contest.create",
+  title: "Contest the authorship",
+  summary: "Claim that you are the real author of a design",
+  details: "You deposit a bond. The design's royalties are withheld until an arbiter decides.",
+  examples: ['"Wheel hub" --evidence drawings.pdf --as ben'],
+  input: {
+    version: designField(async (it, viewer) => it.status !== "CONTESTED" && !(await isOwner(it, viewer))),
+    evidence: field.file("Evidence", "Your evidence, which the arbiter and the owner can read"),
+  },
+  async execute(client, { version, evidence }, run) {
+    const { file } = await submitWithDocument(client, run, evidence, async (reason) => {
+      const owner = await ownerOf(client, version);
+      const bond = await confirmContest(client, version, owner);
+      // AR-3: the ledger shares the evidence with the arbiter.
+      return { readers: [owner], ops: op("design.contest", { version, bond, reason }) };
+    });
+    return { evidence: must(file, "the stored evidence") };
+  },
+  report: ({ input, shown, result }) => ({
+    ...versionReport(input.version, `Contested ${shown.version}. An arbiter will be drawn.`),
+    fields: { evidence: idToText("file", result.evidence) },
+  }),
 });
 
 async function confirmContest(client: WorkflowClient, id: Id<"vers">, owner: Id<"acct">) {
@@ -70,7 +75,9 @@ async function confirmContest(client: WorkflowClient, id: Id<"vers">, owner: Id<
   return bond;
 }
 
-function contestedField(where: (contest: Contest, viewer: Viewer, id: Id<"vers">) => boolean | Promise<boolean>) {
+function contestedField(
+  where: (contest: Contest, viewer: Viewer, id: Id<"vers">) => boolean | Promise<boolean>,
+) {
   return designField(async ({ status }, viewer, id) => {
     const contest = status === "CONTESTED" ? await getIfReadable(viewer.client, contests, id) : undefined;
     return contest !== undefined && (await where(contest, viewer, id));
@@ -78,31 +85,42 @@ function contestedField(where: (contest: Contest, viewer: Viewer, id: Id<"vers">
 }
 
 export const ruleOnContest = task({
-name: "design.contest.rule",
-title: "Rule on the contest",
-summary: "Decide a contest, as its arbiter",
-details: "The design's page names the evidence, which you can download. Ask the owner for a grant of the design file. You may rule against an owner who refuses.",
-examples: ['"Wheel hub" --dismiss --reasons decision.pdf --as arbiter'],
-input: {
-version: contestedField((it, { isMe }) => isMe(it.arbiter)),
-ruling: field.choice("Ruling", "Uphold the contest if the contester is the real author", ["uphold", "dismiss"], { isFlags: true }),
-reasons: field.file("Reasons", "Your reasons, which both sides can read") },
-inbox: ["contest.resolve"],
-async execute(client, { version, ruling, reasons }, run) {
-const upheld = ruling === "uphold";
-const { file } = await submitWithDocument(client, run, reasons, async (reason) => {
-    const contest = await requireOwnContest(client, version);
-    await confirmDecision(client, version, contest, upheld);
-    return {
-      readers: [contest.contester, await ownerOf(client, version), ...(await payeesOf(client, version))],
-      ops: op("design.resolve", { version, upheld, reason }),
-    };
-  });
-  return { reasons: must(file, "the stored reasons") };
-},
-report: ({ input, shown, result }) => ({
-...versionReport(input.version, `${input.ruling === "uphold" ? "Upheld" : "Dismissed"} the contest of ${shown.version}.`),
-fields: { reasons: idToText("file", result.reasons) } }),
+  name: "design.contest.rule",
+  title: "Rule on the contest",
+  summary: "Decide a contest, as its arbiter",
+  details:
+    "The design's page names the evidence, which you can download. Ask the owner for a grant of the design file. You may rule against an owner who refuses.",
+  examples: ['"Wheel hub" --dismiss --reasons decision.pdf --as arbiter'],
+  input: {
+    version: contestedField((it, { isMe }) => isMe(it.arbiter)),
+    ruling: field.choice(
+      "Ruling",
+      "Uphold the contest if the contester is the real author",
+      ["uphold", "dismiss"],
+      { isFlags: true },
+    ),
+    reasons: field.file("Reasons", "Your reasons, which both sides can read"),
+  },
+  inbox: ["contest.resolve"],
+  async execute(client, { version, ruling, reasons }, run) {
+    const upheld = ruling === "uphold";
+    const { file } = await submitWithDocument(client, run, reasons, async (reason) => {
+      const contest = await requireOwnContest(client, version);
+      await confirmDecision(client, version, contest, upheld);
+      return {
+        readers: [contest.contester, await ownerOf(client, version), ...(await payeesOf(client, version))],
+        ops: op("design.resolve", { version, upheld, reason }),
+      };
+    });
+    return { reasons: must(file, "the stored reasons") };
+  },
+  report: ({ input, shown, result }) => ({
+    ...versionReport(
+      input.version,
+      `${input.ruling === "uphold" ? "Upheld" : "Dismissed"} the contest of ${shown.version}.`,
+    ),
+    fields: { reasons: idToText("file", result.reasons) },
+  }),
 });
 
 async function payeesOf(client: WorkflowClient, id: Id<"vers">): Promise<readonly Id<"acct">[]> {
@@ -112,10 +130,9 @@ async function payeesOf(client: WorkflowClient, id: Id<"vers">): Promise<readonl
 async function requireContest(client: WorkflowClient, id: Id<"vers">): Promise<Contest> {
   const contest = await client.get(contests, id);
   if (contest !== undefined) return contest;
-  throw new InputError(
-    `${await quotedTitle(client, id)} is not contested`,
-    "", "WRONG_STATUS", { fix: suggest("design.show", idToText("vers", id)) },
-  );
+  throw new InputError(`${await quotedTitle(client, id)} is not contested`, "", "WRONG_STATUS", {
+    fix: suggest("design.show", idToText("vers", id)),
+  });
 }
 
 /** The state of a contest, as the end of a sentence that starts with "Contested". */
@@ -170,34 +187,46 @@ async function losersOf(client: WorkflowClient, id: Id<"vers">, { ruling, contes
 }
 
 export const appealContest = task({
-name: "design.contest.appeal",
-title: "Appeal",
-summary: "Take the ruling on a contest to a second arbiter",
-details: "The side that lost can appeal once, before the ruling takes effect. If no second arbiter decides, the first ruling stands. Leave out the reasons if you cannot store a file, for example while you are suspended.",
-examples: ['"Wheel hub" --reasons appeal.pdf --as ada'],
-input: {
-version: contestedField(async (it, { client, isMe }, id) => it.appeal === undefined && (await losersOf(client, id, it)).some(isMe)),
-statement: field.text("Reasons", "Your reasons, which the other side and the arbiter can read", { isLong: true }).optional(),
-reasons: field.file("Document", "A document with your reasons, instead of the text").optional() },
-inbox: ["contest.appeal"],
-async execute(client, { version, statement, reasons }, run) {
-if (statement !== undefined && reasons !== undefined) throw new InputError("the reasons are given twice", "Either write them, or attach a document.");
-const document = statement === undefined ? reasons : textDocument(statement);
-const { file } = await submitWithDocument(client, run, document, async (reason) => {
-    const contest = await requireContest(client, version);
-    const { contester, ruling, appeal } = contest;
-    if (ruling === undefined || appeal !== undefined)
-      throw new InputError(
-        `${await quotedTitle(client, version)} is contested ${await describeContest(client, contest)}`,
-        "Only the first ruling can be appealed, and only once.",
-        "WRONG_STATUS",
-      );
-await requireActingAs(client, await losersOf(client, version, contest), "appeal this ruling");
-return { readers: [contester, await ownerOf(client, version)], ops: op("design.appeal", { version, reason }) };
+  name: "design.contest.appeal",
+  title: "Appeal",
+  summary: "Take the ruling on a contest to a second arbiter",
+  details:
+    "The side that lost can appeal once, before the ruling takes effect. If no second arbiter decides, the first ruling stands. Leave out the reasons if you cannot store a file, for example while you are suspended.",
+  examples: ['"Wheel hub" --reasons appeal.pdf --as ada'],
+  input: {
+    version: contestedField(
+      async (it, { client, isMe }, id) =>
+        it.appeal === undefined && (await losersOf(client, id, it)).some(isMe),
+    ),
+    statement: field
+      .text("Reasons", "Your reasons, which the other side and the arbiter can read", { isLong: true })
+      .optional(),
+    reasons: field.file("Document", "A document with your reasons, instead of the text").optional(),
+  },
+  inbox: ["contest.appeal"],
+  async execute(client, { version, statement, reasons }, run) {
+    if (statement !== undefined && reasons !== undefined)
+      throw new InputError("the reasons are given twice", "Either write them, or attach a document.");
+    const document = statement === undefined ? reasons : textDocument(statement);
+    const { file } = await submitWithDocument(client, run, document, async (reason) => {
+      const contest = await requireContest(client, version);
+      const { contester, ruling, appeal } = contest;
+      if (ruling === undefined || appeal !== undefined)
+        throw new InputError(
+          `${await quotedTitle(client, version)} is contested ${await describeContest(client, contest)}`,
+          "Only the first ruling can be appealed, and only once.",
+          "WRONG_STATUS",
+        );
+      await requireActingAs(client, await losersOf(client, version, contest), "appeal this ruling");
+      return {
+        readers: [contester, await ownerOf(client, version)],
+        ops: op("design.appeal", { version, reason }),
+      };
+    });
+    return { reasons: file };
+  },
+  report: ({ input }) => ({
+    message: "Appealed the ruling. It stands unless a second arbiter reverses it.",
+    next: [suggest("governance.arbiter.show", idToText("vers", input.version))],
+  }),
 });
-return { reasons: file };
-},
-report: ({ input }) => ({ message: "Appealed the ruling. It stands unless a second arbiter reverses it.",
-next: [suggest("governance.arbiter.show", idToText("vers", input.version))] }),
-});
-

@@ -12,11 +12,9 @@ import {
   type Geometry,
   InputError,
   imageMediaType,
-  type Material,
   METADATA_MEDIA_TYPE,
   mediaTypeOf,
   readModel,
-  type Tolerance,
 } from "@touchmark/client";
 import {
   Amount,
@@ -43,7 +41,7 @@ import {
   type Version,
 } from "@touchmark/state";
 import type { ClaimedFile } from "./design-claim.ts";
-import type { RemixParent } from "./design-royalties.ts";
+import { type DesignOptions, REMIX_BPS_DEFAULT } from "./design-options.ts";
 
 export interface DraftInput extends DesignOptions {
   readonly file: FileInput;

@@ -1,5 +1,22 @@
 /** A version's catalogue entry and terms. Each has a default, which for a revision is the previous version's value. */
 
+import {
+  type FileInput,
+  formatShare,
+  InputError,
+  type Material,
+  parseMaterial,
+  parseShare,
+  parseTolerances,
+} from "@touchmark/client";
+import { type Id } from "@touchmark/core";
+import { BILL_PARTS_MAX, type BillLines, designVersions, type Version } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { lookUpId, lookUpParticipant } from "../fields/records.ts";
+import { resolveVersion } from "../records/design-lookup.ts";
+import { Field, type FieldContext, type Input } from "../runtime/field.ts";
+import { type RemixParent } from "./design-royalties.ts";
+
 export const REMIX_BPS_DEFAULT = 1_000;
 
 const [LISTING, TERMS, REMIXES, PRODUCTION] = ["Listing", "Terms", "Remixes", "Production"];
@@ -19,7 +36,11 @@ function lookUpVersion(context: FieldContext, name: string): Promise<Id<"vers">>
 function flatList<V>(label: string, hint: string, argument: string, parse: (text: string) => readonly V[]) {
   const { kind, options } = field.parsed<readonly V[]>(label, hint, { parse }).list();
   return new Field<readonly V[]>(
-    { control: kind.control, argument, parse: async (entries, context) => (await kind.parse(entries, context)).flat() },
+    {
+      control: kind.control,
+      argument,
+      parse: async (entries, context) => (await kind.parse(entries, context)).flat(),
+    },
     options,
   );
 }
@@ -31,7 +52,8 @@ const coAuthor = field.parsed<Version["authors"][number]>(
     argument: "name=share",
     async parse(text, context) {
       const { name, bps } = splitShare(text);
-      if (bps === undefined) throw new InputError(`the co-author ${text} has no share`, "Write it as ben=30%.");
+      if (bps === undefined)
+        throw new InputError(`the co-author ${text} has no share`, "Write it as ben=30%.");
       return { payee: await lookUpParticipant(context, name), bps };
     },
   },
@@ -76,7 +98,10 @@ export const DESIGN_FILE = new Field<FileInput>(
 ).positional();
 
 export const DESIGN_OPTIONS = {
-  title: field.text("Title", "The name in the catalogue. A new design is named after its file").optional().under(LISTING),
+  title: field
+    .text("Title", "The name in the catalogue. A new design is named after its file")
+    .optional()
+    .under(LISTING),
   description: field
     .text("Description", "What the design is, and how to make or use it", { isLong: true })
     .optional()
@@ -87,9 +112,18 @@ export const DESIGN_OPTIONS = {
     .optional()
     .flag("tag")
     .under(LISTING),
-  images: field.file("Pictures", "A public PNG, JPEG, WebP or GIF image").list().optional().flag("image").under(LISTING),
+  images: field
+    .file("Pictures", "A public PNG, JPEG, WebP or GIF image")
+    .list()
+    .optional()
+    .flag("image")
+    .under(LISTING),
   price: field
-    .money("Royalty per unit", "The royalty for each unit made. Only an open design can do without", MAY_BE_ZERO)
+    .money(
+      "Royalty per unit",
+      "The royalty for each unit made. Only an open design can do without",
+      MAY_BE_ZERO,
+    )
     .optional()
     .under(TERMS),
   currency: field.currency().under(TERMS),
@@ -105,12 +139,22 @@ export const DESIGN_OPTIONS = {
     .money("Access fee", "What each licence holder pays once to download the file", MAY_BE_ZERO)
     .optional()
     .under(TERMS),
-  licence: field.text("Legal licence", "The name of the legal licence, such as CC-BY-4.0").optional().under(TERMS),
-  licenceFile: field.file("Licence text", "The text of the legal licence, which is public").optional().under(TERMS),
+  licence: field
+    .text("Legal licence", "The name of the legal licence, such as CC-BY-4.0")
+    .optional()
+    .under(TERMS),
+  licenceFile: field
+    .file("Licence text", "The text of the legal licence, which is public")
+    .optional()
+    .under(TERMS),
   coAuthors: coAuthor.list().optional().flag("co-author").under(TERMS),
   parents: parent.list().optional().flag("remix-of").under(REMIXES),
   remix: field
-    .choice("Who may remix it", "Who may remix it. A new design is open to remixes unless it is private", ["open", "approval", "none"])
+    .choice("Who may remix it", "Who may remix it. A new design is open to remixes unless it is private", [
+      "open",
+      "approval",
+      "none",
+    ])
     .optional()
     .under(REMIXES),
   remixBps: field
@@ -127,7 +171,10 @@ export const DESIGN_OPTIONS = {
     .flag("remix-minimum")
     .under(REMIXES),
   materials: field
-    .parsed<Material>("Materials", "What one unit may use, such as PLA=40g..60g", { argument: "name=range", parse: parseMaterial })
+    .parsed<Material>("Materials", "What one unit may use, such as PLA=40g..60g", {
+      argument: "name=range",
+      parse: parseMaterial,
+    })
     .list()
     .optional()
     .flag("material")

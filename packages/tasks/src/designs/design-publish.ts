@@ -3,16 +3,16 @@
 import type { DesignMetadata } from "@touchmark/client";
 import {
   bytesSource,
-  digestOfSource,
   dimensionOutside,
   type FileInput,
+  formatShare,
   IMAGE_BYTES_MAX,
   InputError,
   op,
   readAttachment,
   readModel,
 } from "@touchmark/client";
-import { type Amount, equalBytes, type Id, toId } from "@touchmark/core";
+import { type Amount, equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import {
   type Attachment,
   bills,
@@ -23,14 +23,20 @@ import {
   REPRESENTATIONS_MAX,
   type Version,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { documentDigest } from "../files/documents.ts";
 import { storeFile } from "../files/store-file.ts";
 import { requireOwnDesign, requireOwnVersion } from "../records/design-lookup.ts";
 import { readMetadata, versionFiles } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { moneyLine } from "../runtime/summary.ts";
+import { type TaskReport, task } from "../runtime/task.ts";
 import { claimFile } from "./design-claim.ts";
-import { type DesignOptions, type Draft, type DraftInput, draftVersion } from "./design-draft.ts";
+import { type Draft, type DraftInput, draftVersion } from "./design-draft.ts";
+import { designField, isOwner, ownDesignField, versionReport } from "./design-fields.ts";
+import { DESIGN_FILE, DESIGN_OPTIONS } from "./design-options.ts";
 import { deriveFrom, requirePriceCovers } from "./design-royalties.ts";
 
 export interface PublishedDesign {
@@ -44,7 +50,11 @@ export interface PublishedDesign {
 function publishedReport({ design, version, file }: PublishedDesign, message: string): TaskReport {
   return {
     ...versionReport(version, message),
-    fields: { design: idToText("dsgn", design), version: idToText("vers", version), file: idToText("file", file) },
+    fields: {
+      design: idToText("dsgn", design),
+      version: idToText("vers", version),
+      file: idToText("file", file),
+    },
   };
 }
 
@@ -65,14 +75,19 @@ export const createDesign = task({
   },
   async execute(client, input, run) {
     const draft = await draftVersion(input, await client.me());
-    if (input.confirmsTerms && !(await run.isSigned("claim"))) await confirmTerms(client, draft, input.accessFee);
+    if (input.confirmsTerms && !(await run.isSigned("claim")))
+      await confirmTerms(client, draft, input.accessFee);
     return await publishVersion(client, run, input, draft, undefined);
   },
   report: ({ result }) => publishedReport(result, `Published ${JSON.stringify(result.metadata.title)}.`),
 });
 
 /** Publishing takes several transactions, and a review of the first one shows only a digest. This covers all of them. */
-async function confirmTerms(client: WorkflowClient, { metadata, fields }: Draft, accessFee: Amount | undefined) {
+async function confirmTerms(
+  client: WorkflowClient,
+  { metadata, fields }: Draft,
+  accessFee: Amount | undefined,
+) {
   const { policy, price, currency, remix, remixBps } = fields;
   await client.confirm({
     title: `Publish ${metadata.title}`,
@@ -80,10 +95,15 @@ async function confirmTerms(client: WorkflowClient, { metadata, fields }: Draft,
       { label: "Access", value: policy },
       await moneyLine(client, "Royalty per unit", price, currency),
       ...(accessFee ? [await moneyLine(client, "Access fee", accessFee, currency)] : []),
-      { label: "Who may remix", value: { open: "any designer", approval: "designers that you approve", none: "nobody" }[remix] },
+      {
+        label: "Who may remix",
+        value: { open: "any designer", approval: "designers that you approve", none: "nobody" }[remix],
+      },
       ...(remix === "none" ? [] : [{ label: "Your share of a remix", value: formatShare(remixBps) }]),
     ],
-    notes: ["You sign a claim to the file first. Further transactions store the files and register these terms."],
+    notes: [
+      "You sign a claim to the file first. Further transactions store the files and register these terms.",
+    ],
   });
 }
 
@@ -96,7 +116,10 @@ export const reviseDesign = task({
   input: {
     version: designField((it, viewer) => it.status !== "CONTESTED" && isOwner(it, viewer)),
     file: DESIGN_FILE,
-    retirePrevious: field.flag("Retire the previous version", "Stop new orders of the previous version. Existing orders continue"),
+    retirePrevious: field.flag(
+      "Retire the previous version",
+      "Stop new orders of the previous version. Existing orders continue",
+    ),
     ...DESIGN_OPTIONS,
   },
   async execute(client, input, run) {
@@ -212,11 +235,7 @@ async function copiesOf(client: WorkflowClient, version: Id<"vers">, role: "imag
   return copies;
 }
 
-async function inherit(
-  client: WorkflowClient,
-  id: Id<"vers">,
-  input: DraftInput,
-): Promise<DraftInput> {
+async function inherit(client: WorkflowClient, id: Id<"vers">, input: DraftInput): Promise<DraftInput> {
   const previous = await client.require(designVersions, id);
   const metadata = await readMetadata(client, id);
   const content = await contentRecord(client, id);

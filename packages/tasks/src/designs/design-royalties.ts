@@ -1,7 +1,16 @@
 /** The parents, the minimum price and the royalty split of a version, from the ledger's own functions. */
 
 import { formatShare, InputError, shortId } from "@touchmark/client";
-import { Amount, bytesToKey, compareBytes, equalBytes, ID_BYTES, type Id, toId } from "@touchmark/core";
+import {
+  Amount,
+  bytesToKey,
+  compareBytes,
+  equalBytes,
+  ID_BYTES,
+  type Id,
+  idToText,
+  toId,
+} from "@touchmark/core";
 import {
   ANCESTORS_MAX,
   BPS,
@@ -19,6 +28,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { suggest } from "../runtime/task.ts";
 
 export interface RemixParent {
   readonly version: Id<"vers">;
@@ -104,7 +114,12 @@ async function requireRemixable(client: WorkflowClient, id: Id<"vers">, parent: 
     `${title} can be remixed only with its owner's approval`,
     `Ask ${name} to approve you.`,
     "REMIX_REFUSED",
-    { fix: { ...suggest("design.approve-remix", idToText("vers", id), { designer: shortId("acct", me) }), by: name } },
+    {
+      fix: {
+        ...suggest("design.approve-remix", idToText("vers", id), { designer: shortId("acct", me) }),
+        by: name,
+      },
+    },
   );
 }
 

@@ -1,12 +1,16 @@
 /** D-9: publishing the settings of a passed test job as a kit, and changing the kit. */
 
-import { digestOfSource, type FileInput, InputError, op, shortId } from "@touchmark/client";
-import { type Amount, type Digest, equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
-import { jobs, kitSettings, kits } from "@touchmark/state";
+import { type FileInput, InputError, op, type Suggestion, shortId } from "@touchmark/client";
+import { type Amount, type Digest, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
+import { type Job, jobs, kitSettings, kits } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { documentDigest } from "../files/documents.ts";
+import { type HashedFile } from "../files/order-documents.ts";
 import { checkStorable, storeFile } from "../files/store-file.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
-import { participantName } from "../records/names.ts";
+import { participantName, resolve } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 const SETTINGS = field.file("Settings", "The settings file that the test job was started with");
 
@@ -15,24 +19,36 @@ async function withDigest(file: FileInput): Promise<HashedFile> {
 }
 
 export const createKit = task({
-name: "design.kit.create",
-title: "Publish a kit",
-summary: "Publish the machine settings of a passed test job",
-details: "The files are encrypted. Makers get them with a licence from you, and pay the fee for each unit made with the settings.",
-examples: ['"Wheel hub" --settings hub.ini --fee 0.20 --as mia'],
-input: {
-job: field.record(jobs, {
-where: (it, { isMe }) => it.type === "test" && it.status === "COMPLETED" && it.failed === 0 && isMe(it.maker),
-async find(text, context, fits) {
-const { name, digest } = await withDigest(await context.valueOf(SETTINGS));
-const where = (it: Job, id: Id<"job">) => equalBytes(it.settingsDigest, digest) && fits(it, id);
-return await resolve(context.client, jobs, text, { where, that: `of yours that tested ${name} without failures` });
-} }).positional(),
-settings: SETTINGS,
-fee: field.money("Fee", "Your fee for each unit", { mayBeZero: true }),
-report: field.file("Report", "Your test report").optional() },
-async execute(client, { job, fee, ...input }, run) {
-const [settings, report] = [await withDigest(input.settings), input.report && (await withDigest(input.report))];
+  name: "design.kit.create",
+  title: "Publish a kit",
+  summary: "Publish the machine settings of a passed test job",
+  details:
+    "The files are encrypted. Makers get them with a licence from you, and pay the fee for each unit made with the settings.",
+  examples: ['"Wheel hub" --settings hub.ini --fee 0.20 --as mia'],
+  input: {
+    job: field
+      .record(jobs, {
+        where: (it, { isMe }) =>
+          it.type === "test" && it.status === "COMPLETED" && it.failed === 0 && isMe(it.maker),
+        async find(text, context, fits) {
+          const { name, digest } = await withDigest(await context.valueOf(SETTINGS));
+          const where = (it: Job, id: Id<"job">) => equalBytes(it.settingsDigest, digest) && fits(it, id);
+          return await resolve(context.client, jobs, text, {
+            where,
+            that: `of yours that tested ${name} without failures`,
+          });
+        },
+      })
+      .positional(),
+    settings: SETTINGS,
+    fee: field.money("Fee", "Your fee for each unit", { mayBeZero: true }),
+    report: field.file("Report", "Your test report").optional(),
+  },
+  async execute(client, { job, fee, ...input }, run) {
+    const [settings, report] = [
+      await withDigest(input.settings),
+      input.report && (await withDigest(input.report)),
+    ];
     // Publishing first means that a refusal leaves no stored files behind.
     const receipt = await run.submit("publish", async () => {
       await requirePublishable(client, job, settings);
@@ -58,14 +74,19 @@ const [settings, report] = [await withDigest(input.settings), input.report && (a
       settings: await attach(settings, "settings"),
       report: report && (await attach(report, "report")),
     };
-},
-async report({ client, shown, result: { kit, settings, report } }) {
-const { version } = await client.require(kits, kit);
-return {
-message: `Published a kit for ${await quotedTitle(client, version)} at ${shown.fee} per unit.`,
-fields: { kit: idToText("kit", kit), settings: idToText("file", settings), report: report && idToText("file", report) },
-next: [suggest("design.licence.grant-kit", idToText("kit", kit))] };
-},
+  },
+  async report({ client, shown, result: { kit, settings, report } }) {
+    const { version } = await client.require(kits, kit);
+    return {
+      message: `Published a kit for ${await quotedTitle(client, version)} at ${shown.fee} per unit.`,
+      fields: {
+        kit: idToText("kit", kit),
+        settings: idToText("file", settings),
+        report: report && idToText("file", report),
+      },
+      next: [suggest("design.licence.grant-kit", idToText("kit", kit))],
+    };
+  },
 });
 
 async function requirePublishable(
@@ -91,13 +112,14 @@ async function requirePublishable(
     );
   const existing = await client.get(kitSettings, { version, settingsDigest });
   if (existing !== undefined)
-    throw new InputError(
-      "these settings are already published for this design",
-      "", "DUPLICATE", { fix: suggest("design.kit.show", idToText("kit", existing)) },
-    );
+    throw new InputError("these settings are already published for this design", "", "DUPLICATE", {
+      fix: suggest("design.kit.show", idToText("kit", existing)),
+    });
 }
 
-export const OWN_KIT = field.record(kits, { where: (it, { isMe }) => it.status === "LIVE" && isMe(it.author) }).positional();
+export const OWN_KIT = field
+  .record(kits, { where: (it, { isMe }) => it.status === "LIVE" && isMe(it.author) })
+  .positional();
 
 export async function requireOwnKit(client: WorkflowClient, id: Id<"kit">) {
   const kit = await client.require(kits, id);
@@ -113,33 +135,40 @@ export async function requireOwnKit(client: WorkflowClient, id: Id<"kit">) {
 }
 
 export const repriceKit = task({
-name: "design.kit.reprice",
-title: "Change the fee",
-summary: "Change a kit's fee for new orders",
-examples: ['"Wheel hub" --fee 0.30 --as mia'],
-input: { kit: OWN_KIT, fee: field.money("Fee", "The new fee for each unit", { mayBeZero: true }) },
-execute: (client, input, run) => run.submitOnly(async () => {
-    await requireOwnKit(client, input.kit);
-    return op("kit.reprice", input);
-}),
-report: ({ input, shown }) => ({ message: `The kit now costs ${shown.fee} per unit.`, next: [suggest("design.kit.show", idToText("kit", input.kit))] }),
+  name: "design.kit.reprice",
+  title: "Change the fee",
+  summary: "Change a kit's fee for new orders",
+  examples: ['"Wheel hub" --fee 0.30 --as mia'],
+  input: { kit: OWN_KIT, fee: field.money("Fee", "The new fee for each unit", { mayBeZero: true }) },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      await requireOwnKit(client, input.kit);
+      return op("kit.reprice", input);
+    }),
+  report: ({ input, shown }) => ({
+    message: `The kit now costs ${shown.fee} per unit.`,
+    next: [suggest("design.kit.show", idToText("kit", input.kit))],
+  }),
 });
 
 export const retireKit = task({
-name: "design.kit.retire",
-title: "Retire the kit",
-summary: "Retire a kit, which makes its settings free to use",
-examples: ['"Wheel hub" --as mia'],
-input: { kit: OWN_KIT },
-execute: (client, input, run) => run.submitOnly(async () => {
-    const { version } = await requireOwnKit(client, input.kit);
-    await client.confirm({
-      title: `Retire your kit for ${await quotedTitle(client, version)}`,
-      lines: [],
-      notes: ["This cannot be undone. The settings become free to use. Existing orders still pay the fee."],
-    });
-    return op("kit.retire", input);
-}),
-report: ({ input }) => ({ message: "Retired the kit.", next: [suggest("design.kit.show", idToText("kit", input.kit))] }),
+  name: "design.kit.retire",
+  title: "Retire the kit",
+  summary: "Retire a kit, which makes its settings free to use",
+  examples: ['"Wheel hub" --as mia'],
+  input: { kit: OWN_KIT },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { version } = await requireOwnKit(client, input.kit);
+      await client.confirm({
+        title: `Retire your kit for ${await quotedTitle(client, version)}`,
+        lines: [],
+        notes: ["This cannot be undone. The settings become free to use. Existing orders still pay the fee."],
+      });
+      return op("kit.retire", input);
+    }),
+  report: ({ input }) => ({
+    message: "Retired the kit.",
+    next: [suggest("design.kit.show", idToText("kit", input.kit))],
+  }),
 });
-

@@ -1,12 +1,28 @@
 /** D-10: granting, taking and revoking licences. */
 
 import { InputError, op, shortId } from "@touchmark/client";
-import { type Duration, equalBytes, type Id } from "@touchmark/core";
-import { designs, designVersions, type FileSubject, kits, type Licence, licences } from "@touchmark/state";
-import { requireOwnRole } from "../records/checks.ts";
-import { quotedTitle } from "../records/design-lookup.ts";
-import { participantName } from "../records/names.ts";
+import { durationToText, equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
+import {
+  designVersions,
+  hasRole,
+  kits,
+  type Licence,
+  licences,
+  type Machine,
+  machines,
+  orders,
+  participants,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { requireActingAs, requireOwnRole } from "../records/checks.ts";
+import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
+import { participantName, resolve } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Viewer } from "../runtime/field.ts";
+import { type BuildStep, Run } from "../runtime/run.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { designField, ownDesignField, ownerOf } from "./design-fields.ts";
+import { OWN_KIT, requireOwnKit } from "./kits.ts";
 
 const UNITS_MAX = 1_000_000_000;
 
@@ -15,7 +31,9 @@ function unitsField(label: string, hint: string) {
 }
 
 const VALID_FOR = field.duration("Valid for", "How long the licence lasts").default("90d").flag("valid");
-const GRANTEE = field.participant("Maker", "The maker, which can then download the files", "maker").flag("to");
+const GRANTEE = field
+  .participant("Maker", "The maker, which can then download the files", "maker")
+  .flag("to");
 
 const GRANT_TERMS = {
   validFor: VALID_FOR,
@@ -50,90 +68,144 @@ async function submitLicence(run: Run, build: BuildStep): Promise<{ readonly lic
 
 /** Suggests that the holder downloads the file of `subject`. */
 function licenceReport(licence: Id<"licn">, message: string, subject: string, holder?: string): TaskReport {
-  return { message, fields: { licence: idToText("licn", licence) }, next: [{ ...suggest("file.download", subject), by: holder }] };
+  return {
+    message,
+    fields: { licence: idToText("licn", licence) },
+    next: [{ ...suggest("file.download", subject), by: holder }],
+  };
 }
 
 export const grantLicence = task({
-name: "design.licence.grant",
-title: "Grant licence",
-summary: "Let a maker download and make your design",
-examples: ['"Wheel hub" --to mia --qty 10 --as ada'],
-input: {
-version: ownDesignField((it) => it.policy !== "open"),
-grantee: GRANTEE,
-quota: unitsField("Units that may be made", "How many units the maker may make").optional().flag("qty"),
-scrap: unitsField("Scrap units", "How many failed units do not count and pay no royalty").optional(),
-tests: unitsField("Test units", "How many test units the maker may make without royalties").optional(),
-...GRANT_TERMS },
-execute: (client, { version, quota = 0, scrap = 0, tests = 0, validFor, ...limits }, run) => submitLicence(run, async () => {
-await requireActingAs(client, [await ownerOf(client, version)], "grant this licence");
-if (quota + tests === 0) throw new InputError("the licence would allow no units", "Give a number of units, or of test units.");
-const subject = { kind: "version", id: version } as const;
-return op("licence.grant", { ...limits, subject, quota, scrap, tests, until: client.after(validFor) });
-}),
-report: ({ input, shown, result }) => licenceReport(result.licence, `Granted ${shown.grantee} a licence for ${shown.version}.`, idToText("vers", input.version), shown.grantee),
+  name: "design.licence.grant",
+  title: "Grant licence",
+  summary: "Let a maker download and make your design",
+  examples: ['"Wheel hub" --to mia --qty 10 --as ada'],
+  input: {
+    version: ownDesignField((it) => it.policy !== "open"),
+    grantee: GRANTEE,
+    quota: unitsField("Units that may be made", "How many units the maker may make").optional().flag("qty"),
+    scrap: unitsField("Scrap units", "How many failed units do not count and pay no royalty").optional(),
+    tests: unitsField("Test units", "How many test units the maker may make without royalties").optional(),
+    ...GRANT_TERMS,
+  },
+  execute: (client, { version, quota = 0, scrap = 0, tests = 0, validFor, ...limits }, run) =>
+    submitLicence(run, async () => {
+      await requireActingAs(client, [await ownerOf(client, version)], "grant this licence");
+      if (quota + tests === 0)
+        throw new InputError("the licence would allow no units", "Give a number of units, or of test units.");
+      const subject = { kind: "version", id: version } as const;
+      return op("licence.grant", { ...limits, subject, quota, scrap, tests, until: client.after(validFor) });
+    }),
+  report: ({ input, shown, result }) =>
+    licenceReport(
+      result.licence,
+      `Granted ${shown.grantee} a licence for ${shown.version}.`,
+      idToText("vers", input.version),
+      shown.grantee,
+    ),
 });
 
 export const grantKitLicence = task({
-name: "design.licence.grant-kit",
-title: "Grant a kit licence",
-summary: "Let a maker download the files of your kit",
-examples: ['"Wheel hub" --to max --as mia'],
-input: { kit: OWN_KIT, grantee: GRANTEE, ...GRANT_TERMS },
-execute: (client, { kit, validFor, ...limits }, run) => submitLicence(run, async () => {
-await requireOwnKit(client, kit);
-const allowance = { quota: 0, scrap: 0, tests: 0, until: client.after(validFor) };
-return op("licence.grant", { ...limits, ...allowance, subject: { kind: "kit", id: kit } });
-}),
-report: ({ input, shown, result }) => licenceReport(result.licence, `Granted ${shown.grantee} a licence for your kit.`, idToText("kit", input.kit), shown.grantee),
+  name: "design.licence.grant-kit",
+  title: "Grant a kit licence",
+  summary: "Let a maker download the files of your kit",
+  examples: ['"Wheel hub" --to max --as mia'],
+  input: { kit: OWN_KIT, grantee: GRANTEE, ...GRANT_TERMS },
+  execute: (client, { kit, validFor, ...limits }, run) =>
+    submitLicence(run, async () => {
+      await requireOwnKit(client, kit);
+      const allowance = { quota: 0, scrap: 0, tests: 0, until: client.after(validFor) };
+      return op("licence.grant", { ...limits, ...allowance, subject: { kind: "kit", id: kit } });
+    }),
+  report: ({ input, shown, result }) =>
+    licenceReport(
+      result.licence,
+      `Granted ${shown.grantee} a licence for your kit.`,
+      idToText("kit", input.kit),
+      shown.grantee,
+    ),
 });
 
 /** RM-1. */
 export const grantRemanufacture = task({
-name: "design.licence.grant-remanufacture",
-title: "Grant a remanufacturing licence",
-summary: "Let a maker remanufacture used units of your design",
-details: "The maker can download the design's files, but cannot make new units.",
-examples: ['"Wheel hub" --to max --qty 50 --royalty 0.40 --as ada'],
-input: {
-version: ownDesignField(),
-grantee: field.participant("Remanufacturer", undefined, "maker").flag("to"),
-quota: unitsField("Units per period", "How many units it may remanufacture in each period").flag("qty"),
-period: field.duration("Period", "The length of a period").default("30d").flag("per"),
-royalty: field.money("Royalty per unit", "What it pays the design's authors for each unit", { mayBeZero: true }).default("0"),
-validFor: VALID_FOR.default("365d") },
-execute: (client, { validFor, ...terms }, run) => submitLicence(run, async () => {
-await requireOwnVersion(client, terms.version);
-return op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) });
-}),
-report: ({ input, shown, result }) => licenceReport(result.licence, `${shown.grantee} may remanufacture ${shown.quota} × ${shown.version} every ${durationToText(input.period)}.`, idToText("vers", input.version), shown.grantee),
+  name: "design.licence.grant-remanufacture",
+  title: "Grant a remanufacturing licence",
+  summary: "Let a maker remanufacture used units of your design",
+  details: "The maker can download the design's files, but cannot make new units.",
+  examples: ['"Wheel hub" --to max --qty 50 --royalty 0.40 --as ada'],
+  input: {
+    version: ownDesignField(),
+    grantee: field.participant("Remanufacturer", undefined, "maker").flag("to"),
+    quota: unitsField("Units per period", "How many units it may remanufacture in each period").flag("qty"),
+    period: field.duration("Period", "The length of a period").default("30d").flag("per"),
+    royalty: field
+      .money("Royalty per unit", "What it pays the design's authors for each unit", { mayBeZero: true })
+      .default("0"),
+    validFor: VALID_FOR.default("365d"),
+  },
+  execute: (client, { validFor, ...terms }, run) =>
+    submitLicence(run, async () => {
+      await requireOwnVersion(client, terms.version);
+      return op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) });
+    }),
+  report: ({ input, shown, result }) =>
+    licenceReport(
+      result.licence,
+      `${shown.grantee} may remanufacture ${shown.quota} × ${shown.version} every ${durationToText(input.period)}.`,
+      idToText("vers", input.version),
+      shown.grantee,
+    ),
 });
 
 export const takeLicence = task({
-name: "design.licence.take",
-title: "Take a licence",
-summary: "Take a licence for a design whose policy is licensed",
-details: "The licence is free. Royalties are due for each unit made. Accepting an order takes a licence by itself.",
-examples: ['"Wheel hub" --qty 10 --as mia'],
-input: {
-version: designField(async (it, { client, now }) => it.status === "LIVE" && it.policy === "licensed" && hasRole(await client.require(participants, await client.me()), "maker", now)),
-quota: unitsField("Units", "How many units you may make").flag("qty"),
-validFor: VALID_FOR,
-order: field.record(orders, { hint: "Limit the licence to one order that you accepted", where: (it, { isMe }) => isMe(it.terms.maker) }).optional() },
-execute: (client, { validFor, ...terms }, run) => submitLicence(run, async () => {
-await requireOwnRole(client, "maker");
-await requireLicensedPolicy(client, terms.version, terms.quota);
-return op("licence.take", { ...terms, until: client.after(validFor) });
-}),
-report: ({ input, shown, result }) => licenceReport(result.licence, `Took a licence for ${shown.quota} × ${shown.version}.`, idToText("vers", input.version)),
+  name: "design.licence.take",
+  title: "Take a licence",
+  summary: "Take a licence for a design whose policy is licensed",
+  details:
+    "The licence is free. Royalties are due for each unit made. Accepting an order takes a licence by itself.",
+  examples: ['"Wheel hub" --qty 10 --as mia'],
+  input: {
+    version: designField(
+      async (it, { client, now }) =>
+        it.status === "LIVE" &&
+        it.policy === "licensed" &&
+        hasRole(await client.require(participants, await client.me()), "maker", now),
+    ),
+    quota: unitsField("Units", "How many units you may make").flag("qty"),
+    validFor: VALID_FOR,
+    order: field
+      .record(orders, {
+        hint: "Limit the licence to one order that you accepted",
+        where: (it, { isMe }) => isMe(it.terms.maker),
+      })
+      .optional(),
+  },
+  execute: (client, { validFor, ...terms }, run) =>
+    submitLicence(run, async () => {
+      await requireOwnRole(client, "maker");
+      await requireLicensedPolicy(client, terms.version, terms.quota);
+      return op("licence.take", { ...terms, until: client.after(validFor) });
+    }),
+  report: ({ input, shown, result }) =>
+    licenceReport(
+      result.licence,
+      `Took a licence for ${shown.quota} × ${shown.version}.`,
+      idToText("vers", input.version),
+    ),
 });
 
-async function requireLicensedPolicy(client: WorkflowClient, version: Id<"vers">, quota: number): Promise<void> {
+async function requireLicensedPolicy(
+  client: WorkflowClient,
+  version: Id<"vers">,
+  quota: number,
+): Promise<void> {
   const { policy } = await client.require(designVersions, version);
   if (policy === "licensed") return;
   const [title, id] = [await quotedTitle(client, version), idToText("vers", version)];
   if (policy === "open")
-    throw new InputError(`${title} is open, so it needs no licence`, "", "WRONG_STATUS", { fix: suggest("file.download", id) });
+    throw new InputError(`${title} is open, so it needs no licence`, "", "WRONG_STATUS", {
+      fix: suggest("file.download", id),
+    });
   const owner = await participantName(client, await ownerOf(client, version));
   const values = { grantee: shortId("acct", await client.me()), quota: `${quota}` };
   throw new InputError(
@@ -147,33 +219,49 @@ async function requireLicensedPolicy(client: WorkflowClient, version: Id<"vers">
 async function mayRevoke({ status, subject, grantee }: Licence, { client, isMe }: Viewer): Promise<boolean> {
   if (status !== "ACTIVE") return false;
   if (isMe(grantee)) return true;
-  return isMe(subject.kind === "kit" ? (await client.require(kits, subject.id)).author : await ownerOf(client, subject.id));
+  return isMe(
+    subject.kind === "kit"
+      ? (await client.require(kits, subject.id)).author
+      : await ownerOf(client, subject.id),
+  );
 }
 
-const HOLDER = field.participant("Holder", "The licence's holder, if the design has several licences").optional().hiddenBy("licence");
+const HOLDER = field
+  .participant("Holder", "The licence's holder, if the design has several licences")
+  .optional()
+  .hiddenBy("licence");
 
 export const revokeLicence = task({
-name: "design.licence.revoke",
-title: "Revoke the licence",
-summary: "End a licence for your design or kit, or one that you hold",
-details: "Units that are already reserved for an order or a job can still be made.",
-examples: ['"Wheel hub" --holder mia --as ada'],
-input: {
-licence: field.record(licences, { where: mayRevoke,
-async find(text, context, fits) {
-const holder = await context.valueOf(HOLDER);
-const where = (it: Licence, id: Id<"licn">) => (holder === undefined || equalBytes(it.grantee, holder)) && fits(it, id);
-return await resolve(context.client, licences, text, { where, that: "that you can revoke" });
-} }).positional(),
-holder: HOLDER },
-execute: (client, { licence }, run) => run.submitOnly(async () => {
-const { status } = await client.require(licences, licence);
-if (status === "ACTIVE") return op("licence.revoke", { licence });
-throw new InputError(`the licence is already ${status}`, "Nothing needs to be done.", "WRONG_STATUS");
-}),
-async report({ client, input }) {
-const { grantee, version } = await client.require(licences, input.licence);
-return { message: `Revoked ${await participantName(client, grantee)}'s licence for ${await quotedTitle(client, version)}.`, next: [suggest("design.licence.list")] };
-},
+  name: "design.licence.revoke",
+  title: "Revoke the licence",
+  summary: "End a licence for your design or kit, or one that you hold",
+  details: "Units that are already reserved for an order or a job can still be made.",
+  examples: ['"Wheel hub" --holder mia --as ada'],
+  input: {
+    licence: field
+      .record(licences, {
+        where: mayRevoke,
+        async find(text, context, fits) {
+          const holder = await context.valueOf(HOLDER);
+          const where = (it: Licence, id: Id<"licn">) =>
+            (holder === undefined || equalBytes(it.grantee, holder)) && fits(it, id);
+          return await resolve(context.client, licences, text, { where, that: "that you can revoke" });
+        },
+      })
+      .positional(),
+    holder: HOLDER,
+  },
+  execute: (client, { licence }, run) =>
+    run.submitOnly(async () => {
+      const { status } = await client.require(licences, licence);
+      if (status === "ACTIVE") return op("licence.revoke", { licence });
+      throw new InputError(`the licence is already ${status}`, "Nothing needs to be done.", "WRONG_STATUS");
+    }),
+  async report({ client, input }) {
+    const { grantee, version } = await client.require(licences, input.licence);
+    return {
+      message: `Revoked ${await participantName(client, grantee)}'s licence for ${await quotedTitle(client, version)}.`,
+      next: [suggest("design.licence.list")],
+    };
+  },
 });
-

@@ -8,7 +8,6 @@ import {
   digestOfSource,
   downloadFile,
   type FileSource,
-  InputError,
   shortId,
 } from "@touchmark/client";
 import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
@@ -17,7 +16,7 @@ import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import type { FileRef } from "./file-access.ts";
 import {
-  challengeAdvice,
+  faultError,
   isFileFault,
   type KeyRequestOptions,
   keyFromOwnCopy,
@@ -172,7 +171,7 @@ async function* verifiedPlaintext(
   key: EncryptionKeyPair,
 ): AsyncGenerator<Uint8Array> {
   const mismatch = (problem: string) =>
-    new InputError(`${shortId("file", file.id)} ${problem}`, challengeAdvice(file), "FILE_MISMATCH");
+    faultError(file, `${shortId("file", file.id)} ${problem}`, "FILE_MISMATCH");
   const hash = client.hasher.createSha256();
   let done = 0;
   try {

@@ -26,6 +26,7 @@ import { participantName } from "../records/names.ts";
 import { linkedRecords } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { suggest } from "../runtime/task.ts";
 
 export interface FileRef {
   readonly id: Id<"file">;
@@ -91,7 +92,14 @@ export async function findEntitlement(
       ? `${licence}Its owner ${ownerName} can grant access.`
       : "A machine needs an active licence of its owner. Repeat the command with the owner's key first.",
     "NOT_ENTITLED",
-    { fix: machine ? undefined : { ...suggest("file.grant", idToText("file", file.id), { readers: shortId("acct", me) }), by: ownerName } },
+    {
+      fix: machine
+        ? undefined
+        : {
+            ...suggest("file.grant", idToText("file", file.id), { readers: shortId("acct", me) }),
+            by: ownerName,
+          },
+    },
   );
 }
 

@@ -1,19 +1,25 @@
 /** F-7: a licence holder challenges a file, and an arbiter examines it and rules. */
 
-import { digestOfSource, type FileInput, InputError, op, shortId } from "@touchmark/client";
-import { equalBytes, type Id, must } from "@touchmark/core";
-import { type FileRequest, fileRequests, firstRequests } from "@touchmark/state";
+import { type FileInput, InputError, op, shortId } from "@touchmark/client";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { type FileRecord, type FileRequest, fileRequests, firstRequests } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values, type Viewer } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
-import { submitWithDocument } from "./documents.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { documentDigest, submitWithDocument, textDocument } from "./documents.ts";
 import { discardBytes, fetchFile, liveFile } from "./fetch-file.ts";
 import { fileOwnerOf, mayReadFile } from "./file-access.ts";
+import { fileFields } from "./file-field.ts";
 import { isFileFault } from "./file-key.ts";
 import { storeFile } from "./store-file.ts";
 
 const STATEMENT = {
-  reason: field.text("Reasons", "Your reasons, which are stored encrypted for the other parties", { isLong: true }).optional(),
+  reason: field
+    .text("Reasons", "Your reasons, which are stored encrypted for the other parties", { isLong: true })
+    .optional(),
   report: field.file("Report", "A document to store instead of the reasons").optional(),
 };
 
@@ -58,7 +64,9 @@ async function challengeableRequest(client: WorkflowClient, file: Id<"file">): P
   if (id === undefined)
     throw new InputError(
       `you have not requested ${name} under a licence`,
-      "Try to download it first.", "NOT_FOUND", { fix: suggest("file.download", idToText("file", file)) },
+      "Try to download it first.",
+      "NOT_FOUND",
+      { fix: suggest("file.download", idToText("file", file)) },
     );
   const { status } = await client.require(fileRequests, id);
   if (status === "PENDING") return id;
@@ -66,7 +74,9 @@ async function challengeableRequest(client: WorkflowClient, file: Id<"file">): P
     status === "CHALLENGED"
       ? `you have already challenged ${name}`
       : `the challenge period for ${name} has ended`,
-    "The access log shows the request.", "WRONG_STATUS", { fix: suggest("file.log", idToText("file", file)) },
+    "The access log shows the request.",
+    "WRONG_STATUS",
+    { fix: suggest("file.log", idToText("file", file)) },
   );
 }
 
@@ -78,7 +88,9 @@ export const ruleOnFile = task({
   examples: ['freq1… --dismiss --reason "The file decrypts" --as arbiter'],
   input: {
     request: field
-      .record(fileRequests, { where: (it, { isMe }) => it.status === "CHALLENGED" && isMe(it.challenge?.arbiter) })
+      .record(fileRequests, {
+        where: (it, { isMe }) => it.status === "CHALLENGED" && isMe(it.challenge?.arbiter),
+      })
       .positional(),
     ruling: field.choice(
       "Ruling",

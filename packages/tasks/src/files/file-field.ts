@@ -1,6 +1,8 @@
 /** The field that names a stored file. */
+
 import type { Id } from "@touchmark/core";
 import { type FileRecord, files } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { type RecordOptions, record } from "../fields/records.ts";
 import type { Field } from "../runtime/field.ts";
 import { resolveFile } from "./file-names.ts";

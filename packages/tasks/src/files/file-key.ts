@@ -16,7 +16,7 @@ import {
   type ShareBinding,
   shortId,
 } from "@touchmark/client";
-import { DAY, Duration, equalBytes, type Id } from "@touchmark/core";
+import { DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type AccessReason,
   balances,
@@ -31,6 +31,7 @@ import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
 import {
   type Entitlement,
   type FileRef,

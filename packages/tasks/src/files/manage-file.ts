@@ -1,7 +1,7 @@
 /** The owner's tasks for a stored file: access (F-6), the fee (F-7) and removal. */
 
 import { ApiError, formatSize, InputError, op, shortId } from "@touchmark/client";
-import { type Amount, equalBytes, type Id, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   attachments,
   type FileRecord,
@@ -10,13 +10,18 @@ import {
   fileGrants,
   fileRequests,
   hasFileGrant,
+  standards,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import { linkedRecords } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { liveFile } from "./fetch-file.ts";
 import { type FileRef, fileOwnerOf } from "./file-access.ts";
+import { fileField, fileFields } from "./file-field.ts";
 import { grantAccess } from "./store-file.ts";
 
 interface AboutFile {
@@ -38,7 +43,7 @@ export async function ownEncryptedFile(client: WorkflowClient, id: Id<"file">): 
     `${shortId("file", id)} is public, so access to it cannot be controlled`,
     "Store an encrypted copy.",
     "NOT_ENCRYPTED",
-{ fix: suggest("file.create") },
+    { fix: suggest("file.create") },
   );
 }
 
@@ -47,7 +52,9 @@ async function requireLicensable(client: WorkflowClient, id: Id<"file">): Promis
   if ((await ownEncryptedFile(client, id)).record.attachedTo !== undefined) return;
   throw new InputError(
     `${shortId("file", id)} does not belong to a design or kit, so nobody reads it under a licence`,
-    "Publish it as a design, or grant access to its readers.", "USAGE", { fix: suggest("file.grant", idToText("file", id)) },
+    "Publish it as a design, or grant access to its readers.",
+    "USAGE",
+    { fix: suggest("file.grant", idToText("file", id)) },
   );
 }
 
@@ -122,7 +129,10 @@ export const restrictFile = task({
   input: {
     ...LICENSED_FILE,
     makers: field
-      .record(standards, { label: "Makers", hint: "Only makers that have a machine certified to this standard" })
+      .record(standards, {
+        label: "Makers",
+        hint: "Only makers that have a machine certified to this standard",
+      })
       .optional(),
     machines: field
       .record(standards, {
@@ -134,7 +144,10 @@ export const restrictFile = task({
   },
   async execute(client, { file, makers, machines, none }, run) {
     if ([makers, machines, none].filter(Boolean).length !== 1)
-      throw new InputError("choose one restriction", "Name a standard for makers or for machines, or choose none.");
+      throw new InputError(
+        "choose one restriction",
+        "Name a standard for makers or for machines, or choose none.",
+      );
     const [standard, kind] = makers ? ([makers, "certificate"] as const) : ([machines, "machine"] as const);
     await run.submitOnly(async () => {
       await requireLicensable(client, file);
@@ -167,10 +180,16 @@ export const setFileFee = task({
       return op("file.setFee", { file, fee: amount === 0 ? undefined : { amount, currency } });
     }),
   report: ({ input, shown }) =>
-    fileReport(input.file, input.amount === 0 ? "Removed the access fee." : `The access fee is now ${shown.amount}.`),
+    fileReport(
+      input.file,
+      input.amount === 0 ? "Removed the access fee." : `The access fee is now ${shown.amount}.`,
+    ),
 });
 
-async function isPublished(client: WorkflowClient, { id, record: { attachedTo } }: FileRef): Promise<boolean> {
+async function isPublished(
+  client: WorkflowClient,
+  { id, record: { attachedTo } }: FileRef,
+): Promise<boolean> {
   const attached = attachedTo && (await client.get(attachments, attachedTo));
   return attached?.some((it) => equalBytes(it.file, id)) === true;
 }
@@ -192,17 +211,17 @@ export const removeFile = task({
       const own = await ownFile(client, file);
       const { attachedTo, mediaType, size } = own.record;
       if (await isPublished(client, own))
-      throw new InputError(
-        `${shortId("file", file)} belongs to a published ${attachedTo?.kind}, so it cannot be removed`,
-        "Licence holders and arbiters may still need it. To stop new orders, retire the design or kit.",
-        "FILE_IN_USE",
-      );
-    await client.confirm({
-      title: `Remove ${shortId("file", file)}`,
-      lines: [{ label: mediaType, value: formatSize(size) }],
-      notes: ["Every node deletes its copy. This cannot be undone."],
-    });
-    return op("file.remove", { file });
+        throw new InputError(
+          `${shortId("file", file)} belongs to a published ${attachedTo?.kind}, so it cannot be removed`,
+          "Licence holders and arbiters may still need it. To stop new orders, retire the design or kit.",
+          "FILE_IN_USE",
+        );
+      await client.confirm({
+        title: `Remove ${shortId("file", file)}`,
+        lines: [{ label: mediaType, value: formatSize(size) }],
+        notes: ["Every node deletes its copy. This cannot be undone."],
+      });
+      return op("file.remove", { file });
     }),
   report: () => ({ message: "Removed the file.", next: [suggest("file.list")] }),
 });

@@ -13,16 +13,19 @@ import {
   participants,
   type Version,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { pendingDesignOffer } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
 import { findMine, linkedRecords } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { type Custodians, currentCustodians, shareKey } from "./custodians.ts";
 import { verifyKey, withPlaintext } from "./fetch-file.ts";
 import { type FileRef, fileOwnerOf } from "./file-access.ts";
+import { fileFields } from "./file-field.ts";
 import { bindingOf, isFileFault, keyFromOwnCopy, recoverKey, requestKey } from "./file-key.ts";
-import { ownEncryptedFile } from "./manage-file.ts";
+import { isOwnEncrypted, ownEncryptedFile } from "./manage-file.ts";
 import { storeFile } from "./store-file.ts";
 
 /** Each file has its own run, because one task can change many files, and a failure must not stop the others. */
@@ -61,7 +64,11 @@ interface RekeyResult {
  * bound to the registrant, so the buyer of a design can rekey a file that the seller registered.
  * `buyer` also gets a copy of the key, and can read the file from then on.
  */
-export async function shareKeyAgain(client: WorkflowClient, id: Id<"file">, buyer?: Id<"acct">): Promise<RekeyResult> {
+export async function shareKeyAgain(
+  client: WorkflowClient,
+  id: Id<"file">,
+  buyer?: Id<"acct">,
+): Promise<RekeyResult> {
   const file = await ownEncryptedFile(client, id);
   const custodians = await currentCustodians(client);
   const owners = [await client.me(), ...(buyer === undefined ? [] : [buyer])];
@@ -236,7 +243,7 @@ export async function requireReadableFiles(client: WorkflowClient, design: Id<"d
       "Ask the seller for a new offer that shares the keys, and accept it with your participant key. If you trust the seller, you can buy without checking. You then get no refund if a file is unusable.",
     ].join("\n"),
     "KEY_UNAVAILABLE",
-{ fix: suggest("design.sale.accept", idToText("dsgn", design), { isUnchecked: "true" }) },
+    { fix: suggest("design.sale.accept", idToText("dsgn", design), { isUnchecked: "true" }) },
   );
 }
 
@@ -266,7 +273,9 @@ async function requireNotOnOffer(client: WorkflowClient, file: FileRef): Promise
   if (version === undefined || (await pendingDesignOffer(client, version.design)) === undefined) return;
   throw new InputError(
     "the file cannot change while its design is on offer",
-    "Cancel the offer first.", "WRONG_STATUS", { fix: suggest("design.sale.cancel", idToText("dsgn", version.design)) },
+    "Cancel the offer first.",
+    "WRONG_STATUS",
+    { fix: suggest("design.sale.cancel", idToText("dsgn", version.design)) },
   );
 }
 

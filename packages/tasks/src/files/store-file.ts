@@ -11,12 +11,11 @@ import {
   mediaTypeOf,
   newEncryptionKeyPair,
   op,
-  shortId,
   TransactionError,
   uploadFile,
   waitForCopies,
 } from "@touchmark/client";
-import { bytesToHex, bytesToKey, type Digest, equalBytes, type Id } from "@touchmark/core";
+import { bytesToHex, bytesToKey, type Digest, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   FILE_BYTES_MAX,
   FILE_CHARGE_BYTES_MIN,
@@ -25,9 +24,11 @@ import {
   keys,
   storageUsage,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { currentCustodians, shareKey } from "./custodians.ts";
 
 export interface StoreFileInput extends FileInput {
@@ -65,7 +66,11 @@ export const createFile = task({
     isPublic: field
       .flag("Public", "Store the file unencrypted, for anyone with access to the network")
       .flag("public"),
-    readers: field.participant("Readers", "A participant that may read the file").list().optional().flag("grant"),
+    readers: field
+      .participant("Readers", "A participant that may read the file")
+      .list()
+      .optional()
+      .flag("grant"),
     mediaType: field
       .text("Media type", "For example application/pdf. The default depends on the file's extension")
       .optional()
@@ -73,10 +78,19 @@ export const createFile = task({
   },
   async execute(client, { file, isPublic, readers = [], mediaType = file.mediaType }, run) {
     if (isPublic && readers.length > 0)
-      throw new InputError("a public file needs no grants", "Either make the file public, or name its readers.");
+      throw new InputError(
+        "a public file needs no grants",
+        "Either make the file public, or name its readers.",
+      );
     return await storeFile(client, { ...file, mediaType, isPublic, readers }, run);
   },
-  report({ input: { file: { name }, isPublic }, result }) {
+  report({
+    input: {
+      file: { name },
+      isPublic,
+    },
+    result,
+  }) {
     const file = idToText("file", result.id);
     return {
       message: `Stored ${name} (${formatSize(result.size)}), ${isPublic ? "unencrypted" : "encrypted"}.`,

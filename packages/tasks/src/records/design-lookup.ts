@@ -1,9 +1,10 @@
 /** Finds design versions by name, and checks that the caller may change them. */
 
-import { InputError, ignoreDenial, shortId } from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
 import { findMine, findRelated } from "./related.ts";
@@ -66,7 +67,9 @@ export async function requireOwnDesign(client: WorkflowClient, id: Id<"dsgn">): 
   if (offer === undefined || offer.until < client.now()) return design;
   throw new InputError(
     `${await quotedTitle(client, design.head)} cannot change while it is offered to ${await participantName(client, offer.to)}`,
-    "Cancel the offer first.", "WRONG_STATUS", { fix: suggest("design.sale.cancel", idToText("dsgn", id)) },
+    "Cancel the offer first.",
+    "WRONG_STATUS",
+    { fix: suggest("design.sale.cancel", idToText("dsgn", id)) },
   );
 }
 
@@ -80,7 +83,11 @@ export async function requireOwnVersion(client: WorkflowClient, id: Id<"vers">):
     version.status === "RETIRED"
       ? "Publish a new version."
       : "Wait until the arbiter has decided the contest.",
-    "WRONG_STATUS", { fix: version.status === "RETIRED" ? suggest("design.revise", idToText("dsgn", version.design)) : undefined },
+    "WRONG_STATUS",
+    {
+      fix:
+        version.status === "RETIRED" ? suggest("design.revise", idToText("dsgn", version.design)) : undefined,
+    },
   );
 }
 

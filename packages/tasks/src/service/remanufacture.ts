@@ -13,7 +13,7 @@ import {
   shortId,
   timeToText,
 } from "@touchmark/client";
-import { Amount, addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
+import { addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designVersions,
   type Licence,
@@ -34,7 +34,6 @@ import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { isUsableLicence } from "../files/file-access.ts";
 import { chooseInstrument, compareWithTolerances, formatTolerance } from "../production/inspections.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
-import { requireOwnVersion } from "../records/design-lookup.ts";
 import { requireLive } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
@@ -48,29 +47,6 @@ export async function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Pro
     (id) => participantName(client, id),
     unit,
   );
-}
-
-export interface RemanufactureGrantInput {
-  readonly version: Id<"vers">;
-  readonly grantee: Id<"acct">;
-  /** The number of units per period. */
-  readonly quota: number;
-  readonly period: Duration;
-  /** Per unit, in the version's currency. The default is none. */
-  readonly royalty?: Amount | undefined;
-  readonly validFor: Duration;
-}
-
-export async function grantRemanufacture(
-  client: WorkflowClient,
-  input: RemanufactureGrantInput,
-): Promise<{ readonly licence: Id<"licn"> }> {
-  const { validFor, royalty = Amount.of(0), ...terms } = input;
-  const receipt = await client.submit("licence.grantRemanufacture", input, async () => {
-    await requireOwnVersion(client, input.version);
-    return op("licence.grantRemanufacture", { ...terms, royalty, until: client.after(validFor) });
-  });
-  return { licence: receipt.id("licn", "licence.granted", "licence") };
 }
 
 /** The unit, which the caller must own and hold. `verb` says what the caller wants to do with it. */

@@ -3,7 +3,6 @@
 import { assembliesResponse, type FieldsOf, InputError, op, PIECES, shortId } from "@touchmark/client";
 import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
-  BILL_PARTS_MAX,
   type BillLines,
   bills,
   designVersions,
@@ -19,7 +18,6 @@ import {
   type Unit,
   units,
 } from "@touchmark/state";
-import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
@@ -52,18 +50,6 @@ export async function readBill(client: WorkflowClient, id: Id<"vers">): Promise<
     (bill?.lines ?? []).map(async (it) => ({ ...it, title: await versionTitle(client, it.version) })),
   );
   return parts.length + boughtIn.length === 0 ? undefined : { parts, boughtIn };
-}
-
-/** Parses `Wheel hub=2`. A title may contain "=", so only a final number counts as the quantity. */
-export async function resolvePart(client: WorkflowClient, text: string): Promise<BillLines[number]> {
-  const [, name = text, count = "1"] = /^(.+)=(\d+)$/.exec(text) ?? [];
-  const qty = Number(count);
-  if (qty < 1 || qty > BILL_PARTS_MAX)
-    throw new InputError(
-      `the quantity of the part ${JSON.stringify(name)} is ${count}`,
-      `Use 1 to ${BILL_PARTS_MAX}. Group further parts into subassemblies.`,
-    );
-  return { version: (await resolveVersion(client, name)).id, qty };
 }
 
 /** Up to `limit` versions that have this one as a part. Each is proven, but a node can omit some. */

@@ -9,7 +9,9 @@ import {
   readAttachment,
   shortId,
 } from "@touchmark/client";
-import { imagesAmong } from "@touchmark/tasks";
+import { designVersions } from "@touchmark/state";
+import { imagesAmong, tasksIn } from "@touchmark/tasks";
+import * as designTasks from "@touchmark/tasks/designs";
 import { readDesignPage } from "@touchmark/tasks/designs";
 import { validCertificates } from "@touchmark/tasks/identity";
 import { BadgeCheck } from "lucide-preact";
@@ -19,6 +21,7 @@ import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { BillCard } from "../trade/bill-card.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
@@ -40,6 +43,10 @@ import { geometryDetails } from "./geometry-details.ts";
 import { PolicyBadge } from "./policies.tsx";
 
 const BACK = { href: "/", label: "Designs" };
+/** The notices about authorship have the buttons of the other two. */
+const TASKS = tasksIn(designTasks).filter(
+  (it) => it !== designTasks.appealContest && it !== designTasks.confirmAuthorship,
+);
 const PREVIEW_BYTES_MAX = 64 * 2 ** 20;
 
 export function DesignPage() {
@@ -59,12 +66,14 @@ export function DesignPage() {
   const badge = view && <PolicyBadge policy={view.page.version.policy} />;
   return (
     <Page title={view?.title ?? "Design"} badge={badge} description={byline} back={BACK}>
-      <Loaded load={load}>{(it) => <Sections {...it} />}</Loaded>
+      <Loaded load={load}>{(it) => <Sections {...it} onDone={load.reload} />}</Loaded>
     </Page>
   );
 }
 
-function Sections(view: DesignView) {
+type SectionsProps = DesignView & { readonly onDone: () => void };
+
+function Sections(view: SectionsProps) {
   const offers = useOffers(view);
   return (
     <>
@@ -75,6 +84,16 @@ function Sections(view: DesignView) {
           <OrderCard {...view} offers={offers} />
           <DesignFile {...view} />
           <Lineage {...view} />
+          <div class="row">
+            <RecordTasks
+              small
+              tasks={TASKS}
+              entity={designVersions}
+              id={view.id}
+              record={view.page.version}
+              onDone={view.onDone}
+            />
+          </div>
         </div>
         <div class="stack">
           <About {...view} />
@@ -87,7 +106,7 @@ function Sections(view: DesignView) {
   );
 }
 
-function StatusNotices(view: DesignView) {
+function StatusNotices(view: SectionsProps) {
   const { version, design } = view.page;
   return (
     <>

@@ -1,13 +1,21 @@
 import { equalBytes, idToText, type Licence, licences, type Version } from "@touchmark/client";
+import { designVersions } from "@touchmark/state";
 import { type Found, findMine, findOwnVersions } from "@touchmark/tasks";
-import { revokeLicence } from "@touchmark/tasks/designs";
+import {
+  approveRemix,
+  grantLicence,
+  repriceDesign,
+  retireDesign,
+  reviseDesign,
+  revokeLicence,
+} from "@touchmark/tasks/designs";
 import { PencilRuler, Upload } from "lucide-preact";
 import { useClient } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -17,7 +25,6 @@ import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import { DesignActions } from "./design-actions.tsx";
 import { DesignRow } from "./design-lineage.tsx";
 import { PolicyBadge } from "./policies.tsx";
 
@@ -93,6 +100,9 @@ const CSV_COLUMNS: readonly Column<Found<"vers", Version>>[] = [
   { header: "Id", cell: (it) => idToText("vers", it.id) },
 ];
 
+/** The design's own page has the other tasks. */
+const ROW_TASKS = [repriceDesign, grantLicence, approveRemix, reviseDesign, retireDesign];
+
 function OwnDesign(props: Found<"vers", Version> & { readonly onDone: () => void }) {
   const { price, currency, seq, policy, status } = props.record;
   return (
@@ -106,7 +116,9 @@ function OwnDesign(props: Found<"vers", Version> & { readonly onDone: () => void
           </span>
         </div>
       </DesignRow>
-      <DesignActions {...props} />
+      <div class="row">
+        <RecordTasks small tasks={ROW_TASKS} entity={designVersions} {...props} />
+      </div>
     </li>
   );
 }
@@ -138,15 +150,9 @@ function Licences({
           header: "Action",
           number: true,
           cell: ({ id }) => (
-            <ActionButton
-              small
-              title="Revoke the licence"
-              success="You revoked the licence."
-              run={(it) => revokeLicence(it, { licence: id })}
-              onDone={onDone}
-            >
+            <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }} onDone={onDone}>
               Revoke
-            </ActionButton>
+            </TaskButton>
           ),
         },
       ]}

@@ -8,28 +8,29 @@ import {
   type Version,
 } from "@touchmark/client";
 import { type Found, type WorkflowClient } from "@touchmark/tasks";
-import { mayRemix, publishDesign } from "@touchmark/tasks/designs";
+import { createDesign, mayRemix } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
-import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
-import { PartFields, withParts } from "../trade/part-fields.tsx";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { Form } from "../ui/forms/fields.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
-import { withDuplicateAdvice } from "./advice.ts";
 import { DesignRow } from "./design-lineage.tsx";
+import { PartFields } from "./part-fields.tsx";
 import { ListingFields, ProductionFields, TermsFields } from "./publish-fields.tsx";
 import { FileFields, usePublishFiles } from "./publish-files.tsx";
-import { INITIAL_VALUES, optionsOf, type PublishValues, summaryOf } from "./publish-values.ts";
+import { entriesOf, INITIAL_VALUES, type PublishValues } from "./publish-values.ts";
 
 type Parent = Found<"vers", Version>;
 
@@ -101,7 +102,7 @@ function PublishForm({
   readonly currencies: readonly string[];
 }) {
   const { route } = useLocation();
-  const files = usePublishFiles();
+  const [files, start] = [usePublishFiles(), useStartTask()];
   const [values, bind] = useForm<PublishValues>({ ...INITIAL_VALUES, currency: currencies[0] ?? "" });
   const form = { values, bind };
   const isMeasured = valueOfLoad(files.model)?.geometry !== undefined;
@@ -110,33 +111,23 @@ function PublishForm({
       bind("title").onChange(titleOf(file.name));
     files.choose(file);
   };
-  const publish = async (client: WorkflowClient) => {
-    if (files.file === undefined) throw new InputError("no file was chosen", "Choose the design file.");
-    const currency = await client.currency(values.currency);
-    const options = await withParts(client, optionsOf(values, currency, isMeasured), values.parts);
-    await client.confirm(summaryOf(values, options, currency));
-    // The workflow encrypts a protected file before the first byte of it leaves the browser.
-    const publishing = publishDesign(client, {
-      ...options,
-      file: files.file,
-      currency: currency.code,
-      images: files.images.map((it, at) => ({
-        name: `picture-${at + 1}.${extensionOf(it.type)}`,
-        source: blobSource(it),
-      })),
-      parents: parent && [{ version: parent.id }],
-    });
-    return await withDuplicateAdvice(publishing);
+  const publish = () => {
+    const images = files.images.map((it, at) => ({
+      name: `picture-${at + 1}.${extensionOf(it.type)}`,
+      source: blobSource(it),
+    }));
+    const parents = parent && idToText("vers", parent.id);
+    return start(
+      createDesign,
+      { ...entriesOf(values, isMeasured), file: files.file, images, parents },
+      {
+        provide: () => ({ confirmsTerms: true }),
+        onDone: ({ fields }) => route(`/designs/${fields?.["version"]}`),
+      },
+    );
   };
   return (
-    <ActionForm
-      title="Publish the design"
-      success="Your design is published."
-      submitLabel="Publish"
-      disabled={files.isBlocked}
-      run={publish}
-      onDone={({ version }) => route(`/designs/${idToText("vers", version)}`)}
-    >
+    <Form onSubmit={publish}>
       {parent && <Original {...parent} />}
       <FileFields files={files} onChoose={choose} />
       <ListingFields {...form} />
@@ -148,7 +139,12 @@ function PublishForm({
           ? "Anyone will be able to download the file. This cannot be undone."
           : "The file is encrypted in this browser before it is uploaded. Its name, size and pictures are public."}
       </Notice>
-    </ActionForm>
+      <div>
+        <Button submit variant="primary" disabled={files.isBlocked}>
+          Publish
+        </Button>
+      </div>
+    </Form>
   );
 }
 

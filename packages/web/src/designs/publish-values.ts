@@ -1,19 +1,10 @@
-/** The text in the publishing form, and its conversion to a design's options. */
-import {
-  type CurrencyFormat,
-  formatMoney,
-  formatShare,
-  InputError,
-  parseMaterial,
-  parseMoney,
-  parseShare,
-  parseTolerances,
-  type Version,
-} from "@touchmark/client";
-import { type Summary } from "@touchmark/tasks";
-import { type DesignOptions, REMIX_BPS_DEFAULT } from "@touchmark/tasks/designs";
-import type { PartValues } from "../trade/part-fields.tsx";
-import { POLICIES, REMIX_RULES } from "./policies.tsx";
+/** The text in the publishing form, and its conversion to the entries of the task. */
+
+import { PIECES, type Version } from "@touchmark/client";
+import { type Entries } from "@touchmark/tasks";
+import { REMIX_BPS_DEFAULT } from "@touchmark/tasks/designs";
+import type { PartValues } from "./part-fields.tsx";
+import { partEntries } from "./part-fields.tsx";
 
 /** A dimension that an inspector measures, in millimetres. */
 export interface DimensionValues {
@@ -52,56 +43,22 @@ export const INITIAL_VALUES: Omit<PublishValues, "currency"> = {
 };
 
 /** `isMeasured` is false for a file whose size is unknown, for which the form hides the overall tolerance. */
-export function optionsOf(
-  values: PublishValues,
-  currency: CurrencyFormat,
-  isMeasured: boolean,
-): DesignOptions {
-  const { title, description, policy, remix, material, gramsMin, gramsMax, sizeDeviation, dimensions } =
-    values;
-  const amountOf = (label: string, text: string) => {
-    try {
-      return parseMoney(text.trim(), currency);
-    } catch (error) {
-      throw error instanceof InputError ? new InputError(`${label}: ${error.message}`, error.advice) : error;
-    }
-  };
-  const hasFee = policy !== "open" && values.accessFee.trim() !== "";
-  const tolerances = [
-    ...(isMeasured && sizeDeviation.trim() !== "" ? [`±${sizeDeviation.trim()}mm`] : []),
-    ...dimensions.map((it) => `${it.name}=${it.nominal.trim()}mm±${it.deviation.trim()}mm`),
-  ];
+export function entriesOf(values: PublishValues, isMeasured: boolean): Entries {
+  const { title, description, tags, licence, currency, policy, remix, dimensions, parts } = values;
+  const [material, deviation] = [values.material.trim(), values.sizeDeviation.trim()];
   return {
-    ...{ title, description, policy, remix },
-    tags: values.tags.split(",").filter((it) => it.trim() !== ""),
-    licence: values.licence || undefined,
-    price: amountOf("Royalty per unit", values.price),
-    accessFee: hasFee ? amountOf("Access fee", values.accessFee) : undefined,
-    remixBps: remix === "none" ? undefined : parseShare(`${values.remixPercent.trim()}%`),
-    materials:
-      material.trim() === "" ? [] : [parseMaterial(`${material}=${gramsMin.trim()}g..${gramsMax.trim()}g`)],
-    tolerances: tolerances.flatMap(parseTolerances),
-  };
-}
-
-/** Publishing takes several transactions, and the first one shows only a digest. This covers all of them. */
-export function summaryOf(
-  { title, policy, remix }: PublishValues,
-  { price, accessFee, remixBps }: DesignOptions,
-  currency: CurrencyFormat,
-): Summary {
-  const lines = {
-    Access: POLICIES.find((it) => it.value === policy)?.label,
-    "Royalty per unit": formatMoney(price ?? 0, currency),
-    "Access fee": accessFee === undefined ? undefined : formatMoney(accessFee, currency),
-    "Who may remix": REMIX_RULES.find((it) => it.value === remix)?.label,
-    "Your share of a remix": remixBps === undefined ? undefined : formatShare(remixBps),
-  };
-  return {
-    title: `Publish ${title}`,
-    lines: Object.entries(lines).flatMap(([label, value]) => (value === undefined ? [] : [{ label, value }])),
-    notes: [
-      "You sign a claim to the file first. Further transactions store the files and register these terms.",
+    ...{ title, description, tags, licence, currency, policy, remix },
+    price: values.price.trim(),
+    accessFee: policy === "open" ? undefined : values.accessFee.trim(),
+    remixBps: remix === "none" ? undefined : values.remixPercent.trim(),
+    materials: [
+      ...(material === "" ? [] : [`${material}=${values.gramsMin.trim()}g..${values.gramsMax.trim()}g`]),
+      ...partEntries(parts, "bought").map((it) => `${it}${PIECES}`),
+    ],
+    parts: partEntries(parts, "design"),
+    tolerances: [
+      ...(isMeasured && deviation !== "" ? [`±${deviation}mm`] : []),
+      ...dimensions.map((it) => `${it.name}=${it.nominal.trim()}mm±${it.deviation.trim()}mm`),
     ],
   };
 }

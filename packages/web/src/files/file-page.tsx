@@ -1,5 +1,7 @@
 import { bytesToHex, contentDigestOf, equalBytes, formatSize, idToText, shortId } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { files } from "@touchmark/state";
+import { tasksIn, type WorkflowClient } from "@touchmark/tasks";
+import * as fileTasks from "@touchmark/tasks/files";
 import {
   defaultFileName,
   type FileDetails,
@@ -7,11 +9,9 @@ import {
   fileUseOf,
   mayReadFile,
   readFileDetails,
-  reencryptFile,
-  removeFile,
 } from "@touchmark/tasks/files";
-import { Download, Trash2 } from "lucide-preact";
-import { useLocation, useRoute } from "preact-iso";
+import { Download } from "lucide-preact";
+import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad } from "../network/use-load.ts";
@@ -19,6 +19,7 @@ import { fileTitle } from "../records/file-title.ts";
 import { parseId } from "../records/ids.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { saveFile } from "../records/save-file.ts";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -99,32 +100,16 @@ function Storage({ file: { stored, threshold, custodians } }: { readonly file: F
   );
 }
 
-function Actions({ file, isOwner }: { readonly file: FileView; readonly isOwner: boolean }) {
-  const { route } = useLocation();
-  const { use, canRead } = file;
+/** The list of readers has the buttons that grant and revoke access. */
+const TASKS = tasksIn(fileTasks).filter(
+  (it) => it !== fileTasks.grantFile && it !== fileTasks.revokeFileGrant,
+);
+
+function Actions({ file }: { readonly file: FileView }) {
   return (
     <>
-      {isOwner && use?.role === undefined && (
-        <ActionButton
-          icon={Trash2}
-          title="Remove the file"
-          success="You removed the file."
-          run={(client) => removeFile(client, { file: file.id })}
-          onDone={() => route("/files")}
-        >
-          Remove
-        </ActionButton>
-      )}
-      {isOwner && file.record.plainDigest !== undefined && (
-        <ActionButton
-          title="Encrypt the file under a new key"
-          success="The file has a new key. Anyone who kept the old bytes and their key can still read them."
-          run={(client) => reencryptFile(client, { file: file.id })}
-        >
-          Encrypt again
-        </ActionButton>
-      )}
-      {canRead && (
+      <RecordTasks tasks={TASKS} entity={files} id={file.id} record={file.record} />
+      {file.canRead && (
         <ActionButton
           variant="primary"
           icon={Download}
@@ -150,12 +135,7 @@ function LoadedFile({ file }: { readonly file: FileView }) {
     <Badge tone="danger">Removed</Badge>
   );
   return (
-    <Page
-      title={file.title}
-      badge={badge}
-      back={BACK}
-      actions={isLive && <Actions file={file} isOwner={isOwner} />}
-    >
+    <Page title={file.title} badge={badge} back={BACK} actions={isLive && <Actions file={file} />}>
       <div class="with-aside">
         <div class="stack">
           {!isLive && (

@@ -1,13 +1,13 @@
 import { equalBytes, formatSize, idToText, shortId, storageUsage } from "@touchmark/client";
-import { type FileRef, listFilesOf, reencryptAllFiles, rekeyAllFiles } from "@touchmark/tasks/files";
-import { Files } from "lucide-preact";
+import { createFile, type FileRef, listFilesOf, reencryptFile, rekeyFile } from "@touchmark/tasks/files";
+import { Files, Upload } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
@@ -15,7 +15,6 @@ import { PagedRows } from "../ui/tables/paged-rows.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
-import { StorePrompt } from "./store-prompt.tsx";
 
 const MIB = 1_048_576;
 
@@ -133,7 +132,10 @@ function FileList({ me }: { readonly me: Me }) {
   );
 }
 
+const ALL_FILES = { file: "", all: "true" };
+
 export function FilesPage() {
+  const { route } = useLocation();
   return (
     <Page
       title="Files"
@@ -141,21 +143,9 @@ export function FilesPage() {
       actions={
         useMe() && (
           <>
-            <ActionButton
-              title="Share your file keys with the current validators"
-              success="The current validators hold the keys of your files."
-              run={rekeyAllFiles}
-            >
-              Renew key shares
-            </ActionButton>
-            <ActionButton
-              title="Encrypt all your files under new keys"
-              success="Your files have new keys. Anyone who kept the old bytes and their key can still read them."
-              run={reencryptAllFiles}
-            >
-              Encrypt all again
-            </ActionButton>
-            <StorePrompt />
+<TaskButton task={rekeyFile} fixed={ALL_FILES} />
+<TaskButton task={reencryptFile} fixed={ALL_FILES}>Encrypt all again</TaskButton>
+<TaskButton task={createFile} variant="primary" icon={Upload} onDone={({ fields }) => route(`/files/${fields?.["file"]}`)} />
           </>
         )
       }

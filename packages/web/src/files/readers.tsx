@@ -1,14 +1,15 @@
 import { type Id, idToText } from "@touchmark/client";
-import { participantName, resolveParticipant, type WorkflowClient } from "@touchmark/tasks";
 import { type FileDetails, grantFile, revokeFileGrant } from "@touchmark/tasks/files";
 import { Globe, UserPlus } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { ParticipantField } from "../records/participant-field.tsx";
+import { TaskButton, TaskForm } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { Dialog } from "../ui/dialog.tsx";
 import { Empty } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 
@@ -32,51 +33,49 @@ const COLUMNS: readonly Column<Reader>[] = [
   },
 ];
 
+/** The task's own form has a list of readers. This one suggests participants for a single reader. */
 function GrantPrompt({ file }: { readonly file: Id<"file"> }) {
-  const [name, setName] = useState("");
-  const grant = async (client: WorkflowClient) => {
-    const reader = await resolveParticipant(client, name.trim());
-    const title = `Let ${await participantName(client, reader)} read this file`;
-    await client.confirm({
-      title,
-      lines: [],
-      notes: ["A reader keeps what it has downloaded, even if you revoke its access."],
-    });
-    await grantFile(client, { file, readers: [reader] });
-  };
+  const [name, setName] = useState<string>();
+  const close = () => setName(undefined);
   return (
-    <ActionPrompt
-      icon={UserPlus}
-      buttonLabel="Grant access"
-      title="Grant access"
-      success="You granted access."
-      run={grant}
-      onDone={() => setName("")}
-    >
-      <ParticipantField
-        required
-        label="Participant"
-        hint="A name or id. This participant needs no licence and pays no fee."
-        value={name}
-        onChange={setName}
-      />
-    </ActionPrompt>
+    <>
+      <Button icon={UserPlus} onClick={() => setName("")}>
+        {grantFile.title}
+      </Button>
+      {name !== undefined && (
+        <Dialog title={grantFile.title} onClose={close}>
+          <TaskForm
+            task={grantFile}
+            fixed={{ file: idToText("file", file), readers: name }}
+            onDone={close}
+            onCancel={close}
+          >
+            <ParticipantField
+              required
+              label="Participant"
+              hint="It needs no licence and pays no fee. It keeps what it has downloaded, even if you revoke its access."
+              value={name}
+              onChange={setName}
+            />
+          </TaskForm>
+        </Dialog>
+      )}
+    </>
   );
 }
 
 function RevokeButton({ file, grantee }: { readonly file: Id<"file">; readonly grantee: Id<"acct"> }) {
   return (
-    <ActionButton
+    <TaskButton
       small
-      title="Revoke access"
-      success="You revoked the access."
-      run={(client) => revokeFileGrant(client, { file, grantee })}
+      task={revokeFileGrant}
+      fixed={{ file: idToText("file", file), grantee: idToText("acct", grantee) }}
     >
       Revoke
       <span class="visually-hidden">
         the access of <ParticipantName id={grantee} />
       </span>
-    </ActionButton>
+    </TaskButton>
   );
 }
 

@@ -14,7 +14,7 @@ import {
 } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { resolve, type WorkflowClient } from "@touchmark/tasks";
-import { type DesignOptions, publishDesign } from "@touchmark/tasks/designs";
+import { type DesignOptions, createDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
 import { acceptOrder, type OrderTerms, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
@@ -56,7 +56,7 @@ export async function newDesign(options: Partial<DesignOptions> = {}) {
   const title = uniqueName("Spacer");
   const file = { name: "spacer.step", source: bytesSource(Buffer.from(title)) };
   const defaults = { file, title, policy: "open", currency: "EUR", price: Amount.of(100) } as const;
-  const { version } = await publishDesign(await clientOf("ada"), { ...defaults, ...options });
+  const { version } = await createDesign(await clientOf("ada"), { ...defaults, ...options });
   return { version, title, path: `/designs/${idToText("vers", version)}` };
 }
 

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, DAY, Duration, type Id, parseMaterial, parseTolerances } from "@touchmark/client";
-import { publishDesign } from "@touchmark/tasks/designs";
+import { createDesign } from "@touchmark/tasks/designs";
 import { publishOffer } from "@touchmark/tasks/trade";
 import { writeDurably } from "../../terminal/files.ts";
 import type { Actors } from "../actors.ts";
@@ -45,7 +45,7 @@ async function publishWithRemixes(
     ...entry
   } = design;
   const name = entry.title.toLowerCase().replace(/\W+/g, "-");
-  const { version } = await publishDesign(await actors.once(designer, name), {
+  const { version } = await createDesign(await actors.once(designer, name), {
     ...entry,
     ...(await modelFiles(name, shape(), views)),
     currency: CURRENCY,

@@ -1,4 +1,5 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
+
 import {
   Amount,
   DAY,
@@ -10,14 +11,13 @@ import {
   parseTolerances,
   searchDesigns,
 } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { type Input, type WorkflowClient } from "@touchmark/tasks";
 import { issueCertificate } from "@touchmark/tasks/certification";
 import {
+  createDesign,
+  createKit,
   grantLicence,
-  type PublishDesignInput,
   type PublishedDesign,
-  publishDesign,
-  publishKit,
   reviseDesign,
 } from "@touchmark/tasks/designs";
 import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
@@ -50,11 +50,14 @@ function specification(lengthMm: number, mass: string) {
 }
 
 /** A repeated demo publishes a new version, so the catalogue has no duplicates and the prices are as expected. */
-async function publishOrRevise(client: WorkflowClient, input: PublishDesignInput): Promise<PublishedDesign> {
+async function publishOrRevise(
+  client: WorkflowClient,
+  input: Input<typeof createDesign.input>,
+): Promise<PublishedDesign> {
   const { items } = await searchDesigns(client.api, { designer: await client.me(), text: input.title });
-  const design = items.find((it) => it.title === input.title)?.design;
-  if (design === undefined) return await publishDesign(client, input);
-  return await reviseDesign(client, { ...input, design, retirePrevious: true });
+  const version = items.find((it) => it.title === input.title)?.version;
+  if (version === undefined) return await createDesign(client, input);
+  return await reviseDesign(client, { ...input, version, retirePrevious: true });
 }
 
 /** Publishes Ada's design and Ben's remix, and returns the remix. `run` keeps the files unique across demos. */
@@ -103,8 +106,7 @@ export async function license(
   allowance: Allowance,
 ): Promise<Id<"licn">> {
   const terms = { ...allowance, grantee: actors.account(maker), validFor: LICENCE_TERM };
-  return (await grantLicence(await actors.as("ben"), { subject: { kind: "version", id: version }, ...terms }))
-    .licence;
+  return (await grantLicence(await actors.as("ben"), { version, ...terms })).licence;
 }
 
 /** Publishes Otto's kit (tested print settings). He must first make and inspect a test unit. */
@@ -128,5 +130,5 @@ export async function publishSettings(
   const units = made.units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: workshop.ottosGauge, measurements: PASSING_MEASUREMENTS });
   await endJob(otto, { job, action: "close" });
-  return (await publishKit(otto, { job, settings, fee: Amount.of(80) })).kit;
+  return (await createKit(otto, { job, settings, fee: Amount.of(80) })).kit;
 }

@@ -8,7 +8,7 @@ import {
   parseMeasurement,
   parseTolerances,
 } from "@touchmark/client";
-import { type DesignOptions, type PublishedDesign, publishDesign } from "@touchmark/tasks/designs";
+import { type DesignOptions, type PublishedDesign, createDesign } from "@touchmark/tasks/designs";
 import { finishJob, inspectUnits, openAndStartJob, serialPrefixOf } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -79,7 +79,7 @@ export interface ProductInput extends DesignOptions {
 export async function publishProduct(actors: Actors, input: ProductInput): Promise<PublishedDesign> {
   const { designer = "ada", shape = tube(12, 8, 20), ...options } = input;
   const name = serialPrefixOf(input.title).toLowerCase();
-  return await publishDesign(await actors.as(designer), {
+  return await createDesign(await actors.as(designer), {
     ...(await modelFiles(name, shape, [], `${uniqueTag()}${uniqueTag()} ${name}`)),
     currency: CURRENCY,
     policy: "open",

@@ -16,7 +16,7 @@ import {
   TransactionError,
   unhonouredWarranties,
 } from "@touchmark/client";
-import { type PublishedDesign } from "@touchmark/tasks/designs";
+import { grantRemanufacture, type PublishedDesign } from "@touchmark/tasks/designs";
 import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
@@ -25,7 +25,6 @@ import {
   claimWarranty,
   declareServicePlan,
   disputeWarrantyAnswer,
-  grantRemanufacture,
   laterLifeOf,
   recycleUnit,
   refundCoreDeposit,

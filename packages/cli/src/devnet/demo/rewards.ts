@@ -1,6 +1,6 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
 import { Amount, DAY, Duration, digestOfSource, type Id, type RewardWork, rewards } from "@touchmark/client";
-import { type PublishedDesign, publishKit } from "@touchmark/tasks/designs";
+import { type PublishedDesign, createKit } from "@touchmark/tasks/designs";
 import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
@@ -122,7 +122,7 @@ async function publishTestedKit(actors: Actors, { version }: PublishedDesign): P
   const units = (await finishJob(otto, { job, machineKeys })).units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   await endJob(otto, { job, action: "close" });
-  return (await publishKit(otto, { job, settings, fee: Amount.of(0) })).kit;
+  return (await createKit(otto, { job, settings, fee: Amount.of(0) })).kit;
 }
 
 async function repairAndRecycle(actors: Actors, unit: Id<"unit">): Promise<void> {

@@ -1,9 +1,5 @@
 /** The section of the publishing form for a bill of materials. */
 
-import { PIECES, parseMaterial } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
-import { type DesignOptions } from "@touchmark/tasks/designs";
-import { resolvePart } from "@touchmark/tasks/trade";
 import { Plus, Trash2 } from "lucide-preact";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -21,22 +17,9 @@ export interface PartValues {
   readonly qty: string;
 }
 
-/** Adds the parts to a design's options. */
-export async function withParts(
-  client: WorkflowClient,
-  options: DesignOptions,
-  values: readonly PartValues[],
-): Promise<DesignOptions> {
-  const textsOf = (source: PartValues["source"]) =>
-    values.filter((it) => it.source === source).map((it) => `${it.name.trim()}=${it.qty.trim()}`);
-  return {
-    ...options,
-    parts: await Promise.all(textsOf("design").map((it) => resolvePart(client, it))),
-    materials: [
-      ...(options.materials ?? []),
-      ...textsOf("bought").map((it) => parseMaterial(`${it}${PIECES}`)),
-    ],
-  };
+/** The parts from one source, as texts such as "Wheel hub=2". */
+export function partEntries(parts: readonly PartValues[], source: PartValues["source"]): readonly string[] {
+  return parts.filter((it) => it.source === source).map((it) => `${it.name.trim()}=${it.qty.trim()}`);
 }
 
 interface PartFieldsProps {

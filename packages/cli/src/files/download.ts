@@ -1,50 +1,16 @@
-/** Commands that store and fetch files. */
+/** The command that saves a stored file on this computer. */
 
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { bytesToHex, contentDigestOf, type EncryptionKeyPair, formatSize, idToText, shortId } from "@touchmark/client";
-import { defaultFileName, fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
+import { bytesToHex, contentDigestOf, type EncryptionKeyPair, idToText, shortId } from "@touchmark/client";
 import { addEncryptionKey, saveStream } from "@touchmark/client/native";
+import { defaultFileName, fetchFile, resolveFile } from "@touchmark/tasks/files";
 import { type Command } from "commander";
-import { usageError } from "../terminal/errors.ts";
-import { fileInput } from "../terminal/files.ts";
-import { collect } from "../terminal/flags.ts";
+import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
 import { type SessionOf } from "../session/session.ts";
-import { onWrite, defineCommand, type Invocation } from "../session/invocation.ts";
-import { group } from "../terminal/groups.ts";
+import { usageError } from "../terminal/errors.ts";
 
-interface PutFlags {
-  readonly public?: true;
-  readonly grant?: readonly string[];
-  readonly mediaType?: string;
-}
-
-function addPut(file: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(file, "put <path>", {
-    summary: "Encrypt a file and store it on the network",
-    details: "The file is encrypted on this computer. Repeat an interrupted command to resume the upload.",
-    examples: ["file create contract.pdf --grant mia --as ada", "file create manual.pdf --public --as ada"],
-  })
-    .option("--public", "Store the file unencrypted, for anyone with access to the network")
-    .option("--grant <participant>", "Let this participant read the file (repeatable)", collect)
-    .option("--media-type <type>", "Media type, such as application/pdf (default: from the extension)");
-  onWrite(command, sessionOf, async (cli, path: string, flags: PutFlags) => {
-    const { public: isPublic, grant = [], mediaType } = flags;
-    if (isPublic && grant.length > 0)
-      throw usageError("a public file needs no grants", "Omit either --public or --grant.");
-    const input = await fileInput(path);
-    const readers = await Promise.all(grant.map((it) => cli.participant(it)));
-    const { id, digest, size } = await storeFile(cli.client, { ...input, mediaType, isPublic, readers });
-    const name = shortId("file", id);
-    cli.done({
-      message: `Stored ${input.name} (${formatSize(size)}), ${isPublic ? "unencrypted" : "encrypted"}.`,
-      fields: { file: idToText("file", id), digest: bytesToHex(digest) },
-      next: [`file download ${name}`, ...(isPublic ? [] : [`file grant ${name} PARTICIPANT`])],
-    });
-  });
-}
-
-interface GetFlags {
+interface DownloadFlags {
   readonly out?: string;
   readonly kit?: true;
   readonly machine?: string;
@@ -73,8 +39,8 @@ async function localEncryptionKeys({ session: { keys } }: Invocation): Promise<r
   return (await Promise.all(keys.names().map((it) => keys.encryptionKeys(it)))).flat();
 }
 
-function addGet(file: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(file, "get <file>", {
+export function addDownloadCommand(file: Command, sessionOf: SessionOf): void {
+  const command = defineCommand(file, "download <file>", {
     summary: "Download, decrypt and verify a file",
     details:
       "Name the file by its id, a design's title, the id of a version, kit or order, or the digest of a file of your own. You confirm first if there is an access fee, or if you need to take a licence. Repeat an interrupted command to resume the download.",
@@ -88,7 +54,7 @@ function addGet(file: Command, sessionOf: SessionOf): void {
     .option("--machine <key>", "Sign the request with this machine key, and only read as --as")
     .option("--save-ciphertext <path>", "Also save the encrypted file, in the age format")
     .option("--save-key <path>", "Also save the file's key, for `age --decrypt --identity`");
-  onWrite(command, sessionOf, async (cli, text: string, flags: GetFlags) => {
+  onWrite(command, sessionOf, async (cli, text: string, flags: DownloadFlags) => {
     const { client } = cli;
     const { saveCiphertext, saveKey } = flags;
     // A public file needs no registered key.
@@ -125,10 +91,4 @@ function addGet(file: Command, sessionOf: SessionOf): void {
       next: [`file show ${shortId("file", id)}`],
     });
   });
-}
-
-export function addFileCommands(program: Command, sessionOf: SessionOf): void {
-  const file = group(program, "file");
-  addPut(file, sessionOf);
-  addGet(file, sessionOf);
 }
