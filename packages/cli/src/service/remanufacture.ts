@@ -1,36 +1,16 @@
 /** The commands for remanufacturing licences, remanufacture, reconditioning, repair and recycling. */
 
-import {
-  type Id,
-  idToText,
-  type Nanos,
-  parseNamedMeasurement,
-  recycledShareText,
-  shortId,
-  timeToText,
-} from "@touchmark/client";
+import { type Id, idToText, type Nanos, parseNamedMeasurement, recycledShareText, shortId, timeToText } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
-import {
-  laterLifeOf,
-  recycleUnit,
-  refurbishUnit,
-  remanufactureUnit,
-  type WarrantyInput,
-} from "@touchmark/tasks/service";
-import type { Command } from "commander";
+import { laterLifeOf, recycleUnit, refurbishUnit, remanufactureUnit, type WarrantyInput } from "@touchmark/tasks/service";
+import { type Command } from "commander";
 import { type Invocation } from "../session/invocation.ts";
-import {
-  fileField,
-  findMachine,
-  optionalFile,
-  optionalPeriod,
-  optionalPrice,
-} from "../session/production.ts";
-import type { SessionOf } from "../session/session.ts";
+import { fileField, findMachine, optionalFile, optionalPeriod, optionalPrice } from "../session/production.ts";
+import { type SessionOf } from "../session/session.ts";
 import { collect } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-import type { Row } from "../terminal/output.ts";
-import { defineUnitTask, unitTask } from "../units/unit.ts";
+import { type Row } from "../terminal/output.ts";
+import { defineUnitTask, unitTask } from "../session/unit-commands.ts";
 
 function dayOf(time: Nanos): string {
   return timeToText(time).replace(/T.*/, "");

@@ -18,6 +18,7 @@ import {
   type Proven,
   previewError,
   type ReadOptions,
+  RUN_REQUEST_KEY,
   requireValidOps,
   type SealChip,
   type Spool,
@@ -26,6 +27,7 @@ import {
   systemTimer,
   TransactionError,
   type TrustPoint,
+  type WorkflowStore,
   withSharedStore,
 } from "@touchmark/client";
 import {
@@ -63,15 +65,8 @@ import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
 import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
-import {
-  type BuildStep,
-  RUN_REQUEST_KEY,
-  Run,
-  type StepOptions,
-  type StepRequest,
-  storageName,
-} from "./run.ts";
-import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
+import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import { getOrCreate, memoryStore } from "./store.ts";
 
 /** A key that is unlocked only if something must be signed. */
 export interface LockedKey {

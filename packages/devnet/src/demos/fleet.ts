@@ -13,7 +13,7 @@ import {
   type Signer,
   signerOf,
 } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import {
   authoriseService,
@@ -21,7 +21,6 @@ import {
   certifyTotals,
   declareServicePlan,
   readServiceHistory,
-  readUnitUsage,
   recordService,
   reportDamage,
   type SignedReading,
@@ -29,7 +28,6 @@ import {
   submitReading,
 } from "@touchmark/tasks/service";
 import { changeUnit, installUnit } from "@touchmark/tasks/units";
-import { MAINTENANCE_COLUMNS, maintenanceRow } from "../../service/service.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 
@@ -119,7 +117,7 @@ async function showDue({ demo, owner, engines }: Fleet, expected: readonly strin
   const found = await Promise.all(engines.map(({ unit }) => readMaintenance(owner.api, { unit })));
   const items = found.flatMap((it) => it.items);
   demo.out.note("");
-  demo.out.list(MAINTENANCE_COLUMNS, items.map(maintenanceRow), "");
+  demo.out.maintenance(items);
   demo.out.note("");
   const actual = items.map((it) => `${it.limit} ${it.status}`).join(", ");
   if (actual !== expected.join(", "))
