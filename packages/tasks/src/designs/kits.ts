@@ -1,7 +1,7 @@
 /** D-9: publishing the settings of a passed test job as a kit, and changing the kit. */
 
 import { type FileInput, InputError, op, type Suggestion, shortId } from "@touchmark/client";
-import { type Amount, type Digest, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
+import { type Digest, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import { type Job, jobs, kitSettings, kits } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { documentDigest } from "../files/documents.ts";
