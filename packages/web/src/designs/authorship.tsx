@@ -6,10 +6,10 @@ import { type AnyTask } from "@touchmark/tasks";
 import { appealContest, confirmAuthorship, describeContest } from "@touchmark/tasks/designs";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
-import { ArbiterDraw } from "../records/arbiter-draw.tsx";
+import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Notice } from "../ui/notice.tsx";
-import type { DesignView } from "./design-view.ts";
+import { type DesignView } from "./design-view.ts";
 
 export function Authorship({
   id,
