@@ -11,6 +11,9 @@ importers:
       '@biomejs/biome':
         specifier: 2.6.8
         version: 2.6.8
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:packages/api
       '@touchmark/consensus':
         specifier: workspace:*
         version: link:packages/consensus
@@ -71,6 +74,9 @@ importers:
       '@noble/hashes':
         specifier: 2.4.0
         version: 2.4.0
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../packages/api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../packages/client
@@ -133,11 +139,29 @@ importers:
         specifier: 5.1.1
         version: 5.1.1(@opentelemetry/api@1.10.0)(@types/node@24.19.2)(vite@8.4.6(@types/node@24.19.2)(jiti@2.7.0)(yaml@2.9.1))
 
+  packages/api:
+    dependencies:
+      '@touchmark/consensus':
+        specifier: workspace:*
+        version: link:../consensus
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
+
   packages/cli:
     dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
       '@touchmark/devnet':
         specifier: workspace:*
         version: link:../devnet
@@ -150,6 +174,9 @@ importers:
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -168,6 +195,9 @@ importers:
       '@scure/base':
         specifier: 2.4.0
         version: 2.4.0
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/consensus':
         specifier: workspace:*
         version: link:../consensus
@@ -235,6 +265,9 @@ importers:
 
   packages/devnet:
     dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
@@ -253,9 +286,15 @@ importers:
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -272,12 +311,21 @@ importers:
 
   packages/integrations:
     dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -327,6 +375,9 @@ importers:
       '@multiformats/multiaddr':
         specifier: 13.0.3
         version: 13.0.3
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
@@ -395,9 +446,18 @@ importers:
       '@noble/ciphers':
         specifier: 2.5.0
         version: 2.5.0
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -439,6 +499,9 @@ importers:
       '@scure/base':
         specifier: 2.4.0
         version: 2.4.0
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
@@ -463,12 +526,21 @@ importers:
       '@preact/signals':
         specifier: 2.12.0
         version: 2.12.0(preact@11.3.0)
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../api
       '@touchmark/client':
         specifier: workspace:*
         version: link:../client
+      '@touchmark/core':
+        specifier: workspace:*
+        version: link:../core
       '@touchmark/standards':
         specifier: workspace:*
         version: link:../standards
+      '@touchmark/state':
+        specifier: workspace:*
+        version: link:../state
       '@touchmark/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -497,6 +569,9 @@ importers:
 
   test:
     dependencies:
+      '@touchmark/api':
+        specifier: workspace:*
+        version: link:../packages/api
       '@touchmark/cli':
         specifier: workspace:*
         version: link:../packages/cli

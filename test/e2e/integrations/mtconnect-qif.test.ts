@@ -1,15 +1,9 @@
 import { createHash } from "node:crypto";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  bytesToHex,
-  idToText,
-  NodePassportSource,
-  readPassport,
-  readVerifiedEvents,
-  registry,
-  toJson,
-} from "@touchmark/client";
+import { NodePassportSource, readPassport, readVerifiedEvents } from "@touchmark/client/light";
+import { bytesToHex, idToText, toJson } from "@touchmark/core";
+import { registry } from "@touchmark/state";
 import { resolveUnit, type WorkflowClient } from "@touchmark/tasks";
 import { readInspections } from "@touchmark/tasks/production";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -100,7 +94,7 @@ if (hasData)
       file: machineData(`mtconnect-nist/Cover-Hurco04-${it}of20.txt`),
       steps: { name: "milling" },
     }));
-    const replay = `gateway ${writeConfig("covers", logs)} --until-done`;
+    const replay = `production gateway ${writeConfig("covers", logs)} --until-done`;
     const inspect = `production job inspect ${job} --qif "${COVER_RESULTS}" --as ivo`;
     const output = await touchmark(
       replay,
@@ -188,7 +182,7 @@ test("a data item feeds a meter, and a malformed line is kept without losing the
   const flags = writeConfig("hours", [
     { file: "hours.txt", meters: [{ unit, key: "spindle-meter", values }] },
   ]);
-  await touchmark(`gateway ${flags} --until-done`);
+  await touchmark(`production gateway ${flags} --until-done`);
   expect(await touchmark("service meter show SPINDLE-1")).toMatch(/hours.*\b7\b/);
   expect(await touchmark("production gateway status --config hours.yaml")).toMatch(
     /hours.txt:1: expected a timestamp.*\n +yesterday\|Spindle_Time\|1/,

@@ -1,4 +1,5 @@
-import { parseTolerances, shortId } from "@touchmark/client";
+import { parseTolerances } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { type AnyTask, type Entries, performTask, resolveVersion } from "@touchmark/tasks";
 import { createDesign, readDesignPage, reviseDesign } from "@touchmark/tasks/designs";
 import { type Command } from "commander";

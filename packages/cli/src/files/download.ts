@@ -2,7 +2,10 @@
 
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { bytesToHex, contentDigestOf, type EncryptionKeyPair, idToText, shortId } from "@touchmark/client";
+import { bytesToHex, idToText } from "@touchmark/core";
+import { contentDigestOf } from "@touchmark/state";
+import { type EncryptionKeyPair } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
 import { addEncryptionKey, saveStream } from "@touchmark/client/native";
 import { defaultFileName, fetchFile, resolveFile } from "@touchmark/tasks/files";
 import { type Command } from "commander";

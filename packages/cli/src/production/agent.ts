@@ -1,12 +1,14 @@
 /** Runs a maker unattended. */
 
-import { Duration, HOUR, MILLISECOND, machines, type Signer, shortIdText } from "@touchmark/client";
-import { Journal } from "@touchmark/client/native";
+import { shortIdText } from "@touchmark/client/text";
+import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
+import { machines } from "@touchmark/state";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
 import { type MachineKeys } from "@touchmark/tasks/production";
-import type { Command } from "commander";
+import { type Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { Journal } from "@touchmark/client/native";
+import { type SessionOf } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { parseDuration } from "../terminal/flags.ts";
@@ -75,7 +77,7 @@ export function addAgentCommands(program: Command, sessionOf: SessionOf): void {
   const command = defineCommand(group(program, "production"), "agent", {
     summary: "Run a maker unattended, within the prices and limits of a policy file",
     details: DETAILS,
-    examples: ["agent policy.yaml --check --as mia", "agent policy.yaml --as mia"],
+    examples: ["production agent policy.yaml --check --as mia", "production agent policy.yaml --as mia"],
   })
     .argument("<policy>", "The policy file")
     .option("--check", "Check the policy and exit")
@@ -88,7 +90,7 @@ export function addAgentCommands(program: Command, sessionOf: SessionOf): void {
     const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
     const policy = await readPolicy(client, path, await readText(session.io, path));
     const machineKeys = await unlockMachines(cli, policy);
-    if (flags.check) return cli.done({ message: "The policy is valid.", next: [`agent ${path}`] });
+    if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
     const agent = await Agent.open(
       { ...client.options, key: await client.signer(), preview: false },
       {

@@ -1,6 +1,8 @@
 /** The commands for remanufacturing licences, remanufacture, reconditioning, repair and recycling. */
 
-import { type Id, idToText, type Nanos, parseNamedMeasurement, recycledShareText, shortId, timeToText } from "@touchmark/client";
+import { type Id, idToText, type Nanos } from "@touchmark/core";
+import { parseNamedMeasurement, shortId, timeToText } from "@touchmark/client/text";
+import { recycledShareText } from "@touchmark/client/light";
 import { type WorkflowClient } from "@touchmark/tasks";
 import { laterLifeOf, recycleUnit, refurbishUnit, remanufactureUnit, type WarrantyInput } from "@touchmark/tasks/service";
 import { type Command } from "commander";

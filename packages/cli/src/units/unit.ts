@@ -1,51 +1,19 @@
-import {
-  type FieldsOf,
-  formatMeasurement,
-  idToText,
-  parseNamedMeasurement,
-  publicUnits,
-  shortId,
-} from "@touchmark/client";
+import { type FieldsOf } from "@touchmark/client";
+import { formatMeasurement, parseNamedMeasurement, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { publicUnits } from "@touchmark/state";
 import { formatTolerance, inspectUnits } from "@touchmark/tasks/production";
 import { type Acknowledgement } from "@touchmark/tasks/recalls";
-import {
-  acceptUnit,
-  addUnitNote,
-  changeUnit,
-  concedeUnit,
-  disposeOfUnit,
-  fingerprintUnit,
-  flagUnit,
-  installUnit,
-  offerUnit,
-  pledgeUnit,
-  regulariseUnit,
-  reworkUnit,
-} from "@touchmark/tasks/units";
+import { acceptUnit, addUnitNote, changeUnit, concedeUnit, disposeOfUnit, fingerprintUnit, flagUnit, installUnit, offerUnit, pledgeUnit, regulariseUnit, reworkUnit } from "@touchmark/tasks/units";
 import { Argument, type Command, Option } from "commander";
 import { defineCommand, onWrite, parsePeriod } from "../session/invocation.ts";
-import {
-  fileField,
-  findMachine,
-  findUnit,
-  findUnits,
-  makerOption,
-  type OfferFlags,
-  optionalFile,
-  optionalPrice,
-  optionalStandard,
-  parseOffer,
-  type UnitFlags,
-  type UnitsFlags,
-  withOfferFlags,
-  withUnitsFlags,
-} from "../session/production.ts";
-import type { SessionOf } from "../session/session.ts";
-import { defineUnitTask, type NoteFlags, noteOf, unitTask, withNoteFlags } from "../session/unit-commands.ts";
+import { fileField, findMachine, findUnit, findUnits, makerOption, type OfferFlags, optionalFile, optionalPrice, optionalStandard, parseOffer, type UnitFlags, type UnitsFlags, withOfferFlags, withUnitsFlags } from "../session/production.ts";
+import { type SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { fileInput } from "../terminal/files.ts";
 import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
+import { defineUnitTask, type NoteFlags, noteOf, unitTask, withNoteFlags } from "../session/unit-commands.ts";
 
 interface InspectFlags extends UnitsFlags {
   readonly measure?: readonly string[];

@@ -2,7 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, DAY, Duration, type Id, parseMaterial, parseTolerances } from "@touchmark/client";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { createDesign } from "@touchmark/tasks/designs";
 import { publishOffer } from "@touchmark/tasks/trade";
 import { writeDurably } from "@touchmark/client/native";

@@ -1,31 +1,18 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
 
-import {
-  Amount,
-  DAY,
-  Duration,
-  digestOfSource,
-  type Id,
-  parseMaterial,
-  parseMeasurement,
-  parseTolerances,
-  searchDesigns,
-} from "@touchmark/client";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { searchDesigns } from "@touchmark/api";
 import { type Input, type WorkflowClient } from "@touchmark/tasks";
 import { issueCertificate } from "@touchmark/tasks/certification";
-import {
-  createDesign,
-  createKit,
-  grantLicence,
-  type PublishedDesign,
-  reviseDesign,
-} from "@touchmark/tasks/designs";
+import { createDesign, createKit, grantLicence, type PublishedDesign, reviseDesign } from "@touchmark/tasks/designs";
 import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { hinge, modelFiles } from "./models.ts";
-import type { Workshop } from "./workshop.ts";
+import { type Workshop } from "./workshop.ts";
 
 export const PASSING_MEASUREMENTS = Object.entries({
   bore: "10.012mm",
@@ -54,7 +41,7 @@ async function publishOrRevise(
   client: WorkflowClient,
   input: Input<typeof createDesign.input>,
 ): Promise<PublishedDesign> {
-  const { items } = await searchDesigns(client.api, { designer: await client.me(), text: input.title });
+  const { items } = await client.api.call(searchDesigns, { designer: await client.me(), q: input.title });
   const version = items.find((it) => it.title === input.title)?.version;
   if (version === undefined) return await createDesign(client, input);
   return await reviseDesign(client, { ...input, version, retirePrevious: true });

@@ -1,25 +1,13 @@
 /** Small designs and inspected stock units, for demos that begin where manufacturing ends. */
 import { randomBytes } from "node:crypto";
-import {
-  Amount,
-  digestOfSource,
-  type Id,
-  parseMaterial,
-  parseMeasurement,
-  parseTolerances,
-} from "@touchmark/client";
+import { Amount, type Id } from "@touchmark/core";
+import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
 import { type DesignOptions, type PublishedDesign, createDesign } from "@touchmark/tasks/designs";
 import { finishJob, inspectUnits, openAndStartJob, serialPrefixOf } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import {
-  addGauge,
-  addPrinter,
-  MATERIAL,
-  setUpProgramme,
-  setUpStandard,
-  supplyMaterial,
-} from "../equipment.ts";
+import { addGauge, addPrinter, MATERIAL, setUpProgramme, setUpStandard, supplyMaterial } from "../equipment.ts";
 import { modelFiles } from "./models.ts";
 import { type Solid, tube } from "./solids.ts";
 

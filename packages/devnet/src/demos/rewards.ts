@@ -1,5 +1,7 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
-import { Amount, DAY, Duration, digestOfSource, type Id, type RewardWork, rewards } from "@touchmark/client";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { digestOfSource } from "@touchmark/client/files";
+import { type RewardWork, rewards } from "@touchmark/state";
 import { type PublishedDesign, createKit } from "@touchmark/tasks/designs";
 import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
@@ -7,12 +9,7 @@ import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/s
 import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
-import {
-  COMMUNITY_CURRENCY,
-  communityBalance,
-  issueCommunityCurrency,
-  formatCommunityMoney as money,
-} from "./community-currency.ts";
+import { COMMUNITY_CURRENCY, communityBalance, issueCommunityCurrency, formatCommunityMoney as money } from "./community-currency.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
 

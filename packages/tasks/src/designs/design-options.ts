@@ -1,14 +1,14 @@
 /** A version's catalogue entry and terms. Each has a default, which for a revision is the previous version's value. */
 
+import { InputError } from "@touchmark/client";
 import {
   type FileInput,
   formatShare,
-  InputError,
   type Material,
   parseMaterial,
   parseShare,
   parseTolerances,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
 import { type Id } from "@touchmark/core";
 import { BILL_PARTS_MAX, type BillLines, designVersions, type Version } from "@touchmark/state";
 import { field } from "../fields/field.ts";

@@ -1,17 +1,17 @@
 /** Publishes a design, a revision of a design, or another file of a version. */
 
-import type { DesignMetadata } from "@touchmark/client";
+import { searchNames } from "@touchmark/api";
+import { InputError, op } from "@touchmark/client";
 import {
   bytesSource,
+  type DesignMetadata,
   dimensionOutside,
   type FileInput,
   formatShare,
   IMAGE_BYTES_MAX,
-  InputError,
-  op,
-  readAttachment,
   readModel,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { readAttachment } from "@touchmark/client/light";
 import { type Amount, equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import {
   type Attachment,
@@ -29,8 +29,8 @@ import { storeFile } from "../files/store-file.ts";
 import { requireOwnDesign, requireOwnVersion } from "../records/design-lookup.ts";
 import { readMetadata, versionFiles } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { type Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { type TaskReport, task } from "../runtime/task.ts";
 import { claimFile } from "./design-claim.ts";
@@ -209,7 +209,7 @@ function warnOfTolerances(
 /** Titles are not unique, but a command that gets a shared title has to ask for an id. */
 async function warnOfSameTitle(client: WorkflowClient, title: string): Promise<void> {
   // A node without an index cannot answer, and the warning is not worth failing for.
-  const found = await client.api.names("vers", title).catch(() => undefined);
+  const found = await client.api.call(searchNames, { kind: "vers", q: title }).catch(() => undefined);
   if (found === undefined || found.items.length === 0) return;
   client.warn(
     `Another design is already named ${JSON.stringify(title)}, so the title alone will not identify yours. To replace your own design, revise it instead.`,

@@ -1,5 +1,10 @@
 /** The fields for machines, standards, lots and measurements, which several domains take. */
-import { type Measurement, type NamedMeasurement, parseMeasurement, parseNamedMeasurement } from "@touchmark/client";
+import {
+  type Measurement,
+  type NamedMeasurement,
+  parseMeasurement,
+  parseNamedMeasurement,
+} from "@touchmark/client/text";
 import { type Machine, machines, type Standard, standards } from "@touchmark/state";
 import { resolveStandard } from "../records/production-names.ts";
 import { field } from "./field.ts";

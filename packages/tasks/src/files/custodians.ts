@@ -1,26 +1,11 @@
 /** F-4: chooses the custodians of a file's key, and gives each one its share. */
 
-import type { EncryptionKeyPair } from "@touchmark/client";
-import {
-  ApiError,
-  defaultThreshold,
-  encryptOwnerCopy,
-  InputError,
-  readCustodyOutlook,
-  type ShareBinding,
-  splitKey,
-} from "@touchmark/client";
+import { type EncryptionKeyPair, defaultThreshold, encryptOwnerCopy, type ShareBinding, splitKey } from "@touchmark/client/files";
+import { ApiError, InputError } from "@touchmark/client";
 import { bytesToKey, type Id, must } from "@touchmark/core";
-import {
-  encryptionKeys,
-  type FileCustody,
-  type Proposal,
-  participants,
-  SINGLETON_KEY,
-  validatorSet,
-  validators,
-} from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { encryptionKeys, type FileCustody, type Proposal, participants, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { getCustodyOutlook } from "@touchmark/api";
 
 export interface Custodians {
   readonly threshold: number;
@@ -74,7 +59,10 @@ export async function describeCustodyImpact(
   const isRemoval = action.kind === "validator.remove" || action.kind === "member.remove";
   if (!isRemoval || (status !== "OPEN" && status !== "PASSED")) return undefined;
   try {
-    const { files, atRisk, unreadable } = await readCustodyOutlook(client.api, action.participant, client);
+    const { files, atRisk, unreadable } = await client.api.call(getCustodyOutlook, {
+      without: action.participant,
+      signal: client.signal,
+    });
     const advice = atRisk === 0 ? "" : " Their owners can restore access by rekeying their files.";
     return `Of ${files} encrypted files, ${atRisk} would have fewer than k + f key shares among the validators, and ${unreadable} fewer than the k that a reader needs (not verified).${advice}`;
   } catch (error) {

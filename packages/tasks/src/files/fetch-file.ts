@@ -1,29 +1,14 @@
 /** N-198: downloads a file, decrypts it if necessary, and checks it against its record. */
 
-import type { EncryptionKeyPair } from "@touchmark/client";
-import {
-  bytesSource,
-  ClientError,
-  decryptStream,
-  digestOfSource,
-  downloadFile,
-  type FileSource,
-  shortId,
-} from "@touchmark/client";
+import { type EncryptionKeyPair, bytesSource, decryptStream, digestOfSource, downloadFile, type FileSource } from "@touchmark/client/files";
+import { ClientError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
-import type { FileRef } from "./file-access.ts";
-import {
-  faultError,
-  isFileFault,
-  type KeyRequestOptions,
-  keyFromOwnCopy,
-  recoverKey,
-  removedError,
-  requestKey,
-} from "./file-key.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { type Run } from "../runtime/run.ts";
+import { type FileRef } from "./file-access.ts";
+import { faultError, isFileFault, type KeyRequestOptions, keyFromOwnCopy, recoverKey, removedError, requestKey } from "./file-key.ts";
 
 type Sink = (bytes: AsyncIterable<Uint8Array>) => Promise<void>;
 

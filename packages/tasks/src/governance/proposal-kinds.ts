@@ -1,7 +1,8 @@
 /** One task for each kind of proposal (G-5). The tasks of a channel propose changes of its members. */
 
+import { InputError } from "@touchmark/client";
+import { digestOfSource } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
-import { digestOfSource, InputError } from "@touchmark/client";
 import { Height, idToText } from "@touchmark/core";
 import {
   currencies,
@@ -112,7 +113,11 @@ export const proposeSpending = task({
       .positional(),
     ...VOTING_FIELDS,
   },
-  async execute(client, { to, amount, currency, document, votingPeriod }, run): Promise<{ readonly proposal: Id<"prop">; readonly file: Id<"file"> }> {
+  async execute(
+    client,
+    { to, amount, currency, document, votingPeriod },
+    run,
+  ): Promise<{ readonly proposal: Id<"prop">; readonly file: Id<"file"> }> {
     const digest = document.digest ?? (await digestOfSource(document.source, client.hasher));
     // The proposal comes first, so that a cancelled or refused one publishes nothing.
     const opened = await submitProposal(

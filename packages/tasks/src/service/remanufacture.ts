@@ -1,35 +1,11 @@
 /** Remanufacturing licences, remanufacture, reconditioning, repair and recycling (RM-1 to RM-3, RM-8). */
 
-import type { FileInput } from "@touchmark/client";
-import {
-  durationInWords,
-  formatMeasurement,
-  InputError,
-  type LaterLife,
-  type NamedMeasurement,
-  op,
-  quantityIn,
-  readLaterLife,
-  shortId,
-  timeToText,
-} from "@touchmark/client";
+import { type FileInput } from "@touchmark/client/files";
+import { durationInWords, formatMeasurement, type NamedMeasurement, quantityIn, shortId, timeToText } from "@touchmark/client/text";
+import { InputError, op } from "@touchmark/client";
+import { type LaterLife, readLaterLife } from "@touchmark/client/light";
 import { addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  designVersions,
-  type Licence,
-  licences,
-  type MaterialQuantity,
-  type Price,
-  type PublicUnit,
-  publicUnits,
-  remanufactureQuotaAt,
-  servicePlans,
-  type Unit,
-  unitMaterials,
-  units,
-  type WarrantyTerms,
-  warrantyTermRange,
-} from "@touchmark/state";
+import { designVersions, type Licence, licences, type MaterialQuantity, type Price, type PublicUnit, publicUnits, remanufactureQuotaAt, servicePlans, type Unit, unitMaterials, units, type WarrantyTerms, warrantyTermRange } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { isUsableLicence } from "../files/file-access.ts";
 import { chooseInstrument, compareWithTolerances, formatTolerance } from "../production/inspections.ts";
@@ -37,7 +13,7 @@ import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { requireLive } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import { type SummaryLine, type WorkflowClient } from "../runtime/client.ts";
 import { chooseArbiters } from "../trade/order-terms.ts";
 
 /** Like the passport's, with participants as names. */

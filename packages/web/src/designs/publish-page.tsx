@@ -1,12 +1,8 @@
-import {
-  blobSource,
-  designVersions,
-  extensionOf,
-  formatShare,
-  InputError,
-  idToText,
-  type Version,
-} from "@touchmark/client";
+import { blobSource, formatShare } from "@touchmark/client/files";
+import { designVersions, type Version } from "@touchmark/state";
+import { extensionOf } from "@touchmark/client/text";
+import { InputError } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { type Found, type WorkflowClient } from "@touchmark/tasks";
 import { createDesign, mayRemix } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";

@@ -1,10 +1,10 @@
 /** The text in the publishing form, and its conversion to the entries of the task. */
 
-import { PIECES, type Version } from "@touchmark/client";
+import { PIECES } from "@touchmark/client/files";
+import { type Version } from "@touchmark/state";
 import { type Entries } from "@touchmark/tasks";
 import { REMIX_BPS_DEFAULT } from "@touchmark/tasks/designs";
-import type { PartValues } from "./part-fields.tsx";
-import { partEntries } from "./part-fields.tsx";
+import { type PartValues, partEntries } from "./part-fields.tsx";
 
 /** A dimension that an inspector measures, in millimetres. */
 export interface DimensionValues {

@@ -1,4 +1,5 @@
-import { Height } from "@touchmark/client";
+import { listBlocks } from "@touchmark/api";
+import { Height } from "@touchmark/core";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
@@ -12,7 +13,7 @@ export function BlocksPage() {
   const { api } = useClient();
   const before = Number(usePageCursor());
   const load = useLoad(
-    () => api.blocks({ limit: PAGE_ROWS, ...(Height.is(before) && { before }) }),
+    () => api.call(listBlocks, { limit: PAGE_ROWS, ...(Height.is(before) && { before }) }),
     [api, before],
   );
   return (

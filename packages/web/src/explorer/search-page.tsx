@@ -1,4 +1,6 @@
-import { bytesToHex, entityOfId, findUnitByGtin, idToText, serialisedGtinIn } from "@touchmark/client";
+import { findUnitByGtin } from "@touchmark/client/light";
+import { entityOfId, serialisedGtinIn } from "@touchmark/client/text";
+import { bytesToHex, idToText } from "@touchmark/core";
 import { type WorkflowClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";

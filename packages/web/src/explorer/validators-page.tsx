@@ -1,13 +1,8 @@
-import {
-  type Api,
-  bytesToHex,
-  type ClocksResponse,
-  equalBytes,
-  idToText,
-  isAccessError,
-  SECOND,
-  type ValidatorsResponse,
-} from "@touchmark/client";
+import type { ClocksResponse, ValidatorsResponse } from "@touchmark/api";
+import { getLedgerVersions, listClocks, listValidators } from "@touchmark/api";
+import type { Api } from "@touchmark/client";
+import { isAccessError } from "@touchmark/client/text";
+import { bytesToHex, equalBytes, idToText, SECOND } from "@touchmark/core";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { RecordLink } from "../records/record-link.tsx";
@@ -45,9 +40,9 @@ async function readValidators(api: Api) {
   const withheld = (error: unknown) => (isAccessError(error) ? undefined : Promise.reject(error));
   const [status, versions, { items }, clocks] = await Promise.all([
     api.status(),
-    api.versions(),
-    api.validators(),
-    api.clocks().catch(withheld),
+    api.call(getLedgerVersions),
+    api.call(listValidators),
+    api.call(listClocks).catch(withheld),
   ]);
   const rows = items.map((item): Row => {
     const isThisNode = equalBytes(item.key, status.key);

@@ -1,15 +1,8 @@
-import { bytesToHex, contentDigestOf, equalBytes, formatSize, idToText, shortId } from "@touchmark/client";
-import { files } from "@touchmark/state";
+import { bytesToHex, equalBytes, idToText } from "@touchmark/core";
+import { contentDigestOf, files } from "@touchmark/state";
+import { formatSize, shortId } from "@touchmark/client/text";
 import { tasksIn, type WorkflowClient } from "@touchmark/tasks";
-import * as fileTasks from "@touchmark/tasks/files";
-import {
-  defaultFileName,
-  type FileDetails,
-  type FileUse,
-  fileUseOf,
-  mayReadFile,
-  readFileDetails,
-} from "@touchmark/tasks/files";
+import { defaultFileName, type FileDetails, type FileUse, fileUseOf, mayReadFile, readFileDetails } from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
@@ -31,6 +24,7 @@ import { countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { AccessLog } from "./access-log.tsx";
 import { Readers } from "./readers.tsx";
+import * as fileTasks from "@touchmark/tasks/files";
 
 const BACK = { href: "/files", label: "Files" };
 const DIGEST_DIGITS_SHOWN = 12;

@@ -1,4 +1,6 @@
-import { equalBytes, formatSize, idToText, shortId, storageUsage } from "@touchmark/client";
+import { equalBytes, idToText } from "@touchmark/core";
+import { formatSize, shortId } from "@touchmark/client/text";
+import { storageUsage } from "@touchmark/state";
 import { createFile, type FileRef, listFilesOf, reencryptFile, rekeyFile } from "@touchmark/tasks/files";
 import { Files, Upload } from "lucide-preact";
 import { useLocation } from "preact-iso";

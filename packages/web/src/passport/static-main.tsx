@@ -1,14 +1,12 @@
 /** The static passport. `touchmark unit passport-page` puts this script and its configuration in one file. */
 import {
-  fromJson,
-  idToText,
-  isRejection,
   parseSubject,
   STATIC_CONFIG_ID,
   type StaticPassportConfig,
-  serialisedGtinIn,
   staticPassportConfig,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { serialisedGtinIn } from "@touchmark/client/text";
+import { fromJson, idToText, isRejection } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
@@ -17,7 +15,7 @@ import { Notice } from "../ui/notice.tsx";
 import { applyTheme } from "../ui/theme.tsx";
 import { Frame } from "./frame.tsx";
 import { PassportRouter } from "./passport-router.tsx";
-import type { Site } from "./site.ts";
+import { type Site } from "./site.ts";
 import { SourcePicker } from "./source-picker.tsx";
 
 function siteOf({ trusted, nodes: [node] }: StaticPassportConfig): Site {

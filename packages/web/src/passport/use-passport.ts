@@ -1,12 +1,8 @@
-import type { SerialisedGtin } from "@touchmark/client";
+import { ApiError, ClientError, InputError, LightApi } from "@touchmark/client";
 import {
-  ApiError,
   type Authenticity,
   type AuthenticitySubject,
-  ClientError,
   findPassportUnit,
-  InputError,
-  LightApi,
   LightClient,
   NodePassportSource,
   type Passport,
@@ -15,7 +11,8 @@ import {
   readPassport,
   subjectToText,
   type TrustPoint,
-} from "@touchmark/client";
+} from "@touchmark/client/light";
+import { type SerialisedGtin } from "@touchmark/client/text";
 import { useEffect, useState } from "preact/hooks";
 
 /** What the page's address names. */

@@ -1,4 +1,4 @@
-import type { Machine } from "@touchmark/client";
+import type { Machine } from "@touchmark/state";
 import { useState } from "preact/hooks";
 import { loadMachineKey } from "../account/machine-keys.ts";
 import { LocalPrompt } from "../records/local-prompt.tsx";

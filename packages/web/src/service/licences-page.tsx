@@ -1,11 +1,6 @@
-import {
-  durationInWords,
-  idToText,
-  type Licence,
-  licences,
-  type RemanufactureTerms,
-  remanufactureQuotaAt,
-} from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Licence, licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
 import { type Found } from "@touchmark/tasks";
 import { grantRemanufacture, revokeLicence } from "@touchmark/tasks/designs";
 import { RefreshCw } from "lucide-preact";

@@ -1,14 +1,7 @@
-import {
-  advances,
-  fileRequests,
-  type InboxAction,
-  type InboxItem,
-  idToText,
-  receivables,
-  rewardClaims,
-  units,
-} from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { InboxAction, InboxItem } from "@touchmark/api";
+import { idToText } from "@touchmark/core";
+import { advances, fileRequests, receivables, rewardClaims, units } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { cached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
 

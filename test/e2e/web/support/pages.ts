@@ -1,26 +1,13 @@
 /** Every page of the app, with the records of the demo. */
+
 import { randomUUID } from "node:crypto";
-import {
-  Amount,
-  advances,
-  bytesSource,
-  bytesToHex,
-  DAY,
-  idToText,
-  type Order,
-  orders,
-  parseMeasurement,
-  rfqs,
-} from "@touchmark/client";
-import { equalBytes, type Id, must } from "@touchmark/core";
-import type { Actors } from "@touchmark/devnet";
-import {
-  type Found,
-  resolveVersion,
-  sealsOnUnits,
-  versionFiles,
-  type WorkflowClient,
-} from "@touchmark/tasks";
+import { listBlocks } from "@touchmark/api";
+import { type Actors } from "@touchmark/devnet";
+import { bytesSource } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { advances, type Order, orders, rfqs } from "@touchmark/state";
+import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
@@ -28,7 +15,7 @@ import { registerLot } from "@touchmark/tasks/production";
 import { openRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
 import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
-import type { Page } from "playwright-core";
+import { type Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
 
@@ -129,7 +116,7 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
   const amount = Amount.of(10);
   const block = async () =>
     must(
-      (await cy.api.blocks()).items.find((it) => it.transactionCount > 0),
+      (await cy.api.call(listBlocks)).items.find((it) => it.transactionCount > 0),
       "a block",
     );
   return {
