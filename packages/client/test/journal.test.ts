@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { Journal } from "@touchmark/client/native";
+import { Journal } from "../native/index.ts";
 import { expect, onTestFinished, test } from "vitest";
 
 test("an unattended store waits for a recent lock, and takes over one that a crash has left", async () => {

@@ -8,8 +8,8 @@ import { describeEvent } from "./buffer/event.ts";
 import { listMalformed, type MalformedEntry } from "./buffer/malformed.ts";
 import { Problems } from "./buffer/problems.ts";
 import { Queue, type QueuedEvent } from "./buffer/queue.ts";
-import { formatTimestamp } from "./common/time.ts";
 import type { BufferConfig } from "./config.ts";
+import { formatTimestamp } from "./machine-data/time.ts";
 
 /** SQLite reads a negative limit as no limit. */
 const ALL = -1;

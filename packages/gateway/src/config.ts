@@ -2,8 +2,8 @@
 import { dirname, join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
 import { SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
-import type { Input } from "./common/input.ts";
 import { INPUT_TYPES } from "./input-types.ts";
+import type { Input } from "./machine-data/input.ts";
 import { readConditionRule, reportedConditions } from "./rules/conditions.ts";
 import { type MeterRule, readMeterRule } from "./rules/meters.ts";
 import type { Rule } from "./rules/rule.ts";

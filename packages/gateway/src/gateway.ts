@@ -10,10 +10,10 @@ import { Database, lockBuffer } from "./buffer/database.ts";
 import { openOutbox, removeOutbox } from "./buffer/outbox.ts";
 import { Problems } from "./buffer/problems.ts";
 import { Queue } from "./buffer/queue.ts";
-import { errorText } from "./common/error-text.ts";
-import type { Batch, InputContext, Ledger, Log } from "./common/input.ts";
 import type { GatewayConfig, InputConfig } from "./config.ts";
 import { Intake } from "./intake.ts";
+import { errorText } from "./machine-data/error-text.ts";
+import type { Batch, InputContext, Ledger, Log } from "./machine-data/input.ts";
 import { activeJobs } from "./recording/jobs.ts";
 import { bindBuffer, Recorder } from "./recording/recorder.ts";
 

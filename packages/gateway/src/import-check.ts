@@ -1,7 +1,7 @@
 /** Finds out whether a finite input had the data that its rules need, so that a typo cannot pass for success. */
 import type { Database } from "./buffer/database.ts";
-import type { Item } from "./common/input.ts";
 import type { InputConfig } from "./config.ts";
+import type { Item } from "./machine-data/input.ts";
 import { isOneOf } from "./rules/rule.ts";
 
 export class ImportCheck {

@@ -1,4 +1,4 @@
-import type { ConfigureInput } from "./common/input.ts";
+import type { ConfigureInput } from "./machine-data/input.ts";
 
 /** The inputs by their `type` in the configuration. Each is loaded on demand, because its library may be large. */
 export const INPUT_TYPES: Readonly<Record<string, () => Promise<ConfigureInput>>> = {

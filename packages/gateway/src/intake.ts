@@ -3,9 +3,9 @@ import type { Database } from "./buffer/database.ts";
 import { keepMalformed } from "./buffer/malformed.ts";
 import { Queue } from "./buffer/queue.ts";
 import { TELEMETRY_BYTES_MAX } from "./buffer/telemetry.ts";
-import type { Batch, Log } from "./common/input.ts";
 import type { BufferConfig, InputConfig } from "./config.ts";
 import { ImportCheck } from "./import-check.ts";
+import type { Batch, Log } from "./machine-data/input.ts";
 import type { RuleContext, RuleRun } from "./rules/rule.ts";
 
 /** A smaller buffer has smaller files, so that it holds at least this many. */

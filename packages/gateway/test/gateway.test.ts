@@ -5,9 +5,9 @@ import { trustPoint } from "@touchmark/client/light";
 import { bytesToHex, fromJson, isRejection } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { discardEvents, readBufferStatus, retryEvents } from "../src/buffer-admin.ts";
-import type { Input } from "../src/common/input.ts";
 import type { GatewayConfig } from "../src/config.ts";
 import { runGateway } from "../src/gateway.ts";
+import type { Input } from "../src/machine-data/input.ts";
 import { at, configWith, openIntake } from "./support.ts";
 
 const WAIT = { timeout: 60_000, interval: 10 };

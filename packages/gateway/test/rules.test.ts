@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { listMalformed } from "../src/buffer/malformed.ts";
-import type { Item } from "../src/common/input.ts";
+import type { Item } from "../src/machine-data/input.ts";
 import { at, observed, openIntake, UNIT } from "./support.ts";
 
 const METER = `meters: [{ unit: ${UNIT}, key: k, every: 10s, values: { hours: { observation: run, divide-by: 60 }, cycles: { observation: parts } } }]`;

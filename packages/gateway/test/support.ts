@@ -5,9 +5,9 @@ import { idToText, Nanos, SECOND, toId } from "@touchmark/core";
 import { onTestFinished } from "vitest";
 import { Database } from "../src/buffer/database.ts";
 import { Queue } from "../src/buffer/queue.ts";
-import type { Item, Observation, Value } from "../src/common/input.ts";
 import { type GatewayConfig, readGatewayConfig } from "../src/config.ts";
 import { Intake } from "../src/intake.ts";
+import type { Item, Observation, Value } from "../src/machine-data/input.ts";
 
 export const UNIT = idToText("unit", toId("unit", new Uint8Array(20).fill(7)));
 

@@ -1,7 +1,7 @@
 /** Input that could not be parsed, kept for the operator. */
 import { Nanos } from "@touchmark/core";
-import type { Malformed } from "../common/input.ts";
-import { now } from "../common/time.ts";
+import type { Malformed } from "../machine-data/input.ts";
+import { now } from "../machine-data/time.ts";
 import type { Database } from "./database.ts";
 
 /** Older entries are removed, so that a faulty source cannot fill the disk. */

@@ -1,7 +1,7 @@
 /** The observations of a period, which become one file in the JSON Lines format. */
 import type { Nanos } from "@touchmark/core";
-import type { Value } from "../common/input.ts";
-import { formatTimestamp } from "../common/time.ts";
+import type { Value } from "../machine-data/input.ts";
+import { formatTimestamp } from "../machine-data/time.ts";
 import type { Database } from "./database.ts";
 import type { Period } from "./queue.ts";
 

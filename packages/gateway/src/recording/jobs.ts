@@ -6,7 +6,7 @@ import { jobs } from "@touchmark/state";
 import { findRelated, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
-import type { MachineJob } from "../common/input.ts";
+import type { MachineJob } from "../machine-data/input.ts";
 
 /** Allows for a machine's clock that is slightly behind the validators' clocks. */
 const CLOCK_TOLERANCE = 10n * SECOND;

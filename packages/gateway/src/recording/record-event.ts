@@ -11,7 +11,7 @@ import { parseMeter, signReading } from "@touchmark/tasks/service";
 import { type BodyOf, STEP_NAME_BYTES_MAX, truncate } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import { TELEMETRY_MEDIA_TYPE } from "../buffer/telemetry.ts";
-import { CONDITION_LEVELS, type MachineJob } from "../common/input.ts";
+import { CONDITION_LEVELS, type MachineJob } from "../machine-data/input.ts";
 import { assignJob } from "./jobs.ts";
 
 /** The name of a step of a design that requires none. */

@@ -8,9 +8,9 @@ import type { Database } from "../buffer/database.ts";
 import { describeEvent } from "../buffer/event.ts";
 import { openOutbox } from "../buffer/outbox.ts";
 import { outboxNameOf, Queue, type QueuedEvent } from "../buffer/queue.ts";
-import { errorText } from "../common/error-text.ts";
-import type { Log } from "../common/input.ts";
-import { formatTimestamp } from "../common/time.ts";
+import { errorText } from "../machine-data/error-text.ts";
+import type { Log } from "../machine-data/input.ts";
+import { formatTimestamp } from "../machine-data/time.ts";
 import { recordEvent } from "./record-event.ts";
 
 /** These say nothing about the event, and would affect every event in the queue. */

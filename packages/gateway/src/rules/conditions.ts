@@ -2,7 +2,7 @@
 import type { ConfigSection } from "@touchmark/client";
 import { CODE_BYTES_MAX, MESSAGE_BYTES_MAX, truncate } from "../buffer/event.ts";
 import { CONDITION_SERIES_PREFIX } from "../buffer/queue.ts";
-import type { Condition, Observation } from "../common/input.ts";
+import type { Condition, Observation } from "../machine-data/input.ts";
 import { isOneOf, numberOf, parseNumber, type Rule, type RuleContext, readName } from "./rule.ts";
 
 const GAP_CODE = "DATA_GAP";

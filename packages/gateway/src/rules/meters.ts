@@ -3,8 +3,8 @@ import type { ConfigSection } from "@touchmark/client";
 import { idToText, Nanos, optional, tuple } from "@touchmark/core";
 import { METER_TOTAL_MAX, METERS } from "@touchmark/state";
 import { meterValues } from "../buffer/event.ts";
-import type { Observation } from "../common/input.ts";
-import { isClockError, now } from "../common/time.ts";
+import type { Observation } from "../machine-data/input.ts";
+import { isClockError, now } from "../machine-data/time.ts";
 import {
   isOneOf,
   loadState,

@@ -4,7 +4,7 @@ import type { Schema } from "@touchmark/core";
 import type { Database } from "../buffer/database.ts";
 import type { Queue } from "../buffer/queue.ts";
 import { fromStored, toStored } from "../buffer/stored-json.ts";
-import type { Item, Malformed, Observation, Value } from "../common/input.ts";
+import type { Item, Malformed, Observation, Value } from "../machine-data/input.ts";
 
 export interface RuleContext {
   readonly input: string;

@@ -19,8 +19,8 @@ import {
 import { JOB_TEXT_BYTES_MAX, STEP_NAME_BYTES_MAX, truncate } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import { type Sample, TELEMETRY_BYTES_MAX, Telemetry } from "../buffer/telemetry.ts";
-import type { Item, Observation, StepDefaults, StepStart } from "../common/input.ts";
-import { formatTimestamp, isClockError } from "../common/time.ts";
+import type { Item, Observation, StepDefaults, StepStart } from "../machine-data/input.ts";
+import { formatTimestamp, isClockError } from "../machine-data/time.ts";
 import {
   isOneOf,
   loadState,

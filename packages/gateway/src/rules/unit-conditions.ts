@@ -3,8 +3,8 @@ import type { ConfigSection } from "@touchmark/client";
 import { idToText, integer, Nanos, tuple } from "@touchmark/core";
 import { MEASURED_BYTES_MAX, MEASURED_IN_BYTES_MAX, measure } from "../buffer/event.ts";
 import { Telemetry } from "../buffer/telemetry.ts";
-import type { Observation } from "../common/input.ts";
-import { isClockError, now } from "../common/time.ts";
+import type { Observation } from "../machine-data/input.ts";
+import { isClockError, now } from "../machine-data/time.ts";
 import {
   isOneOf,
   loadState,

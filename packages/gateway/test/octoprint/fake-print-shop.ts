@@ -2,12 +2,12 @@
 import { InputError } from "@touchmark/client";
 import { Amount, DAY, Nanos, portableHasher, toId } from "@touchmark/core";
 import { vi } from "vitest";
-import type { Batch, Item, MachineJob } from "../../src/common/input.ts";
-import { now } from "../../src/common/time.ts";
 import type { Printer, StoredFile, TemperatureSample } from "../../src/inputs/octoprint/api.ts";
 import { CONFIRMATION_FILE } from "../../src/inputs/octoprint/bed-confirmation.ts";
 import type { JobSource } from "../../src/inputs/octoprint/job-source.ts";
 import { PrintController, type PrintOptions } from "../../src/inputs/octoprint/print-controller.ts";
+import type { Batch, Item, MachineJob } from "../../src/machine-data/input.ts";
+import { now } from "../../src/machine-data/time.ts";
 
 const POLL_MS = 2_000;
 const DIGEST = portableHasher.sha256(new Uint8Array());

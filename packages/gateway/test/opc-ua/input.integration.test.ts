@@ -8,9 +8,9 @@ import { DataType, MessageSecurityMode, type ServerSession, StatusCodes, Variant
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { hasOutsideData, outsideData } from "../../../../test/support/outside-data.ts";
 import { claimPorts } from "../../../../test/support/ports.ts";
-import type { Batch, InputContext, Item } from "../../src/common/input.ts";
 import { ownIdentity } from "../../src/inputs/opc-ua/identity.ts";
 import { configureOpcUa } from "../../src/inputs/opc-ua/input.ts";
+import type { Batch, InputContext, Item } from "../../src/machine-data/input.ts";
 import { MILL_USER, type Mill, startMill } from "./mill-server.ts";
 
 const DATA = outsideData("machine-data/opcua");

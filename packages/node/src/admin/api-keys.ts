@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { fromJson, isRejection, list, text, toJson, tuple, type ValueOf } from "@touchmark/core";
-import { API_KEY_PREFIX, apiKeyDigest } from "../api/authenticator.ts";
+import { API_KEY_PREFIX, apiKeyDigest } from "../access/authenticator.ts";
 import { writePrivateFile } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 

@@ -9,6 +9,7 @@ import { fileSettingsOf, openFileStore } from "../files/file-settings.ts";
 import type { FileStore } from "../files/file-store.ts";
 import { compareIndex, UNUSABLE } from "../indexer/compare.ts";
 import type { Sql } from "../indexer/database.ts";
+import type { ReadFile } from "../indexer/designs/metadata-reader.ts";
 import { ForeignIndexError, type IndexedChain, IndexWriter } from "../indexer/index-writer.ts";
 import {
   dialectOf,
@@ -17,7 +18,6 @@ import {
   openDatabase,
   removeSqliteFiles,
 } from "../indexer/indexer.ts";
-import type { ReadFile } from "../indexer/metadata-reader.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { readStoppedChain } from "./databases.ts";
 

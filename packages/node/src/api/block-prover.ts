@@ -25,9 +25,9 @@ import {
   type SaltSource,
   summarise,
 } from "@touchmark/state";
+import type { Viewer } from "../access/viewer.ts";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { isCustom, withPortableCode } from "./custom-kinds.ts";
-import type { Viewer } from "./viewer.ts";
 
 /** A page ends at these sizes, unless its first block or receipt alone is larger. */
 const PAGE_TXIDS = PAGE_TXIDS_MAX / 10;

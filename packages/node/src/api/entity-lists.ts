@@ -16,13 +16,13 @@ import {
   toId,
 } from "@touchmark/core";
 import { ENTITIES, isLinked, type Keyspace, type LinkedEntity, units } from "@touchmark/state";
+import type { Viewer } from "../access/viewer.ts";
 import { idsIn } from "../execution/block-records.ts";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { LINK_AUDIENCES, type LinkAudience } from "../execution/tables.ts";
 import type { Sql } from "../indexer/database.ts";
-import { unitsOfLot } from "./search/lot-trace.ts";
+import { unitsOfLot } from "../indexer/production/lot-trace.ts";
 import { type EntryPage, entryPage, type PageQuery } from "./state-queries.ts";
-import type { Viewer } from "./viewer.ts";
 
 export interface EntityQuery extends PageQuery {
   /** Only return entities linked to this id, which can be of any kind. */

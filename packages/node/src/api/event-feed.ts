@@ -4,13 +4,13 @@ import type { Writable } from "node:stream";
 import { CURSOR_PATTERN, feedEvent, Problem, RETRY_AFTER, WITHHELD_EVENTS } from "@touchmark/api";
 import { Height, toJson, type ValueOf } from "@touchmark/core";
 import type { Named } from "@touchmark/state";
+import type { Viewer } from "../access/viewer.ts";
 import type { ChainReader, IndexedEvent } from "../execution/chain-reader.ts";
 import { isBlocksPruned } from "../runtime/errors.ts";
 import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import { customKindsField } from "./custom-kinds.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
 import type { ApiLimits } from "./limits.ts";
-import type { Viewer } from "./viewer.ts";
 
 /** N-73: A position in the feed: after the first `index` events of `height`. */
 export interface Cursor {

@@ -3,8 +3,8 @@
 import type { TransactionSummary, TransactionsResponse } from "@touchmark/api";
 import { statusOfCode } from "@touchmark/client/light";
 import { Height, type Txid } from "@touchmark/core";
+import { holderOfKey, type Viewer } from "../access/viewer.ts";
 import type { Service } from "./service.ts";
-import { holderOfKey, type Viewer } from "./viewer.ts";
 
 /** An idle chain has long runs of empty blocks. A page ends after this many blocks, even if it is empty. */
 const BLOCKS_SCANNED_MAX = 1_000;

@@ -10,10 +10,10 @@ import {
   type ValuesOf,
 } from "@touchmark/api";
 import { closestMatch, type Schema, toJson } from "@touchmark/core";
-import type { Caller } from "./caller.ts";
-import { type CsvReply, csvReply, FORMAT_QUERY, itemShapeOf, prefersCsv } from "./csv.ts";
+import type { Caller } from "../access/caller.ts";
+import type { Viewer } from "../access/viewer.ts";
+import { type CsvReply, csvReply, FORMAT_QUERY, itemShapeOf, prefersCsv } from "./http/csv.ts";
 import type { Service } from "./service.ts";
-import type { Viewer } from "./viewer.ts";
 
 export type Reply =
   | CsvReply

@@ -10,21 +10,21 @@ import {
   type Transaction,
   validUntilOf,
 } from "@touchmark/state";
+import { Authenticator } from "../access/authenticator.ts";
+import type { AccessMode, Caller } from "../access/caller.ts";
+import { Viewer } from "../access/viewer.ts";
 import type { ShareRelay } from "../custody/share-relay.ts";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
-import { Authenticator } from "./authenticator.ts";
-import type { AccessMode, Caller } from "./caller.ts";
+import type { Present } from "../indexer/records.ts";
 import { createShareRelay } from "./custody.ts";
-import { DownloadSlots } from "./download-slots.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
+import { DownloadSlots } from "./http/download-slots.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
 import type { WaitResult } from "./outcome-waiters.ts";
-import type { Present } from "./search/makers.ts";
-import { Viewer } from "./viewer.ts";
 
 export interface ServiceOptions {
   readonly access: AccessMode;

@@ -1,9 +1,9 @@
 import type { ThreadItem } from "@touchmark/api";
 import { encode } from "@touchmark/core";
 import { eventDigest, eventSalt, registry, type SaltSource } from "@touchmark/state";
+import type { Viewer } from "../access/viewer.ts";
 import type { IndexedEvent } from "../execution/chain-reader.ts";
 import { toFeedEvent } from "./event-feed.ts";
-import type { Viewer } from "./viewer.ts";
 
 /** N-160: an event as it appears in a digital thread. */
 export function toThreadItem(salts: SaltSource, viewer: Viewer, stored: IndexedEvent): ThreadItem {

@@ -2,19 +2,13 @@
 import { bytesToHex, bytesToKey, type Height, idToText, must, toId, toJson } from "@touchmark/core";
 import { derived, type Named, type Receipt, registry, type StateView } from "@touchmark/state";
 import { idsIn } from "../execution/block-records.ts";
-import { refreshDesigns } from "./catalogue.ts";
 import { insert, queryEach, type Sql, textIn } from "./database.ts";
+import { refreshDesigns } from "./designs/catalogue.ts";
 import { indexedEntities, storedId } from "./ids.ts";
-import { isLocatingEvent, locationOf } from "./recall-rows.ts";
-import {
-  DETAIL_TABLES,
-  type NewRow,
-  type RecordRows,
-  type Reference,
-  rowsOf,
-  toMilliseconds,
-} from "./rows.ts";
-import { timeOfReceipt } from "./statement-rows.ts";
+import { timeOfReceipt } from "./payments/statement-rows.ts";
+import { isLocatingEvent, locationOf } from "./recalls/rows.ts";
+import { DETAIL_TABLES, type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
+import { type RecordRows, rowsOf } from "./rows.ts";
 import { nameKey } from "./terms.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */

@@ -1,8 +1,6 @@
 /** Finds changed values in an index by comparing it with a new index of the same chain. */
 import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client/files";
 import { DIGEST_BYTES, hexToBytes, isRejection, toDigest } from "@touchmark/core";
-import { lastHeightOfSet } from "./block-sets.ts";
-import { metadataColumns } from "./catalogue.ts";
 import {
   allOf,
   type Condition,
@@ -13,8 +11,10 @@ import {
   textIn,
   toParameter,
 } from "./database.ts";
+import { metadataColumns } from "./designs/catalogue.ts";
+import type { ReadFile } from "./designs/metadata-reader.ts";
 import { HISTORY_TABLES, type IndexedChain, IndexWriter } from "./index-writer.ts";
-import type { ReadFile } from "./metadata-reader.ts";
+import { lastHeightOfSet } from "./payments/block-sets.ts";
 import { columnsOf, TABLE_NAMES } from "./schema.ts";
 
 export interface IndexComparison {

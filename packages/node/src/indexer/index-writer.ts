@@ -3,12 +3,12 @@ import { bytesToHex, Height } from "@touchmark/core";
 import { keyOf } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import { firstKeyOf } from "../storage/level-store.ts";
-import { type MetadataResult, storeMetadata } from "./catalogue.ts";
 import { Changes } from "./changes.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
+import { type MetadataResult, storeMetadata } from "./designs/catalogue.ts";
 import { indexedEntities } from "./ids.ts";
-import { meterRows } from "./meter-rows.ts";
-import type { NewRow } from "./rows.ts";
+import { StatementRows } from "./payments/statement-rows.ts";
+import type { NewRow } from "./row-rule.ts";
 import {
   clearTables,
   createTables,
@@ -17,7 +17,7 @@ import {
   SCHEMA_VERSION,
   type TableName,
 } from "./schema.ts";
-import { StatementRows } from "./statement-rows.ts";
+import { meterRows } from "./service/meter-rows.ts";
 
 /** The part of the chain database that the indexer reads. */
 export type IndexedChain = Pick<

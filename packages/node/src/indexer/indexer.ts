@@ -5,8 +5,8 @@ import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import type { LogFields } from "../telemetry/log.ts";
 import { Conditions } from "./conditions.ts";
 import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
+import { type Attempt, type ReadFile, readDueMetadata } from "./designs/metadata-reader.ts";
 import { type IndexedChain, IndexWriter } from "./index-writer.ts";
-import { type Attempt, type ReadFile, readDueMetadata } from "./metadata-reader.ts";
 
 export interface IndexSettings {
   /** The SQLite file, which is used if `url` is empty. */

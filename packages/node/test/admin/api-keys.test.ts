@@ -1,8 +1,8 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { apiKeyDigest } from "../../src/access/authenticator.ts";
 import { ApiKeyStore } from "../../src/admin/api-keys.ts";
-import { apiKeyDigest } from "../../src/api/authenticator.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 
 test("N-169 API keys and their revocation survive a restart, and the file holds only digests", () => {

@@ -3,14 +3,14 @@
 import { Problem } from "@touchmark/api";
 import { type Id, must } from "@touchmark/core";
 import type { Receipt, Write } from "@touchmark/state";
-import type { Caller } from "../../src/api/caller.ts";
+import type { Caller } from "../../src/access/caller.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { linkWrites } from "../../src/execution/block-records.ts";
 import { pack, unpack } from "../../src/storage/level-protocol.ts";
 import { attachLevel } from "../../src/storage/open-level.ts";
 import type { TestNode } from "./node.ts";
 
-export { ANONYMOUS, type Caller } from "../../src/api/caller.ts";
+export { ANONYMOUS, type Caller } from "../../src/access/caller.ts";
 
 export type Query = Readonly<Record<string, string>>;
 type Json = Readonly<Record<string, unknown>>;

@@ -17,13 +17,13 @@ import {
 import { nativeHasher } from "@touchmark/core/native";
 import { decodeTransaction, envelopeSchema, type LedgerSecret, registry } from "@touchmark/state";
 import { onTestFinished } from "vitest";
-import type { AccessMode } from "../../src/api/caller.ts";
-import type { HttpSettings } from "../../src/api/http.ts";
+import type { AccessMode } from "../../src/access/caller.ts";
+import type { HttpSettings } from "../../src/api/http/http-server.ts";
+import { startMetricsServer } from "../../src/api/http/metrics-server.ts";
+import type { WebSettings } from "../../src/api/http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "../../src/api/limits.ts";
-import { startMetricsServer } from "../../src/api/metrics-server.ts";
 import type { NodeLink, NodeStatus, ValidatorClocks } from "../../src/api/node-link.ts";
 import { ApiServer } from "../../src/api/server.ts";
-import type { WebSettings } from "../../src/api/web-app.ts";
 import type { BlockExecutor } from "../../src/execution/block-executor.ts";
 import { ChainReader } from "../../src/execution/chain-reader.ts";
 import type { EntryProof } from "../../src/execution/executor-thread.ts";

@@ -11,7 +11,7 @@ import {
   CHALLENGE_LIFETIME_MS,
   SIGN_INS_PER_KEY_MAX,
   TOKEN_LIFETIME_MS,
-} from "../../src/api/authenticator.ts";
+} from "../../src/access/authenticator.ts";
 import { digestOf, keyOf, START, signerOf, validatorName } from "../execution/test-chain.ts";
 import { call, payment, postJson, problem, startNode, type TestNode } from "./node.ts";
 

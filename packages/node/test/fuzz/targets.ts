@@ -35,7 +35,7 @@ import {
   snapshotChunk,
   transactionPrefix,
 } from "@touchmark/state";
-import { hostNameOf, OwnHosts } from "../../src/api/hosts.ts";
+import { hostNameOf, OwnHosts } from "../../src/api/http/hosts.ts";
 import { parseParameters } from "../../src/api/router.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { parseTracking } from "../../src/clock/clock-monitor.ts";

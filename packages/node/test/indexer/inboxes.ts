@@ -1,8 +1,8 @@
 import type { Inbox } from "@touchmark/api";
 import type { Id, Nanos } from "@touchmark/core";
 import type { AppliedBlock, StateView } from "@touchmark/state";
-import { collectInbox } from "../../src/api/inbox/collect.ts";
 import { Changes } from "../../src/indexer/changes.ts";
+import { collectInbox } from "../../src/indexer/inbox.ts";
 import { createTables } from "../../src/indexer/schema.ts";
 import { openSqlite } from "../../src/indexer/sqlite.ts";
 

@@ -2,10 +2,10 @@
 
 import { Problem } from "@touchmark/api";
 import { bytesToHex, must, Nanos } from "@touchmark/core";
-import { ANONYMOUS, type Caller } from "../../src/api/caller.ts";
+import { ANONYMOUS, type Caller } from "../../src/access/caller.ts";
+import { Viewer } from "../../src/access/viewer.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import type { Service } from "../../src/api/service.ts";
-import { Viewer } from "../../src/api/viewer.ts";
 import { Indexer, type IndexSettings } from "../../src/indexer/indexer.ts";
 import type { MemoryChain } from "./memory-chain.ts";
 

@@ -2,9 +2,9 @@
 import { InputError } from "@touchmark/client";
 import { Nanos } from "@touchmark/core";
 import { connect, type IConnackPacket, type IPublishPacket, type MqttClient } from "mqtt";
-import { errorText } from "../../common/error-text.ts";
-import type { InputContext, Item } from "../../common/input.ts";
-import { now } from "../../common/time.ts";
+import { errorText } from "../../machine-data/error-text.ts";
+import type { InputContext, Item } from "../../machine-data/input.ts";
+import { now } from "../../machine-data/time.ts";
 import { itemsOf } from "./payload.ts";
 import {
   hasMessage,

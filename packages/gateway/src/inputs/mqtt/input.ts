@@ -1,4 +1,4 @@
-import type { ConfigureInput, StepDefaults } from "../../common/input.ts";
+import type { ConfigureInput, StepDefaults } from "../../machine-data/input.ts";
 import { Connection } from "./connection.ts";
 import { readMqttSettings } from "./settings.ts";
 

@@ -1,7 +1,7 @@
 /** Turns the payload of a message into observations. */
 import type { Nanos } from "@touchmark/core";
-import type { Item, Observation } from "../../common/input.ts";
-import { parseTimestamp, timeFromMs } from "../../common/time.ts";
+import type { Item, Observation } from "../../machine-data/input.ts";
+import { parseTimestamp, timeFromMs } from "../../machine-data/time.ts";
 import type { Subscription } from "./settings.ts";
 
 const PAYLOAD_BYTES_MAX = 64 * 1_024;

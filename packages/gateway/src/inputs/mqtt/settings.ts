@@ -1,6 +1,6 @@
 /** The keys of an MQTT input. See docs/guide/integrations/mqtt.md. */
 import type { ConfigSection } from "@touchmark/client";
-import { readSecret, readSettingFile } from "../../common/setting-files.ts";
+import { readSecret, readSettingFile } from "../setting-files.ts";
 
 export const FILTERS_MAX = 128;
 export const FILTER_BYTES_MAX = 512;

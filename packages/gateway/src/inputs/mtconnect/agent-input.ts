@@ -1,7 +1,7 @@
 /** Follows an MTConnect agent by its sequence numbers, and reports the observations that it cannot get. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { InputContext, Item } from "../../common/input.ts";
-import { now } from "../../common/time.ts";
+import type { InputContext, Item } from "../../machine-data/input.ts";
+import { now } from "../../machine-data/time.ts";
 import { AgentClient, OutOfRangeError, type Page } from "./agent-client.ts";
 import { MachineState } from "./machine-state.ts";
 import { decodePosition, encodePosition } from "./position.ts";

@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import type { ConfigSection } from "@touchmark/client";
 import { Duration, HOUR, MILLISECOND } from "@touchmark/core";
 import { parseXml } from "@touchmark/standards";
-import type { Input } from "../../common/input.ts";
+import type { Input } from "../../machine-data/input.ts";
 import { readAgent } from "./agent-input.ts";
 import { chooseDevice, readDevices } from "./devices.ts";
 import { readDocument, readLog, readSavedStreams } from "./file-input.ts";

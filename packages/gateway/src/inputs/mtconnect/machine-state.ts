@@ -1,5 +1,5 @@
 /** Turns MTConnect readings into the gateway's items. Its state is saved with the input's position. */
-import type { Item, StepDefaults } from "../../common/input.ts";
+import type { Item, StepDefaults } from "../../machine-data/input.ts";
 import type { ConditionReading, Reading, ValueReading } from "./reading.ts";
 
 /** Beyond this many active alarms, the oldest is no longer cleared by a NORMAL without a code. */

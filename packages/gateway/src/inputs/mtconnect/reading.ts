@@ -1,6 +1,6 @@
 /** What adapter logs and agent streams have in common. */
 import type { Nanos } from "@touchmark/core";
-import type { Malformed } from "../../common/input.ts";
+import type { Malformed } from "../../machine-data/input.ts";
 
 const CONDITION_STATES = ["NORMAL", "WARNING", "FAULT", "UNAVAILABLE"] as const;
 export type ConditionState = (typeof CONDITION_STATES)[number];

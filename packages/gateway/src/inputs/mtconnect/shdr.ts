@@ -1,6 +1,6 @@
 /** Parses the lines that an MTConnect adapter sends (SHDR), such as `TIME|execution|ACTIVE|line|412`. */
 import type { Nanos } from "@touchmark/core";
-import { parseTimestamp } from "../../common/time.ts";
+import { parseTimestamp } from "../../machine-data/time.ts";
 import type { DataItem, Device } from "./devices.ts";
 import { conditionStateOf, excerpt, type Reading } from "./reading.ts";
 

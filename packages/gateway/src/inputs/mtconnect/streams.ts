@@ -1,6 +1,6 @@
 /** Reads an MTConnectStreams document. It needs no schema, and accepts elements that it does not know. */
 import { childAt, descendants, malformedInput, type XmlElement } from "@touchmark/standards";
-import { parseTimestamp } from "../../common/time.ts";
+import { parseTimestamp } from "../../machine-data/time.ts";
 import type { Device } from "./devices.ts";
 import { conditionStateOf, excerpt, type Reading } from "./reading.ts";
 

@@ -1,6 +1,6 @@
 /** The parts of OctoPrint's REST API that the gateway uses. */
 import { InputError, inputErrorFrom } from "@touchmark/client";
-import { field, listField, numberField, textField } from "../../common/json-field.ts";
+import { field, listField, numberField, textField } from "../json-field.ts";
 
 export interface PrinterStatus {
   /** `busy` includes a print that is paused, or is being started or cancelled. */

@@ -7,7 +7,7 @@ import { attachments, files } from "@touchmark/state";
 import { memoryStore, WorkflowClient } from "@touchmark/tasks";
 import { fetchFile } from "@touchmark/tasks/files";
 import { startJob } from "@touchmark/tasks/production";
-import type { Ledger, MachineJob } from "../../common/input.ts";
+import type { Ledger, MachineJob } from "../../machine-data/input.ts";
 
 export interface GcodeFile {
   readonly id: Id<"file">;

@@ -2,9 +2,9 @@
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { errorText } from "../../common/error-text.ts";
-import type { InputContext, Item, MachineJob } from "../../common/input.ts";
-import { now } from "../../common/time.ts";
+import { errorText } from "../../machine-data/error-text.ts";
+import type { InputContext, Item, MachineJob } from "../../machine-data/input.ts";
+import { now } from "../../machine-data/time.ts";
 import type { Printer } from "./api.ts";
 import { CONFIRMATION_FILE, isBedConfirmed } from "./bed-confirmation.ts";
 import type { GcodeFile, JobSource } from "./job-source.ts";

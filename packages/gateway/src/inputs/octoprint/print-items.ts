@@ -1,7 +1,7 @@
 /** The steps, telemetry and conditions that record a print. */
 import { bytesToHex, Nanos } from "@touchmark/core";
-import type { Condition, Item } from "../../common/input.ts";
-import { now, timeFromMs } from "../../common/time.ts";
+import type { Condition, Item } from "../../machine-data/input.ts";
+import { now, timeFromMs } from "../../machine-data/time.ts";
 import type { Printer } from "./api.ts";
 import type { PrintResult } from "./print-result.ts";
 import type { Print } from "./state.ts";

@@ -5,7 +5,7 @@ import { readFile, rename, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { crypto_utils } from "node-opcua-client";
-import type { Log } from "../../common/input.ts";
+import type { Log } from "../../machine-data/input.ts";
 
 export interface Identity {
   readonly certificate: X509Certificate;

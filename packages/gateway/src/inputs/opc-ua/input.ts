@@ -1,5 +1,5 @@
 /** The `opc-ua` input: subscribes to variables of an OPC UA server. */
-import type { ConfigureInput, InputContext, StepDefaults } from "../../common/input.ts";
+import type { ConfigureInput, InputContext, StepDefaults } from "../../machine-data/input.ts";
 import { ownIdentity } from "./identity.ts";
 import { Recorder } from "./recorder.ts";
 import { withSession } from "./session.ts";

@@ -1,7 +1,7 @@
 /** Finds steps in the `JobOrderList` of ISA-95 Job Control (OPC 10031-4) and Machinery Jobs (OPC 40001-3). */
 import { idFromText, isRejection, type Nanos } from "@touchmark/core";
-import type { Item } from "../../common/input.ts";
-import { numberField, textField } from "../../common/json-field.ts";
+import type { Item } from "../../machine-data/input.ts";
+import { numberField, textField } from "../json-field.ts";
 
 export interface JobOrder {
   readonly id: string;

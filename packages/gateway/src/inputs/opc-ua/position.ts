@@ -1,7 +1,7 @@
 /** The last stored value of each variable, from which the input resumes. */
 import { Nanos } from "@touchmark/core";
 import { storageName } from "@touchmark/tasks";
-import { listField, textField } from "../../common/json-field.ts";
+import { listField, textField } from "../json-field.ts";
 import type { Sample } from "./sample.ts";
 
 /** Identifies a sample. The digest of the value distinguishes samples that have the same timestamp. */

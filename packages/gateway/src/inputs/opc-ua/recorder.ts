@@ -2,7 +2,7 @@
 import { timeToText } from "@touchmark/client/text";
 import type { Nanos } from "@touchmark/core";
 import type { ClientSession, DataValue } from "node-opcua-client";
-import type { InputContext, Item } from "../../common/input.ts";
+import type { InputContext, Item } from "../../machine-data/input.ts";
 import { catchUp, type PossibleGap, withShortChanges } from "./catch-up.ts";
 import { historyOf } from "./history.ts";
 import { followJobOrders } from "./job-orders.ts";

@@ -1,8 +1,8 @@
 /** Converts OPC UA data values to the gateway's values. */
 import { Nanos } from "@touchmark/core";
 import { DataType, type DataValue, LocalizedText, type Variant, VariantArrayType } from "node-opcua-client";
-import type { Value } from "../../common/input.ts";
-import { now, timeFromMs } from "../../common/time.ts";
+import type { Value } from "../../machine-data/input.ts";
+import { now, timeFromMs } from "../../machine-data/time.ts";
 import { type JobOrder, readJobOrders } from "./job-orders.ts";
 
 export interface Sample {

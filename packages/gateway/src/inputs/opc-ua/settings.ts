@@ -2,7 +2,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import type { ConfigSection } from "@touchmark/client";
 import { Duration, HOUR, MILLISECOND } from "@touchmark/core";
-import { readSecret, readSettingFile } from "../../common/setting-files.ts";
+import { readSecret, readSettingFile } from "../setting-files.ts";
 import type { Identity } from "./identity.ts";
 import { parseNodeAddress, type Variable } from "./variables.ts";
 

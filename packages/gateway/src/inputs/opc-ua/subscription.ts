@@ -11,7 +11,7 @@ import {
   promoteOpaqueStructure,
   TimestampsToReturn,
 } from "node-opcua-client";
-import type { Log } from "../../common/input.ts";
+import type { Log } from "../../machine-data/input.ts";
 import { isGood } from "./sample.ts";
 import type { Variable } from "./variables.ts";
 

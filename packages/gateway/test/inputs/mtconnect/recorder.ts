@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
 import { onTestFinished, vi } from "vitest";
-import type { Input, InputContext, Item } from "../../../src/common/input.ts";
 import { configureMtconnect } from "../../../src/inputs/mtconnect/input.ts";
+import type { Input, InputContext, Item } from "../../../src/machine-data/input.ts";
 
 export function temporaryDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), "touchmark-mtconnect-"));

@@ -2,10 +2,10 @@ import { getBill, getDesignOffer, listAssemblies, Problem, searchDesigns } from 
 import { idToText } from "@touchmark/core";
 import { bills, designOffers, designVersions } from "@touchmark/state";
 import { numberIn, textIn } from "../../indexer/database.ts";
+import { findDesigns } from "../../indexer/designs/search.ts";
 import { storedId } from "../../indexer/ids.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { findDesigns } from "../search/designs.ts";
-import { currentIndex } from "../search/index-access.ts";
 
 export const DESIGN_ROUTES: readonly Route[] = [
   route(searchDesigns, async (service, { query }) => findDesigns(await currentIndex(service), query)),

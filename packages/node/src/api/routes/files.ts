@@ -24,14 +24,14 @@ import {
   isCatalogueFile,
   resolveActor,
 } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
 import { ContentMismatch, wholeOf } from "../../files/content.ts";
 import { DiskFull } from "../../files/partial-files.ts";
-import { parseRange } from "../byte-range.ts";
+import { countCustody } from "../../indexer/files/custody.ts";
+import { parseRange } from "../http/byte-range.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Reply, type Route, rawRoute, route } from "../router.ts";
-import { countCustody } from "../search/custody.ts";
-import { currentIndex } from "../search/index-access.ts";
 import type { Service } from "../service.ts";
-import type { Viewer } from "../viewer.ts";
 
 export const FILE_ROUTES: readonly Route[] = [
   route(uploadChunk, async (service, { path: { id }, query: { offset, ...signed }, body: bytes }) => {

@@ -9,14 +9,14 @@ import {
 } from "@touchmark/api";
 import { concatBytes, encode, type Id, idSchema } from "@touchmark/core";
 import { balances, currencies } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
 import type { ChainReader } from "../../execution/chain-reader.ts";
 import type { Sql } from "../../indexer/database.ts";
+import { findEarnings, findHolds, findMovements } from "../../indexer/payments/statement.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { currentIndex } from "../search/index-access.ts";
-import { findEarnings, findHolds, findMovements } from "../search/statement.ts";
 import type { Service } from "../service.ts";
 import { type AsOf, entryPage, type PageQuery, recordAt } from "../state-queries.ts";
-import type { Viewer } from "../viewer.ts";
 import { listRoute } from "./records.ts";
 
 /** W-3: A balance key is the array [account, currency]. This byte is the header of a two-element array. */

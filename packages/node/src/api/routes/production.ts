@@ -1,9 +1,9 @@
 import { traceLot } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { jobs, lots, publicUnits, units } from "@touchmark/state";
+import { derivedLots, unitsOfLot } from "../../indexer/production/lot-trace.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { currentIndex } from "../search/index-access.ts";
-import { derivedLots, unitsOfLot } from "../search/lot-trace.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   route(traceLot, async (service, { path: { id }, query, viewer }) => {

@@ -8,12 +8,12 @@ import {
 } from "@touchmark/api";
 import { must, Nanos } from "@touchmark/core";
 import { ledgerHead, SINGLETON_KEY, storeKey } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
 import { isBlocksPruned } from "../../runtime/errors.ts";
 import { BlockProver } from "../block-prover.ts";
 import { certifiedProof, certifiedProofs } from "../certified-proof.ts";
 import { type Route, route } from "../router.ts";
 import type { Service } from "../service.ts";
-import type { Viewer } from "../viewer.ts";
 
 const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 

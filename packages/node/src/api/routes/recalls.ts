@@ -7,10 +7,10 @@ import {
 } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
 import { recalls } from "@touchmark/state";
+import { findDiversions, findProgress, findRecalledUnits } from "../../indexer/recalls/reports.ts";
+import { findSteps, type IndexedRecall } from "../../indexer/recalls/steps.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { currentIndex } from "../search/index-access.ts";
-import { findDiversions, findProgress, findRecalledUnits } from "../search/recall-reports.ts";
-import { findSteps, type IndexedRecall } from "../search/recall-steps.ts";
 import type { Service } from "../service.ts";
 
 function requireRecall({ chain }: Service, id: Id<"rcll">): IndexedRecall {

@@ -10,11 +10,11 @@ import {
 import { assert, must } from "@touchmark/core";
 import { ENTITIES, isLinked, type Keyspace, type LinkedEntity } from "@touchmark/state";
 import { indexedEntities } from "../../indexer/ids.ts";
+import { collectInbox } from "../../indexer/inbox.ts";
+import { findNames } from "../../indexer/names.ts";
 import { entityPage, lotUnitsPage } from "../entity-lists.ts";
-import { collectInbox } from "../inbox/collect.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { currentIndex } from "../search/index-access.ts";
-import { findNames } from "../search/names.ts";
 import { type EntryPage, entryPage, recordAt } from "../state-queries.ts";
 
 /** Lists a keyspace whose entries every permitted caller may read. */

@@ -1,8 +1,8 @@
 import { getFleetMaintenance, getUnitMaintenance, Problem } from "@touchmark/api";
 import { publicUnits } from "@touchmark/state";
+import { findFleetMaintenance, findUnitMaintenance } from "../../indexer/service/maintenance.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { currentIndex } from "../search/index-access.ts";
-import { findFleetMaintenance, findUnitMaintenance } from "../search/maintenance.ts";
 
 export const SERVICE_ROUTES: readonly Route[] = [
   route(getUnitMaintenance, async (service, { path: { id } }) => {

@@ -1,10 +1,10 @@
 import { getBestPrice, listSubOrders, matchMakers, Problem, searchMakers } from "@touchmark/api";
 import { Amount } from "@touchmark/core";
 import { bids, orders, rfqs, subOrders } from "@touchmark/state";
+import { findMakers } from "../../indexer/trade/makers.ts";
+import { findMatches } from "../../indexer/trade/rfq-matches.ts";
+import { currentIndex } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { currentIndex } from "../search/index-access.ts";
-import { findMakers } from "../search/makers.ts";
-import { findMatches } from "../search/rfq-matches.ts";
 
 export const TRADE_ROUTES: readonly Route[] = [
   route(searchMakers, async (service, { query }) =>

@@ -12,15 +12,15 @@ import {
   type TransactionResponse,
 } from "@touchmark/api";
 import { statusOfCode } from "@touchmark/client/light";
-import { type Txid } from "@touchmark/core";
-import { type RefusalRecord, type Transaction } from "@touchmark/state";
-import { type FoundTransaction } from "../../execution/chain-reader.ts";
+import type { Txid } from "@touchmark/core";
+import type { RefusalRecord, Transaction } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
+import type { FoundTransaction } from "../../execution/chain-reader.ts";
 import { customKindsField } from "../custom-kinds.ts";
 import { cursorFromText } from "../event-feed.ts";
 import { recentTransactions } from "../recent-transactions.ts";
 import { type Route, rawRoute, reply, route } from "../router.ts";
 import { type Service, titleOf } from "../service.ts";
-import { type Viewer } from "../viewer.ts";
 
 export const SUBMIT_ROUTES: readonly Route[] = [
   rawRoute(submitTransaction, async (service, { query, body, client }) => {

@@ -1,0 +1,22 @@
+/**
+ * N-255: a static passport runs on another origin, so every origin may call the routes that it needs. Any page
+ * that the user opens could then read a node on a private network. Such a request therefore gets only public
+ * data, even from a node in public mode.
+ */
+import { getFileContent, getProof, getThread, listSetChanges } from "@touchmark/api";
+import type { FastifyReply, FastifyRequest } from "fastify";
+import type { Route } from "../router.ts";
+
+const PASSPORT_PATHS: ReadonlySet<string> = new Set(
+  [getProof, listSetChanges, getThread, getFileContent].map((it) => it.path),
+);
+const ALLOW_ORIGIN = "access-control-allow-origin";
+
+/** Sets the CORS headers and returns true if an origin that is not in `api.cors-origins` calls such a route. */
+export function allowUnlistedOrigin(route: Route, request: FastifyRequest, reply: FastifyReply): boolean {
+  // A browser sends no Origin header with a GET request to the page's own origin.
+  if (request.headers.origin === undefined || reply.hasHeader(ALLOW_ORIGIN)) return false;
+  if (route.method !== "GET" || !PASSPORT_PATHS.has(route.path)) return false;
+  reply.headers({ [ALLOW_ORIGIN]: "*", "access-control-expose-headers": "retry-after" });
+  return true;
+}

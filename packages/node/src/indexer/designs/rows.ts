@@ -1,0 +1,47 @@
+import { bytesToHex, idToText } from "@touchmark/core";
+import {
+  bills,
+  contests,
+  designOffers,
+  designs,
+  designVersions,
+  kits,
+  licences,
+  subjectOwner,
+} from "@touchmark/state";
+import { markRows } from "../recalls/rows.ts";
+import type { RowRule } from "../row-rule.ts";
+import { rowRule } from "../row-rule.ts";
+
+export const DESIGN_ROWS: readonly RowRule[] = [
+  rowRule("dsgn", designs, ({ head }, { state, id }) => ({
+    version: head,
+    parties: { offer: state.get(designOffers, id)?.to },
+  })),
+  rowRule("vers", designVersions, ({ design, seq, metaDigest, status }, { state, id, text }) => {
+    const contest = state.get(contests, id);
+    const isAvailable = status === "LIVE" || contest?.wasLive === true;
+    const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };
+    return {
+      version: id,
+      parties: {
+        owner: subjectOwner(state, { kind: "version", id }),
+        contester: contest?.contester,
+        arbiter: contest?.arbiter,
+      },
+      held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
+      details: {
+        versions: [{ ...row, is_available: Number(isAvailable) }],
+        ...markRows(state, { kind: "version", id }, text),
+        bill_lines: (state.get(bills, id)?.lines ?? []).map(({ version, qty }) => ({
+          assembly: text,
+          part: idToText("vers", version),
+          qty,
+        })),
+      },
+      related: [{ kind: "dsgn", id: design }],
+    };
+  }),
+  rowRule("kit", kits, ({ version }) => ({ version })),
+  rowRule("licn", licences, ({ version }) => ({ version })),
+];

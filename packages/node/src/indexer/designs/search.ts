@@ -1,0 +1,153 @@
+/** Text search over the catalogue. Everything that it returns is public. */
+
+import type { DesignSort, FoundDesign, Page } from "@touchmark/api";
+import { DESIGN_CURSOR, Problem } from "@touchmark/api";
+import { Amount, type Id } from "@touchmark/core";
+import { allOf, type Condition, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
+import { accountText, storedId } from "../ids.ts";
+import { hasTerms, labelTerm, nameKey, titleTerm, wordsOf } from "../terms.ts";
+import { tagsIn } from "./catalogue.ts";
+
+export interface DesignQuery {
+  readonly q?: string | undefined;
+  /** Separated by commas. */
+  readonly tags?: string | undefined;
+  readonly designer?: Id<"acct"> | undefined;
+  readonly policy?: string | undefined;
+  readonly licence?: string | undefined;
+  readonly format?: string | undefined;
+  readonly currency?: string | undefined;
+  readonly maxPrice?: number | undefined;
+  readonly sort: DesignSort;
+  readonly after?: string | undefined;
+  readonly limit: number;
+}
+
+/** Bounds the cost of a query. */
+const TERMS_MAX = 32;
+const SUMMARY_CHARACTERS = 200;
+
+/** One rank of results: the designs with all of `terms` but not all of `unless`, that meet the conditions. */
+interface Rank {
+  readonly terms: readonly string[];
+  readonly unless?: readonly string[];
+  readonly conditions: readonly Condition[];
+}
+
+interface Cursor {
+  readonly rank: number;
+  readonly number: number;
+  readonly price: number;
+  readonly currency: string;
+}
+
+function parseCursor(after: string | undefined): Cursor | undefined {
+  const [, rank, number, price, currency] = DESIGN_CURSOR.exec(after ?? "") ?? [];
+  if (currency === undefined) return undefined;
+  return { rank: Number(rank), number: Number(number), price: Number(price), currency };
+}
+
+/**
+ * Relevance has three ranks: the exact title, every word in the title, and the rest. Unlike a score, a rank
+ * can be read newest first and abandoned after one page, however many designs match.
+ */
+function ranksOf({ q = "", tags, designer, policy, licence, format, sort }: DesignQuery): readonly Rank[] {
+  const words = wordsOf(q);
+  const labels = [
+    ...(tags?.split(",") ?? []).map((it) => labelTerm("tag", it.trim())),
+    designer && labelTerm("owner", accountText(designer)),
+    policy && labelTerm("policy", policy),
+    licence && labelTerm("licence", licence),
+    format && labelTerm("format", format),
+  ].filter((it) => it !== undefined);
+  const terms = [...words, ...labels];
+  if (terms.length > TERMS_MAX)
+    throw new Problem("PARAMETER_INVALID", `A search can have at most ${TERMS_MAX} words and filters.`);
+  const title = nameKey(q.trim());
+  const exact: Condition = ["d.title_key = ?", title];
+  if (words.length === 0) return [{ terms, conditions: title === "" ? [] : [exact] }];
+  if (sort !== "relevance") return [{ terms, conditions: [] }];
+  const inTitle = words.map(titleTerm);
+  return [
+    { terms: labels.length === 0 ? [] : [...inTitle, ...labels], conditions: [exact] },
+    { terms: [...inTitle, ...labels], conditions: [["d.title_key <> ?", title]] },
+    { terms, unless: inTitle, conditions: [] },
+  ];
+}
+
+function readRank(sql: Sql, query: DesignQuery, rank: Rank, after: Cursor | undefined, limit: number) {
+  const { sort, currency, maxPrice } = query;
+  const hasText = rank.terms.length > 0;
+  const number = hasText ? "design_terms.rowid" : "d.number";
+  const conditions: Condition[] = [...rank.conditions];
+  if (hasText)
+    conditions.push(["d.number = design_terms.rowid"], hasTerms(sql.dialect, rank.terms, rank.unless));
+  else conditions.push(["d.is_available = 1"]);
+  if (currency !== undefined) conditions.push(["d.currency = ?", currency]);
+  if (maxPrice !== undefined) conditions.push(["d.price <= ?", maxPrice]);
+  const byPrice = sort === "price" || sort === "price-desc";
+  const [direction, comparison] = sort === "price" ? ["ASC", ">"] : ["DESC", "<"];
+  const columns = byPrice ? ["d.currency", "d.price", "d.number"] : [number];
+  if (after !== undefined)
+    conditions.push(
+      byPrice
+        ? [`(${columns.join(", ")}) ${comparison} (?, ?, ?)`, after.currency, after.price, after.number]
+        : [`${number} < ?`, after.number],
+    );
+  const [where, ...parameters] = allOf(conditions);
+  // CROSS JOIN makes SQLite start from the terms.
+  return sql.query(
+    `SELECT d.number, d.price, d.currency FROM ${hasText ? "design_terms CROSS JOIN " : ""}designs d
+     WHERE ${where}
+     ORDER BY ${columns.map((it) => `${it} ${direction}`).join(", ")} LIMIT ?`,
+    [...parameters, limit],
+  );
+}
+
+export async function findDesigns(sql: Sql, query: DesignQuery): Promise<Page<FoundDesign>> {
+  if (query.maxPrice !== undefined && query.currency === undefined)
+    throw new Problem("PARAMETER_INVALID", "maxPrice needs a currency.");
+  const after = parseCursor(query.after);
+  const found: Cursor[] = [];
+  for (const [at, rank] of ranksOf(query).entries()) {
+    const wanted = query.limit + 1 - found.length;
+    if (at < (after?.rank ?? 0) || wanted === 0) continue;
+    for (const row of await readRank(sql, query, rank, at === after?.rank ? after : undefined, wanted))
+      found.push({
+        rank: at,
+        number: numberIn(row, "number"),
+        price: numberIn(row, "price"),
+        currency: textIn(row, "currency"),
+      });
+  }
+  const numbers = found.slice(0, query.limit).map((it) => it.number);
+  const rows = new Map((await queryEach(sql, DETAILS, numbers)).map((it) => [numberIn(it, "number"), it]));
+  const last = found.length > query.limit ? found[query.limit - 1] : undefined;
+  return {
+    items: numbers.flatMap((it) => {
+      const row = rows.get(it);
+      return row === undefined ? [] : [toDesign(row)];
+    }),
+    next: last && [last.rank, last.number, last.price, last.currency].join("_"),
+  };
+}
+
+const DETAILS = `SELECT d.*, m.title, m.tags, substr(m.description, 1, ${SUMMARY_CHARACTERS}) AS summary, p.name
+  FROM designs d JOIN versions v ON v.id = d.version JOIN metadata m ON m.digest = v.meta_digest
+  LEFT JOIN records p ON p.id = d.owner WHERE d.number IN (?)`;
+
+function toDesign(row: Row): FoundDesign {
+  return {
+    design: storedId("dsgn", textIn(row, "id")),
+    version: storedId("vers", textIn(row, "version")),
+    title: textIn(row, "title") || undefined,
+    summary: textIn(row, "summary"),
+    tags: tagsIn(row),
+    designer: storedId("acct", textIn(row, "owner")),
+    designerName: textIn(row, "name") || undefined,
+    policy: textIn(row, "policy"),
+    licence: textIn(row, "licence"),
+    currency: textIn(row, "currency"),
+    price: Amount.of(numberIn(row, "price")),
+  };
+}

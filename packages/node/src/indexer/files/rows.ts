@@ -1,0 +1,19 @@
+import { fileCustody, fileOwner, fileRequests, files, kits } from "@touchmark/state";
+import { accountText } from "../ids.ts";
+import type { RowRule } from "../row-rule.ts";
+import { rowRule } from "../row-rule.ts";
+
+export const FILE_ROWS: readonly RowRule[] = [
+  rowRule("file", files, (file, { state, id, text }) => {
+    const subject = file.attachedTo;
+    const version = subject?.kind === "kit" ? state.get(kits, subject.id)?.version : subject?.id;
+    const custody = state.get(fileCustody, id);
+    const custodians = custody?.shares
+      .map((it) => accountText(it.custodian))
+      .sort()
+      .join(" ");
+    const rows = custody === undefined ? [] : [{ file: text, threshold: custody.threshold, custodians }];
+    return { version, parties: { owner: fileOwner(state, file) }, details: { file_custody: rows } };
+  }),
+  rowRule("freq", fileRequests, ({ hold }) => ({ held: { accessFee: hold } })),
+];

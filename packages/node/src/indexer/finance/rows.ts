@@ -1,0 +1,29 @@
+import { idToText } from "@touchmark/core";
+import { advances, invoices, receivables } from "@touchmark/state";
+import { accountText } from "../ids.ts";
+import type { RowRule } from "../row-rule.ts";
+import { rowRule, toMilliseconds } from "../row-rule.ts";
+
+export const FINANCE_ROWS: readonly RowRule[] = [
+  rowRule("inv", invoices, (invoice, { text }) => {
+    const { version, pool, origin, currency, amount, unpaid, status } = invoice;
+    const parties = { debtor: accountText(invoice.debtor), creditor: accountText(invoice.creditor) };
+    const source = { id: text, order_id: idToText("ordr", invoice.order), origin };
+    const row = {
+      ...source,
+      ...parties,
+      currency,
+      amount,
+      unpaid,
+      due_at: toMilliseconds(invoice.dueAt),
+      status,
+    };
+    return { version, held: { invoicePool: pool }, details: { invoices: [row] } };
+  }),
+  rowRule("rcv", receivables, ({ invoice, holder, amount, unpaid, pledge, status }, { state, text }) => {
+    const parties = { holder: accountText(holder), pledged_to: pledge && accountText(pledge.financier) };
+    const row = { id: text, invoice: idToText("inv", invoice), ...parties, amount, unpaid, status };
+    return { version: state.get(invoices, invoice)?.version, details: { receivables: [row] } };
+  }),
+  rowRule("advn", advances, ({ version }) => ({ version })),
+];

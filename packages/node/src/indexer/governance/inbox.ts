@@ -1,0 +1,24 @@
+/** Inbox rules for proposals. */
+import type { Id } from "@touchmark/core";
+import { ACTION_RULES, memberVotes, type Proposal, participants, votersOf } from "@touchmark/state";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
+
+export function* proposalEntries(
+  ctx: InboxContext,
+  proposal: Proposal,
+  id: Id<"prop">,
+): Iterable<InboxEntry> {
+  const { status, votes, closesAt, executesAt, action, openedAt } = proposal;
+  if (votersOf(ctx).some((it) => isMe(ctx, it.participant))) {
+    if (status === "OPEN" && !votes.some((it) => isMe(ctx, it.participant)))
+      yield entry("proposal.vote", closesAt, "Without enough votes, the proposal is rejected.");
+    return;
+  }
+  const { memberSince, legalDigest, status: standing } = ctx.require(participants, ctx.acting);
+  const isMember = standing !== "FUND" && memberSince !== undefined && memberSince < openedAt;
+  const hasVoted = ctx.get(memberVotes, { proposal: id, legalDigest }) !== undefined;
+  if (!ACTION_RULES[action.kind].veto || !isMember || hasVoted) return;
+  if (status === "OPEN") yield entry("proposal.memberVote", closesAt, "The validators' vote ends.");
+  if (status === "PASSED")
+    yield entry("proposal.memberVote", executesAt, "Without a veto, the proposal takes effect.");
+}

@@ -1,0 +1,28 @@
+/** Inbox rules for participants and delegations. */
+import type { Id } from "@touchmark/core";
+import { delegations, isIndependent, type Participant } from "@touchmark/state";
+import { entry, type InboxContext, type InboxEntry } from "../inbox-rule.ts";
+
+/** For the participant's own record. */
+export function* accountEntries({ recovery, pendingRecoveryKey }: Participant): Iterable<InboxEntry> {
+  if (recovery !== undefined && !recovery.objected)
+    yield entry("participant.object", recovery.due, "A registrar's new key replaces yours.");
+  else if (pendingRecoveryKey !== undefined)
+    yield entry("participant.object", pendingRecoveryKey.due, "The new recovery key takes effect.");
+}
+
+export function* delegationEntries(ctx: InboxContext, from: Id<"acct">): Iterable<InboxEntry> {
+  const delegation = ctx.get(delegations, { from, to: ctx.acting });
+  if (delegation?.accepted === false)
+    yield entry("delegation.accept", delegation.until, "The offer expires.");
+}
+
+/** For a registrar. */
+export function* applicantEntries(
+  ctx: InboxContext,
+  { status }: Participant,
+  id: Id<"acct">,
+): Iterable<InboxEntry> {
+  if (status === "UNVERIFIED" && isIndependent(ctx, ctx.acting, id, ctx.now))
+    yield entry("participant.verify", undefined, "The participant cannot trade.");
+}

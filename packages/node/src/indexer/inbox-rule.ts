@@ -1,0 +1,31 @@
+/** An inbox rule is a pure function from one record to the entries that it gives a participant. */
+
+import type { InboxAction } from "@touchmark/api";
+import type { Id } from "@touchmark/core";
+import { equalBytes, type IdKind, idToText, type Nanos } from "@touchmark/core";
+import type { Bidder } from "@touchmark/state";
+
+/** The latest state and time. `acting` is the participant whose inbox it is. */
+export type InboxContext = Bidder;
+
+export interface InboxEntry {
+  readonly action: InboxAction;
+  readonly deadline: Nanos | undefined;
+  readonly otherwise: string;
+  /** The id of the record to act on, if it is not the one that the rule examined. */
+  readonly record?: string;
+}
+
+export function entry(action: InboxAction, deadline: Nanos | undefined, otherwise: string): InboxEntry {
+  return { action, deadline, otherwise };
+}
+
+export function about<Kind extends IdKind>(kind: Kind, id: Id<Kind>, it: InboxEntry): InboxEntry {
+  return { ...it, record: idToText(kind, id) };
+}
+
+export function isMe({ acting }: InboxContext, ...parties: readonly (Id<"acct"> | undefined)[]): boolean {
+  return parties.some((it) => it !== undefined && equalBytes(it, acting));
+}
+
+export const OFFER_EXPIRES = "The offer expires.";

@@ -1,0 +1,11 @@
+/** The inbox rule for reward claims. */
+import type { RewardClaim } from "@touchmark/state";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
+
+export function* rewardClaimEntries(
+  ctx: InboxContext,
+  { status, attestors, until }: RewardClaim,
+): Iterable<InboxEntry> {
+  if (status === "PENDING" && isMe(ctx, ...attestors))
+    yield entry("reward.decide", until, "The claim lapses without payment.");
+}

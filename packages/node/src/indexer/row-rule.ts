@@ -1,0 +1,84 @@
+/** The form in which each domain declares the rows of its records. */
+import type { HoldPurpose } from "@touchmark/api";
+import { type Id, type IdKind, MILLISECOND, type Nanos, toId } from "@touchmark/core";
+import { type Keyspace, orders, type StateView } from "@touchmark/state";
+import type { SqlValue } from "./database.ts";
+import type { TableName } from "./schema.ts";
+
+export type NewRow = Readonly<Record<string, SqlValue>>;
+
+/** The tables that hold the details of a record, each with the column that names the record. */
+export const DETAIL_TABLES = [
+  ["parties", "record"],
+  ["versions", "id"],
+  ["bill_lines", "assembly"],
+  ["orders", "id"],
+  ["contracts", "id"],
+  ["reward_claims", "id"],
+  ["invoices", "id"],
+  ["receivables", "id"],
+  ["makers", "id"],
+  ["machines", "id"],
+  ["machine_tags", "machine"],
+  ["qualifications", "id"],
+  ["lot_parents", "lot"],
+  ["job_lots", "job"],
+  ["units", "id"],
+  ["job_machines", "job"],
+  ["recycled_lots", "lot"],
+  ["recall_marks", "subject"],
+  ["remedies", "unit"],
+  ["unit_conditions", "unit"],
+  ["warranties", "unit"],
+  ["holds", "record"],
+  ["file_custody", "file"],
+] as const satisfies readonly (readonly [TableName, string])[];
+
+type Details = { readonly [Table in (typeof DETAIL_TABLES)[number][0]]?: readonly NewRow[] };
+
+export interface Reference {
+  readonly kind: IdKind;
+  readonly id: Uint8Array;
+}
+
+/** What one kind of record adds to the columns and parties that every record has. */
+export interface Specifics {
+  /** The text by which people refer to the record. */
+  readonly name?: string | undefined;
+  /** The design version whose title also names the record. */
+  readonly version?: Id<"vers"> | undefined;
+  /** Parties that the record does not name itself, by role. */
+  readonly parties?: Readonly<Record<string, Id<"acct"> | undefined>>;
+  /** The holds that the record manages. Emptied ones may be included. */
+  readonly held?: { readonly [Purpose in HoldPurpose]?: Id<"hold"> | undefined };
+  readonly details?: Details;
+  /** Records whose rows may have changed with this one, even if no event names them. */
+  readonly related?: readonly Reference[];
+}
+
+/** One kind of record, and the function that describes a record of that kind. */
+export type RowRule = readonly [IdKind, (state: StateView, id: Uint8Array, text: string) => Specifics];
+
+export function rowRule<Kind extends IdKind, V>(
+  kind: Kind,
+  space: Keyspace<Id<Kind>, V>,
+  describe: (record: V, context: { state: StateView; id: Id<Kind>; text: string }) => Specifics,
+): RowRule {
+  return [
+    kind,
+    (state, bytes, text) => {
+      const id = toId(kind, bytes);
+      const record = state.get(space, id);
+      return record === undefined ? {} : describe(record, { state, id, text });
+    },
+  ];
+}
+
+export function toMilliseconds(time: Nanos): number {
+  return Number(time / MILLISECOND);
+}
+
+export function orderParties(state: StateView, id: Id<"ordr"> | undefined) {
+  const terms = id && state.get(orders, id)?.terms;
+  return { buyer: terms?.buyer, inspector: terms?.inspector };
+}

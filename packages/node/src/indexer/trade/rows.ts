@@ -1,0 +1,32 @@
+import { idToText } from "@touchmark/core";
+import { bids, offers, orderBonuses, orders, rfqs } from "@touchmark/state";
+import { accountText } from "../ids.ts";
+import type { RowRule } from "../row-rule.ts";
+import { rowRule, toMilliseconds } from "../row-rule.ts";
+
+export const TRADE_ROWS: readonly RowRule[] = [
+  rowRule("offr", offers, ({ agreement }) => ({ version: agreement.version })),
+  rowRule("rfq", rfqs, ({ agreement, budget, deposit, bonus }) => ({
+    version: agreement.version,
+    held: { rfqBudget: budget, rfqDeposit: deposit, bidBonus: bonus?.hold },
+  })),
+  rowRule("bid", bids, ({ rfq, deposit }, { state }) => ({
+    version: state.get(rfqs, rfq)?.agreement.version,
+    held: { bidDeposit: deposit },
+  })),
+  rowRule("ordr", orders, (order, { state, id, text }) => {
+    const { terms, placedAt, status, escrow, reserve, bond, parent } = order;
+    const { version, qty, currency, unitPrice } = terms;
+    const parties = { buyer: accountText(terms.buyer), maker: accountText(terms.maker) };
+    const times = { placed_at: toMilliseconds(placedAt), due_at: toMilliseconds(terms.dueAt) };
+    const goods = { version: idToText("vers", version), qty, currency, unit_price: unitPrice };
+    const held = {
+      escrow,
+      arbiterReserve: reserve,
+      makerBond: bond,
+      bidBonus: state.get(orderBonuses, id)?.hold,
+    };
+    const row = { id: text, ...parties, ...goods, ...times, status };
+    return { version, held, details: { orders: [{ ...row, parent: parent && idToText("ordr", parent) }] } };
+  }),
+];
