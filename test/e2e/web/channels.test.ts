@@ -1,9 +1,9 @@
 /** The web app in a channel with one member, whose main chain is in members mode. */
 import { join } from "node:path";
 import { DevnetChannel } from "@touchmark/devnet";
+import { Amount, bytesToHex, idToText, toId, must } from "@touchmark/core";
 import { bytesSource } from "@touchmark/client/files";
-import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
-import { publishDesign } from "@touchmark/tasks/designs";
+import { createDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob, registerMachine } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import { type Page } from "playwright-core";
@@ -31,7 +31,7 @@ const [main, mia] = await Promise.all([devnet.actors.as("mia"), actors.as("mia")
 /** Mia designs, makes and seals a unit in the channel. */
 async function makeUnit() {
   const file = { name: "winch.step", source: bytesSource(Buffer.from(TITLE)) };
-  const { version } = await publishDesign(mia, {
+  const { version } = await createDesign(mia, {
     file,
     title: TITLE,
     policy: "open",

@@ -1,26 +1,15 @@
 /** The parents, the minimum price and the royalty split of a version, from the ledger's own functions. */
 
-import { InputError } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
+import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { Amount, bytesToKey, compareBytes, equalBytes, ID_BYTES, type Id, toId } from "@touchmark/core";
-import {
-  ANCESTORS_MAX,
-  BPS,
-  catchRefusal,
-  computePayoutTable,
-  DEPTH_MAX,
-  designs,
-  designVersions,
-  remixApprovals,
-  type StateView,
-  splitAmongAuthors,
-  type Version,
-} from "@touchmark/state";
+import { Amount, bytesToKey, compareBytes, equalBytes, ID_BYTES, type Id, idToText, toId } from "@touchmark/core";
+import { ANCESTORS_MAX, BPS, catchRefusal, computePayoutTable, DEPTH_MAX, designs, designVersions, remixApprovals, type StateView, splitAmongAuthors, type Version } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { suggest } from "../runtime/task.ts";
 
 export interface RemixParent {
   readonly version: Id<"vers">;
@@ -101,11 +90,17 @@ async function requireRemixable(client: WorkflowClient, id: Id<"vers">, parent: 
       "REMIX_REFUSED",
     );
   const me = await client.me();
-  const { owner } = await client.require(designs, parent.design);
+  const name = await participantName(client, (await client.require(designs, parent.design)).owner);
   throw new InputError(
     `${title} can be remixed only with its owner's approval`,
-    `Ask ${await participantName(client, owner)} to run \`touchmark design approve-remix ${shortId("vers", id)} --designer ${shortId("acct", me)}\`.`,
+    `Ask ${name} to approve you.`,
     "REMIX_REFUSED",
+    {
+      fix: {
+        ...suggest("design.approve-remix", idToText("vers", id), { designer: shortId("acct", me) }),
+        by: name,
+      },
+    },
   );
 }
 
