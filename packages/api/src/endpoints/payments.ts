@@ -104,12 +104,14 @@ const holdsResponse = tuple({
     0,
     HOLDS_LISTED_MAX,
   ),
+  /** The holds in which the participant is the payee, the releaser or the issuer, newest first. */
+  asParty: list(idSchema("hold"), 0, HOLDS_LISTED_MAX),
 });
 
 export const listHolds = get("/v1/balances/{id}/holds", {
   visibility: visibilityOf(balances),
   description:
-    "Lists up to 200 holds of a participant's money, each with its purpose and the record that manages it.",
+    "Lists up to 200 holds of a participant's money, each with its purpose and the record that manages it. Also lists up to 200 holds that name the participant as payee, releaser or issuer.",
   parameters: { id: idParameter("acct") },
   response: jsonResponse("The holds.", holdsResponse),
   problems: INDEX_PROBLEMS,

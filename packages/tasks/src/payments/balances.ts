@@ -3,6 +3,7 @@
 import { type HoldPurpose, listHolds, PAGE_MAX } from "@touchmark/api";
 import { bytesToKey, equalBytes, fromBech32m, type Id, isRejection } from "@touchmark/core";
 import { type Balance, balances, currencies, type Hold, holds } from "@touchmark/state";
+import { type Found } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
@@ -60,4 +61,21 @@ export async function readHolds(client: WorkflowClient): Promise<readonly Proven
 /** The held money that none of these holds accounts for. */
 export function unexplainedHeld({ currency, held }: CurrencyBalance, listed: readonly Hold[]): number {
   return listed.reduce((rest, it) => (it.currency === currency ? rest - it.left : rest), held);
+}
+
+/** The holds of other payers in which the caller is the payee, the releaser or the issuer. The node could leave some out. */
+export async function readHoldsOfOthers(client: WorkflowClient): Promise<readonly Found<"hold", Hold>[]> {
+  const me = await client.me();
+  const isMe = (id: Id<"acct">) => equalBytes(id, me);
+  const isOthers = ({ payer, owner }: Hold) =>
+    !isMe(payer) &&
+    (owner.kind === "parties"
+      ? isMe(owner.payee) || isMe(owner.releaser)
+      : owner.kind === "redemption" && isMe(owner.issuer));
+  const { asParty } = await client.api.call(listHolds, { id: me, signal: client.signal });
+  const proven = asParty.map(async (id) => {
+    const record = await getIfReadable(client, holds, id);
+    return record !== undefined && isOthers(record) ? [{ id, record }] : [];
+  });
+  return (await Promise.all(proven)).flat();
 }

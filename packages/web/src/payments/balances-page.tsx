@@ -19,7 +19,7 @@ import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { Holds } from "./holds.tsx";
+import { Holds, HoldsOfOthers } from "./holds.tsx";
 import { Statement } from "./statement.tsx";
 import "./payments.css";
 
@@ -117,6 +117,7 @@ function Balances({ me }: { readonly me: Me }) {
   return (
     <>
       <Loaded load={balances}>{(it) => <BalanceCards balances={it} />}</Loaded>
+      <HoldsOfOthers />
       <Statement me={me} />
     </>
   );

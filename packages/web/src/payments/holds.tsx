@@ -3,6 +3,9 @@ import { idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
 import { type Found, tasksIn, type WorkflowClient } from "@touchmark/tasks";
 import { type CurrencyBalance, type ProvenHold, readHolds, unexplainedHeld } from "@touchmark/tasks/payments";
+import { readHoldsOfOthers } from "@touchmark/tasks/payments";
+import { valueOfLoad } from "../network/use-load.ts";
+import { recordHref } from "../tasks/suggestions.tsx";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
@@ -126,6 +129,61 @@ export function Holds({ balances }: { readonly balances: readonly CurrencyBalanc
               </Notice>
             ))}
           </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+const OTHERS_COLUMNS: readonly Column<Found<"hold", Hold>>[] = [
+  {
+    header: "Payer",
+    cell: (it) => (
+      <>
+        <ParticipantLink id={it.record.payer} />
+        <HoldTasks {...it} />
+      </>
+    ),
+  },
+  {
+    header: "Paid to",
+    cell: ({ id, record: { owner } }) =>
+      owner.kind === "parties" ? (
+        <ParticipantLink id={owner.payee} />
+      ) : (
+        <a href={recordHref(idToText("hold", id))}>The payer's bank</a>
+      ),
+  },
+  {
+    header: "Expires",
+    wideOnly: true,
+    cell: ({ record: { until } }) => until !== undefined && <Time value={until} />,
+  },
+  {
+    header: "Amount",
+    number: true,
+    cell: ({ record }) => <Money amount={record.left} currency={record.currency} />,
+  },
+];
+
+/** The holds that the viewer can release, cancel or pay out. It renders nothing if there are none. */
+export function HoldsOfOthers() {
+  const client = useClient();
+  const load = useLoad(() => readHoldsOfOthers(client), [client], { live: true });
+  if (load.status === "loading" || valueOfLoad(load)?.length === 0) return null;
+  return (
+    <Card
+      title="Set aside by others"
+      description="You are the payee, the releaser or the issuer of this money."
+    >
+      <Loaded load={load}>
+        {(rows) => (
+          <Table
+            label="Holds of others"
+            columns={OTHERS_COLUMNS}
+            rows={rows}
+            keyOf={(it) => idToText("hold", it.id)}
+          />
         )}
       </Loaded>
     </Card>

@@ -1,4 +1,5 @@
 /** The queries behind a participant's holds, movements and earnings. */
+import { findRecords } from "../records.ts";
 import {
   EARNING_SOURCES,
   EARNINGS_ROWS_MAX,
@@ -38,7 +39,8 @@ export async function findHolds(sql: Sql, payer: Id<"acct">) {
     purpose: choiceIn(it, "purpose", HOLD_PURPOSES),
     record: textIn(it, "record"),
   }));
-  return { items };
+  const asParty = await findRecords(sql, "hold", { party: payer, roles: ["owner"], limit: HOLDS_LISTED_MAX });
+  return { items, asParty };
 }
 
 function movementsIn(
