@@ -10,7 +10,7 @@ taskStories("files", {
     const { file = "" } = await story.example(files.createFile);
     await story.run(`file download ${file} --out copy.pdf --as mia`);
     await story.example(files.removeFile, { "file1…": file });
-    expect(await story.failure(`file download ${file} --out copy.pdf --as mia`)).toContain("was removed");
+    expect(await story.failure(`file download ${file} --out copy.pdf --as ada`)).toContain("was removed");
 
     await publish(story);
     const download = 'file download "Wheel hub" --out copy.stl --as ivo';
