@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { Amount, bytesToHex, idToText, toId, must } from "@touchmark/core";
 import { bytesSource } from "@touchmark/client/files";
 import { DevnetChannel } from "@touchmark/devnet";
-import { publishDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob, registerMachine } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import { type Page } from "playwright-core";
@@ -17,6 +16,7 @@ import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { balanceOf, memoryChip } from "./support/devnet.ts";
 import { hideDevnetService, NEW_PASSPHRASE_FIELDS } from "./support/membership.ts";
 import { CHANNEL_PAGES, PAGES, readPage } from "./support/pages.ts";
+import { createDesign } from "@touchmark/tasks/designs";
 
 const TITLE = "Confidential winch";
 const SERIAL = "WINCH-1";
@@ -31,7 +31,7 @@ const [main, mia] = await Promise.all([devnet.actors.as("mia"), actors.as("mia")
 /** Mia designs, makes and seals a unit in the channel. */
 async function makeUnit() {
   const file = { name: "winch.step", source: bytesSource(Buffer.from(TITLE)) };
-  const { version } = await publishDesign(mia, {
+  const { version } = await createDesign(mia, {
     file,
     title: TITLE,
     policy: "open",

@@ -2,9 +2,9 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
-import { publishDesign } from "@touchmark/tasks/designs";
+import { parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { createDesign } from "@touchmark/tasks/designs";
 import { publishOffer } from "@touchmark/tasks/trade";
 import { writeDurably } from "@touchmark/client/native";
 import { type Actors } from "../actors.ts";
@@ -47,7 +47,7 @@ async function publishWithRemixes(
     ...entry
   } = design;
   const name = entry.title.toLowerCase().replace(/\W+/g, "-");
-  const { version } = await publishDesign(await actors.once(designer, name), {
+  const { version } = await createDesign(await actors.once(designer, name), {
     ...entry,
     ...(await modelFiles(name, shape(), views)),
     currency: CURRENCY,

@@ -1,20 +1,13 @@
 /** Small designs and inspected stock units, for demos that begin where manufacturing ends. */
 import { randomBytes } from "node:crypto";
+import { Amount, type Id } from "@touchmark/core";
 import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
-import { Amount, type Id } from "@touchmark/core";
-import { type DesignOptions, type PublishedDesign, publishDesign } from "@touchmark/tasks/designs";
+import { type DesignOptions, type PublishedDesign, createDesign } from "@touchmark/tasks/designs";
 import { finishJob, inspectUnits, openAndStartJob, serialPrefixOf } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import {
-  addGauge,
-  addPrinter,
-  MATERIAL,
-  setUpProgramme,
-  setUpStandard,
-  supplyMaterial,
-} from "../equipment.ts";
+import { addGauge, addPrinter, MATERIAL, setUpProgramme, setUpStandard, supplyMaterial } from "../equipment.ts";
 import { modelFiles } from "./models.ts";
 import { type Solid, tube } from "./solids.ts";
 
@@ -74,7 +67,7 @@ export interface ProductInput extends DesignOptions {
 export async function publishProduct(actors: Actors, input: ProductInput): Promise<PublishedDesign> {
   const { designer = "ada", shape = tube(12, 8, 20), ...options } = input;
   const name = serialPrefixOf(input.title).toLowerCase();
-  return await publishDesign(await actors.as(designer), {
+  return await createDesign(await actors.as(designer), {
     ...(await modelFiles(name, shape, [], `${uniqueTag()}${uniqueTag()} ${name}`)),
     currency: CURRENCY,
     policy: "open",

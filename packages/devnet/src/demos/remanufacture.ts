@@ -5,24 +5,11 @@ import { recycledShareText } from "@touchmark/client/light";
 import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
 import { type CoreCharge, lots, unhonouredWarranties } from "@touchmark/state";
-import type { PublishedDesign } from "@touchmark/tasks/designs";
+import { type PublishedDesign, grantRemanufacture } from "@touchmark/tasks/designs";
 import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
-import {
-  answerWarrantyClaim,
-  claimWarranty,
-  declareServicePlan,
-  disputeWarrantyAnswer,
-  grantRemanufacture,
-  laterLifeOf,
-  recycleUnit,
-  refundCoreDeposit,
-  remanufactureUnit,
-  resolveCoreDeposit,
-  returnCore,
-  ruleOnWarrantyClaim,
-} from "@touchmark/tasks/service";
+import { answerWarrantyClaim, claimWarranty, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";

@@ -1,20 +1,11 @@
 /** F-4: chooses the custodians of a file's key, and gives each one its share. */
 
-import { getCustodyOutlook } from "@touchmark/api";
+import { type EncryptionKeyPair, defaultThreshold, encryptOwnerCopy, type ShareBinding, splitKey } from "@touchmark/client/files";
 import { ApiError, InputError } from "@touchmark/client";
-import type { EncryptionKeyPair } from "@touchmark/client/files";
-import { defaultThreshold, encryptOwnerCopy, type ShareBinding, splitKey } from "@touchmark/client/files";
 import { bytesToKey, type Id, must } from "@touchmark/core";
-import {
-  encryptionKeys,
-  type FileCustody,
-  type Proposal,
-  participants,
-  SINGLETON_KEY,
-  validatorSet,
-  validators,
-} from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { encryptionKeys, type FileCustody, type Proposal, participants, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { getCustodyOutlook } from "@touchmark/api";
 
 export interface Custodians {
   readonly threshold: number;
@@ -72,7 +63,7 @@ export async function describeCustodyImpact(
       without: action.participant,
       signal: client.signal,
     });
-    const advice = atRisk === 0 ? "" : " Their owners can restore access with `touchmark file rekey --all`.";
+    const advice = atRisk === 0 ? "" : " Their owners can restore access by rekeying their files.";
     return `Of ${files} encrypted files, ${atRisk} would have fewer than k + f key shares among the validators, and ${unreadable} fewer than the k that a reader needs (not verified).${advice}`;
   } catch (error) {
     if (error instanceof ApiError) return `Unknown, because the node did not count them: ${error.message}`;

@@ -1,29 +1,14 @@
 /** N-198: downloads a file, decrypts it if necessary, and checks it against its record. */
 
-import { ClientError, InputError } from "@touchmark/client";
-import type { EncryptionKeyPair } from "@touchmark/client/files";
-import {
-  bytesSource,
-  decryptStream,
-  digestOfSource,
-  downloadFile,
-  type FileSource,
-} from "@touchmark/client/files";
+import { type EncryptionKeyPair, bytesSource, decryptStream, digestOfSource, downloadFile, type FileSource } from "@touchmark/client/files";
+import { ClientError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
-import type { FileRef } from "./file-access.ts";
-import {
-  challengeAdvice,
-  isFileFault,
-  type KeyRequestOptions,
-  keyFromOwnCopy,
-  recoverKey,
-  removedError,
-  requestKey,
-} from "./file-key.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { type Run } from "../runtime/run.ts";
+import { type FileRef } from "./file-access.ts";
+import { faultError, isFileFault, type KeyRequestOptions, keyFromOwnCopy, recoverKey, removedError, requestKey } from "./file-key.ts";
 
 type Sink = (bytes: AsyncIterable<Uint8Array>) => Promise<void>;
 
@@ -69,7 +54,7 @@ export async function fetchFile(
       const own = isFileFault(error) ? await keyFromOwnCopy(client, file) : undefined;
       if (own === undefined) throw error;
       client.warn(
-        "The custodians did not release the key, so your own copy of it is used. To restore access for others, run `touchmark file rekey --all`.",
+        "The custodians did not release the key, so your own copy of it is used. To restore access for others, rekey your files.",
       );
       return own;
     });
@@ -171,7 +156,7 @@ async function* verifiedPlaintext(
   key: EncryptionKeyPair,
 ): AsyncGenerator<Uint8Array> {
   const mismatch = (problem: string) =>
-    new InputError(`${shortId("file", file.id)} ${problem}`, challengeAdvice(file), "FILE_MISMATCH");
+    faultError(file, `${shortId("file", file.id)} ${problem}`, "FILE_MISMATCH");
   const hash = client.hasher.createSha256();
   let done = 0;
   try {
