@@ -1,7 +1,6 @@
 /** The commands that show a recall and its units. */
 
-import { completionOf, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { readRecallProgress } from "@touchmark/client";
+import { completionOf, getRecallProgress, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
@@ -21,7 +20,7 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
   const { id, record } = await resolve(client, recalls, text);
   const fund = await client.get(recallFunds, id);
   // The counts need a sign-in and an index. The recall itself is public, and must be shown without them.
-  const progress = await readRecallProgress(client.api, id).catch((error: unknown) => {
+  const progress = await client.api.call(getRecallProgress, { id }).catch((error: unknown) => {
     cli.warn(
       `The node did not report the recall's progress: ${error instanceof Error ? error.message : error}`,
     );
@@ -66,7 +65,8 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
   const rows: Row[] = [];
   let after: string | undefined;
   do {
-    const page = await listRecalledUnits(client.api, recall, {
+    const page = await client.api.call(listRecalledUnits, {
+      id: recall,
       limit: SEARCH_PAGE_MAX,
       ...(after && { after }),
     });

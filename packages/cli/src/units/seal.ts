@@ -2,10 +2,10 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { ClientError, DEFAULT_CHIP_TYPE } from "@touchmark/client";
-import { equalBytes } from "@touchmark/core";
-import { sealUids, type PublicSeal } from "@touchmark/state";
+import { ClientError, DEFAULT_CHIP_TYPE, newChipRecord, SoftwareChip } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
+import { equalBytes } from "@touchmark/core";
+import { type PublicSeal, sealUids } from "@touchmark/state";
 import { checkSeal, chipOf, performTask } from "@touchmark/tasks";
 import { createSeals, findSeal } from "@touchmark/tasks/units";
 import { type Command, Option } from "commander";
@@ -18,6 +18,11 @@ import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { collect } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { printAuthenticity } from "./authenticity-output.ts";
+
+function unsavedChip(): SoftwareChip {
+  const record = newChipRecord(DEFAULT_CHIP_TYPE);
+  return new SoftwareChip(record, (change) => Promise.resolve(change(record)));
+}
 
 function addCreateCommand(program: Command, sessionOf: SessionOf): void {
   const command = addTaskCommand(program, createSeals, sessionOf, {

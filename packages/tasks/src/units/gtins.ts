@@ -236,7 +236,7 @@ export const unassignUnitGtin = task({
   title: "Remove the GTIN",
   summary: "Remove your GTIN from a unit",
   details: "Labels with the GTIN and this serial number stop resolving, until you assign it again.",
-  examples: ["9521234000020/SN0001 --as mia"],
+  examples: ["9521234000020/WHEEL-HUB-1 --as mia"],
   input: unitFields({
     async where(_, { client, isMe }, id) {
       const label = await unitGtin(client, id);

@@ -66,7 +66,7 @@ export const createCodes = task({
   title: "Issue codes",
   summary: "Create a scratch-off code for each of your unsold units",
   details: "The codes are shown once. Print each one under a scratch-off layer, and then delete them.",
-  examples: ["HOSE-CLAMP-1 --as mia"],
+  examples: ["WHEEL-HUB-1 --as mia"],
   input: UNSOLD_UNITS,
   async execute(client, input, run) {
     const ids = await selectedUnits(client, input, run);
@@ -135,7 +135,7 @@ export const checkCode = task({
   summary: "Check a scratch-off code, and record its first use",
   details:
     "Your key relays the use. The item is genuine only if this is the first use, and the unit has no warning.",
-  examples: ["HOSE-CLAMP-1 7K2MQ-9XW4T-B0HZC-5RD8N --as cy"],
+  examples: ["WHEEL-HUB-1 7K2MQ-9XW4T-B0HZC-5RD8N --as cy"],
   input: {
     ...unitFields(),
     code: field
@@ -197,7 +197,7 @@ export const assignMarket = task({
   title: "Assign a market",
   summary: "State the market for which your unsold units are intended",
   details: "An order can also set the market of its units. A market cannot be changed.",
-  examples: ["HOSE-CLAMP-1 --market US,CA --as mia"],
+  examples: ["WHEEL-HUB-1 --market US,CA --as mia"],
   input: {
     ...UNSOLD_UNITS,
     market: field.text("Market", "EU, or country codes separated by commas. It cannot be changed"),
