@@ -118,34 +118,14 @@ test("a credential's document is readable by its subject only, and the issuer ca
   expect((await run(`participant credential show ${credential} --as mia`)).out).toContain("REVOKED");
 });
 
-test("each form opens the proposal that it describes", async () => {
-  await ok("key create node --insecure-plain-keys");
-  const request = await ok(`node validator request ${join(devnet.home, "keys/node.json")} --as certifier`);
-  const forms = [
-    ["set fundBps 200", "Set fundBps to 200"],
-    [
-      "set-storage dave --state-mib 2048 --wait",
-      "Give dave the standard daily budget and a state quota of 2048 MiB",
-    ],
-    ["grant-role dave arbiter", "Grant dave the role arbiter"],
-    ["revoke-role moe maker", "Revoke the role maker from moe"],
-    ["suspend alice --wait", "Suspend alice indefinitely"],
-    ["reinstate alice", "Reinstate alice"],
-    ["remove-arbiter backup", "Remove backup from the list of arbiters"],
-    [
-      "add-currency usd --issuer bank --attestor attestor",
-      "Create the currency USD with 2 decimals, issued by bank and attested by attestor",
-    ],
-    ["disable lot.merge --wait", "Disable the operation lot.merge"],
-    ["enable lot.merge", "Enable the operation lot.merge"],
-    ["activate-version 99 --height 9000000", "Activate ledger version 99 at height 9000000"],
-    [
-      `add-validator ${save("validator", request)}`,
-      `Add a validator operated by certifier, with the key ${request.key}`,
-    ],
-  ];
-  for (const [form, action] of forms)
-    expect(await ok(`governance proposal create ${form} --as operator-0`)).toMatchObject({ action });
+test("a raised quota takes effect, and an invalid proposal is refused", async () => {
+  expect(await ok("governance proposal create set-storage dave --state-mib 2048 --wait --as operator-0")).toMatchObject({
+    action: "Give dave the standard daily budget and a state quota of 2048 MiB",
+  });
+  expect(await ok("governance proposal create set fundBps 200 --as operator-0")).toMatchObject({ action: "Set fundBps to 200" });
+  expect(await ok("governance proposal create activate-version 99 --height 9000000 --as operator-0")).toMatchObject({
+    action: "Activate ledger version 99 at height 9000000",
+  });
   expect(await ok("participant storage --as dave")).toMatchObject({
     state: expect.stringMatching(/ of 2 GiB$/),
   });

@@ -1,3 +1,4 @@
+import { participants } from "@touchmark/client";
 import { chmodSync } from "node:fs";
 import { bytesToHex, newKey, parseKeyFile, signerOf } from "@touchmark/client";
 import { readKeyFile } from "@touchmark/client/native";
@@ -75,6 +76,20 @@ test("a newcomer joins and signs out, a damaged backup does not replace the key,
   expect(await page.evaluate(READ_STORED_KEYS)).toEqual([[secret, undefined]]);
   for (const hidden of [bytesToHex(key.bytes), secret.box, PASSPHRASE])
     expect(sent.join()).not.toContain(hidden);
+});
+
+test("a recovery key is registered only from the file that was downloaded", async () => {
+  const page = await visit("/account", "carol");
+  await button(page, "Create a recovery key").click();
+  await fill(page, NEW_PASSPHRASE_FIELDS);
+  const saved = await savedText(button(page, "Download a new key"));
+  await page.getByLabel("Backup file").setInputFiles(upload("recovery-key.json", saved));
+  await page.getByLabel("Passphrase").fill(PASSPHRASE);
+  await press(page, "Continue");
+  const carol = await clientOf("carol");
+  const { recoveryKey, pendingRecoveryKey } = await carol.require(participants, await carol.me());
+  const key = must(pendingRecoveryKey?.key ?? recoveryKey, "a recovery key");
+  expect(bytesToHex(key)).toBe(parseKeyFile(saved)?.publicKey);
 });
 
 test("an application that was altered cannot be approved", async () => {

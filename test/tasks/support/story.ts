@@ -51,6 +51,11 @@ export class Story extends DevnetCli {
     return super.attempt(line, options);
   }
 
+  /** Removes and returns the node's internal errors, for a story that causes some on purpose. */
+  takeFailures(): readonly unknown[] {
+    return this.network.chain.failures.splice(0);
+  }
+
   /** The SDK client of a participant. */
   as(name: string): Promise<WorkflowClient> {
     return this.actors.as(name);

@@ -198,7 +198,7 @@ export const proposeRecallCancellation = proposalTask({
   verb: "cancel-recall",
   title: "Cancel a recall",
   summary: "Cancel a recall, and return its fund to the issuer",
-  example: "rcll1q8x",
+  example: "rcll1…",
   input: {
     recall: field
       .record(recalls, {

@@ -167,7 +167,7 @@ export const verifyParticipant = task({
   name: "participant.verify",
   title: "Verify",
   summary: "Verify a participant that registered itself, as a registrar",
-  examples: ["dana --as registrar"],
+  examples: ["acct1… --as registrar"],
   input: { participant: managedParticipant((it) => it.status === "UNVERIFIED") },
   inbox: ["participant.verify"],
   execute: (_, input, run) => run.submitOnly(() => op("participant.verify", input)),

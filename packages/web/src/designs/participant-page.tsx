@@ -1,3 +1,6 @@
+import { tasksIn } from "@touchmark/tasks";
+import * as identity from "@touchmark/tasks/identity";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import {
   type Id,
   idToText,
@@ -55,7 +58,7 @@ export function ParticipantPage() {
   const view = valueOfLoad(load);
   const badge = view && <Badge tone={STATUS_TONES[view.record.status]}>{humanize(view.record.status)}</Badge>;
   return (
-    <Page title={view?.name ?? "Participant"} badge={badge}>
+    <Page title={view?.name ?? "Participant"} badge={badge} actions={view && <RecordTasks tasks={tasksIn(identity)} entity={participants} id={view.id} record={view.record} />}>
       <Loaded load={load}>{(it) => <Sections {...it} />}</Loaded>
     </Page>
   );

@@ -1,3 +1,5 @@
+import { createSession, setRecoveryKey } from "@touchmark/tasks/identity";
+import { NewKeyButton } from "./new-key-button.tsx";
 import { bytesToHex, shortIdText } from "@touchmark/client";
 import { Download } from "lucide-preact";
 import { type Me, useConnection } from "../account/account.ts";
@@ -78,6 +80,23 @@ function Account({ me }: { readonly me: Me }) {
         <SessionList ownKey={signInOf(stored, chain).session?.publicKey} />
       </Card>
       {stored && <KeyCards stored={stored} />}
+      <Card
+        title="Other keys"
+        description="A recovery key can replace a lost or stolen key. A session key lets a script or a device act within limits."
+      >
+        <div class="row">
+          <NewKeyButton task={setRecoveryKey} fileName="recovery-key.json">
+            Create a recovery key
+          </NewKeyButton>
+          <NewKeyButton task={createSession} fileName="session-key.json">
+            Create a session key
+          </NewKeyButton>
+        </div>
+        <p class="muted small">
+          To replace your participant key, run <code>touchmark participant rotate</code> with a backup of it. The
+          command keeps the old key, which you need to rekey your encrypted files.
+        </p>
+      </Card>
       <StorageCard me={me} />
     </>
   );

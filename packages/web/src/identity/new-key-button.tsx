@@ -1,0 +1,73 @@
+import { encryptKeyFile, newKey } from "@touchmark/client";
+import type { AnyTask } from "@touchmark/tasks";
+import { useState } from "preact/hooks";
+import { TaskForm } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { download } from "../ui/download.ts";
+import { Form } from "../ui/forms/fields.tsx";
+import { useSubmit } from "../ui/forms/use-submit.ts";
+import { ErrorNotice } from "../ui/states.tsx";
+import { useBackupFields } from "./backup-fields.tsx";
+import { checkedPassphrase, NewPassphraseFields } from "./key-parts.tsx";
+
+function CreateKeyFile({ fileName, onDone }: { readonly fileName: string; readonly onDone: () => void }) {
+  const [passphrase, setPassphrase] = useState({ text: "", repeated: "" });
+  const { submit, isBusy, error } = useSubmit(async () => {
+    const file = await encryptKeyFile(newKey(), checkedPassphrase(passphrase));
+    download(fileName, `${JSON.stringify(file, undefined, 2)}\n`);
+    onDone();
+  });
+  return (
+    <Form onSubmit={submit}>
+      <p class="muted">The new key is saved as an encrypted file. This browser keeps no copy.</p>
+      <NewPassphraseFields value={passphrase} onChange={setPassphrase} />
+      {error !== undefined && <ErrorNotice error={error} />}
+      <div class="dialog-actions">
+        <Button onClick={onDone}>I already have the file</Button>
+        <Button submit variant="primary">
+          {isBusy ? "Working…" : "Download a new key"}
+        </Button>
+      </div>
+    </Form>
+  );
+}
+
+/** Reading the key from its file proves that it is stored before anything names it. A retry uses the same file. */
+function UseKeyFile({ task, onClose }: { readonly task: AnyTask; readonly onClose: () => void }) {
+  const { fields, unlock } = useBackupFields();
+  const provide = async () => ({ signer: (await unlock()).unlocked });
+  return (
+    <TaskForm task={task} provide={provide} onDone={onClose} onCancel={onClose}>
+      <p class="muted">Choose the file of the new key, and enter its passphrase.</p>
+      {fields}
+    </TaskForm>
+  );
+}
+
+interface NewKeyButtonProps {
+  /** Its field `signer` takes the new key. */
+  readonly task: AnyTask;
+  readonly fileName: string;
+  readonly children: string;
+}
+
+/** Runs a task that registers a key which is used outside this browser. */
+export function NewKeyButton({ task, fileName, children }: NewKeyButtonProps) {
+  const [step, setStep] = useState<"create" | "use">();
+  const close = () => setStep(undefined);
+  return (
+    <>
+      <Button onClick={() => setStep("create")}>{children}</Button>
+      {step && (
+        <Dialog title={task.title} onClose={close}>
+          {step === "create" ? (
+            <CreateKeyFile fileName={fileName} onDone={() => setStep("use")} />
+          ) : (
+            <UseKeyFile task={task} onClose={close} />
+          )}
+        </Dialog>
+      )}
+    </>
+  );
+}

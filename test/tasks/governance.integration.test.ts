@@ -1,0 +1,93 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { must } from "@touchmark/core";
+import { registry } from "@touchmark/state";
+import type { AnyTask } from "@touchmark/tasks";
+import * as governance from "@touchmark/tasks/governance";
+import { expect, vi } from "vitest";
+import { type Story, taskStories } from "./support/story.ts";
+
+/** The only operator's vote passes a proposal. This checks its action, and waits until it has been executed. */
+async function enact(story: Story, task: AnyTask, action: string, replacements = {}): Promise<void> {
+  const { proposal } = await story.example(task, replacements);
+  expect(await story.json(`governance proposal show ${proposal} --wait --as operator-0`)).toMatchObject({
+    action: expect.stringContaining(action),
+    status: "EXECUTED",
+  });
+}
+
+taskStories("governance", {
+  async "an operator changes parameters, currencies and operations, and pays from the fund"(story) {
+    await story.example(governance.proposeParameter);
+    await story.run("governance proposal vote holdMax no --as operator-0");
+    expect(await story.example(governance.voteOnProposal, { "operator-1": "operator-0" })).toMatchObject({
+      action: "Set holdMax to 365d",
+      inFavour: "operator-0",
+    });
+    await enact(story, governance.proposeStorageLimits, "a daily budget of 2048 MiB and a state quota of 8192 MiB");
+    await enact(story, governance.proposeCurrencyPause, "Pause the currency EUR");
+    await enact(story, governance.proposeCurrencyResumption, "Resume the currency EUR");
+    await enact(story, governance.proposeDisabling, "Disable the operation lot.merge");
+    await enact(story, governance.proposeEnabling, "Enable the operation lot.merge");
+
+    await story.run("pay transfer fund 1.00 --as sue");
+    const changes = await story.watchBalances("ada");
+    await enact(story, governance.proposeSpending, "Pay ada 1.00 EUR from the community fund");
+    expect(await changes()).toEqual({ ada: 100 });
+    await enact(story, governance.proposeCurrency, "USD with 2 decimals, issued by bank and attested by attestor");
+    await enact(story, governance.proposeDeadlinePause, "Pause every period for a response for 10d");
+    expect(await story.example(governance.proposeVersion)).toMatchObject({
+      action: expect.stringContaining("Activate ledger version 2"),
+    });
+  },
+
+  async "an operator changes roles, arbiters and validators, and overrules a registrar and a supplier"(story) {
+    await enact(story, governance.proposeRoleGrant, "Grant dave the role arbiter");
+    await enact(story, governance.proposeArbiter, "Add dave to the list of arbiters");
+    await enact(story, governance.proposeArbiterRemoval, "Remove backup from the list of arbiters");
+    await enact(story, governance.proposeRoleRevocation, "Revoke the role maker from moe");
+    await enact(story, governance.proposeSuspension, "Suspend moe indefinitely");
+    await enact(story, governance.proposeReinstatement, "Reinstate moe");
+
+    for (const name of ["recoverySecondDelay", "recoveryDelay"])
+      await story.run(`governance proposal create set ${name} 1d --wait --as operator-0`);
+    writeFileSync("recovery.json", JSON.stringify(await story.json("participant request-recovery cy --key cy-new")));
+    await story.run("participant recover recovery.json --as registrar");
+    await enact(story, governance.proposeRecoveryStop, "Stop the recovery of cy", { dana: "cy" });
+
+    const { recall } = await story.json('service recall create --lot PLA --reason "May crack" --as sue');
+    await enact(story, governance.proposeRecallCancellation, "Cancel the recall", { "rcll1…": recall });
+
+    await story.run("key create node --insecure-plain-keys");
+    const keyFile = join(story.home, "keys/node.json");
+    writeFileSync("validator.json", JSON.stringify(await story.json(`node validator request ${keyFile} --as certifier`)));
+    await enact(story, governance.proposeValidator, "Add a validator operated by certifier");
+    expect(await story.example(governance.proposeValidatorRemoval, { "operator-3": "certifier" })).toMatchObject({
+      action: "Remove the validator of certifier",
+    });
+  },
+
+  async "L-52 an operator retries a timer that has a bug, and then refunds its money"(story) {
+    const timer = must(registry.timers.find((it) => it.name === "pay.holdExpires"), "the timer of a hold");
+    using _ = vi.spyOn(timer, "run").mockImplementation(() => {
+      throw new Error("a planted bug");
+    });
+    const changes = await story.watchBalances("cy");
+    await story.run("pay hold create ben 5.00 --expires 1h --as cy");
+    story.advance("2h");
+    await enact(story, governance.proposeTimerRetry, "Run every parked timer again");
+    expect(await changes()).toEqual({ cy: -500 });
+    await enact(story, governance.proposeTimerRefund, "Remove parked timer 2", { "1": "2" });
+    expect(await changes()).toEqual({ cy: 500 });
+    expect(story.takeFailures()).toHaveLength(2);
+  },
+
+  async "the owner of a contested design rejects the drawn arbiter"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
+    await story.run('design contest create "Wheel hub" --evidence drawings.pdf --as ben');
+    story.advance("2s");
+    expect(await story.run("inbox --as ada")).toContain("governance arbiter reject vers1");
+    await story.example(governance.rejectArbiter);
+    expect(await story.json('governance arbiter show "Wheel hub" --as ada')).toMatchObject({ isRejected: true });
+  },
+});
