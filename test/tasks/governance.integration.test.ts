@@ -41,7 +41,7 @@ taskStories("governance", {
     });
   },
 
-  async "an operator changes roles, arbiters and validators, and overrules a registrar and a supplier"(story) {
+  async "an operator changes roles, arbiters and validators, and overrules a registrar and a designer"(story) {
     await enact(story, governance.proposeRoleGrant, "Grant dave the role arbiter");
     await enact(story, governance.proposeArbiter, "Add dave to the list of arbiters");
     await enact(story, governance.proposeArbiterRemoval, "Remove backup from the list of arbiters");
@@ -55,7 +55,8 @@ taskStories("governance", {
     await story.run("participant recover recovery.json --as registrar");
     await enact(story, governance.proposeRecoveryStop, "Stop the recovery of cy", { dana: "cy" });
 
-    const { recall } = await story.json('service recall create --lot PLA --reason "May crack" --as sue');
+    await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
+    const { recall } = await story.json('service recall create --design "Wheel hub" --reason "May crack" --as ada');
     await enact(story, governance.proposeRecallCancellation, "Cancel the recall", { "rcll1…": recall });
 
     await story.run("key create node --insecure-plain-keys");
