@@ -1,14 +1,15 @@
 /** What an operator can do with a buffer, whether or not its gateway is running. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type Id, InputError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import type { Id } from "@touchmark/core";
 import { DATABASE_FILE, Database } from "./buffer/database.ts";
 import { describeEvent } from "./buffer/event.ts";
 import { listMalformed, type MalformedEntry } from "./buffer/malformed.ts";
 import { Problems } from "./buffer/problems.ts";
 import { Queue, type QueuedEvent } from "./buffer/queue.ts";
-import { formatTimestamp } from "./common/time.ts";
 import type { BufferConfig } from "./config.ts";
+import { formatTimestamp } from "./machine-data/time.ts";
 
 /** SQLite reads a negative limit as no limit. */
 const ALL = -1;

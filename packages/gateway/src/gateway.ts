@@ -1,17 +1,19 @@
 /** Runs the inputs and the recorder, which share nothing but the buffer. Neither waits for the other's connection. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { type AsyncSigner, backoffMs, formatSize, InputError, shortId, systemTimer } from "@touchmark/client";
+import { backoffMs, InputError, systemTimer } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { directorySpool } from "@touchmark/client/native";
+import { formatSize, shortId } from "@touchmark/client/text";
 import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { Database, lockBuffer } from "./buffer/database.ts";
 import { openOutbox, removeOutbox } from "./buffer/outbox.ts";
 import { Problems } from "./buffer/problems.ts";
 import { Queue } from "./buffer/queue.ts";
-import { errorText } from "./common/error-text.ts";
-import type { Batch, InputContext, Ledger, Log } from "./common/input.ts";
 import type { GatewayConfig, InputConfig } from "./config.ts";
 import { Intake } from "./intake.ts";
+import { errorText } from "./machine-data/error-text.ts";
+import type { Batch, InputContext, Ledger, Log } from "./machine-data/input.ts";
 import { activeJobs } from "./recording/jobs.ts";
 import { bindBuffer, Recorder } from "./recording/recorder.ts";
 

@@ -1,40 +1,21 @@
 /** `channel add` and `channel remove`. */
 
 import { join } from "node:path";
-import {
-  addChannelMember,
-  type ChannelRequest,
-  channelPeers,
-  type MembershipChange,
-  removeChannelMember,
-  sealInvitation,
-} from "@touchmark/tasks/channels";
-import {
-  bytesToHex,
-  fromJson,
-  idToText,
-  isRejection,
-  type Json,
-  ledgerSecretFromText,
-} from "@touchmark/client";
+import { bytesToHex, fromJson, idToText, isRejection, type Json } from "@touchmark/core";
+import { ledgerSecretFromText } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
+import { addChannelMember, type ChannelRequest, channelPeers, type MembershipChange, removeChannelMember, sealInvitation } from "@touchmark/tasks/channels";
 import { type Command } from "commander";
 import { callAdmin } from "../session/admin-call.ts";
 import { rethrowInChannel } from "../session/channel-hints.ts";
+import { onMainChain } from "../session/find-channel.ts";
+import { defineCommand, type Invocation, onWrite, type SigningFlags, withInvocation } from "../session/invocation.ts";
+import { type Session, type SessionOf } from "../session/session.ts";
+import { shellQuote } from "../session/suggestions.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
-import { onMainChain } from "../session/find-channel.ts";
-import { type Session, type SessionOf } from "../session/session.ts";
-import {
-  onWrite,
-  defineCommand,
-  type Invocation,
-  type SigningFlags,
-  withInvocation,
-} from "../session/invocation.ts";
-import { shellQuote } from "../session/suggestions.ts";
-import { channelFileName, readChannelRequest, writeJson } from "./channel-setup.ts";
 import { group } from "../terminal/groups.ts";
+import { channelFileName, readChannelRequest, writeJson } from "./channel-setup.ts";
 
 const NODE_ADVICE = "Check the node's log, and repeat the command.";
 

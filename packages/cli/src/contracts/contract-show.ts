@@ -1,36 +1,17 @@
-import {
-  CONTRACT_PERIODS_MAX,
-  type ContractStep,
-  contractStatements,
-  contracts,
-  type Id,
-  idFromText,
-  idToText,
-  isRejection,
-  MILLISECOND,
-  Nanos,
-  RIGHT_CHALLENGE_BYTES_MAX,
-  shortId,
-  toJson,
-  verifyRightOfUse,
-} from "@touchmark/client";
-import { writeDurably } from "@touchmark/client/native";
+import { type ContractStep } from "@touchmark/api";
+import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
+import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state";
 import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
-import {
-  CLOSING_TEXTS,
-  type ContractPage,
-  exportRightOfUse,
-  readContractPage,
-  readContractStatements,
-  resolveContract,
-  STATEMENTS_PAGE,
-} from "@touchmark/tasks/contracts";
-import type { Command } from "commander";
+import { CLOSING_TEXTS, type ContractPage, exportRightOfUse, readContractPage, readContractStatements, resolveContract, STATEMENTS_PAGE } from "@touchmark/tasks/contracts";
+import { type Command } from "commander";
 import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { readJson } from "../terminal/files.ts";
+import { writeDurably } from "@touchmark/client/native";
 import { checkName, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { documentJson, printDocuments } from "../trade/order-show.ts";

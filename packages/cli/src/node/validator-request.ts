@@ -1,4 +1,4 @@
-import { signerOf } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
 import { requestValidator } from "@touchmark/tasks/governance";
 import type { Command } from "commander";
 import { printKeyRequest } from "../identity/key-request-output.ts";

@@ -1,7 +1,9 @@
 /** Prints the result of --dry-run. */
 
-import { previewError, registry, toJson } from "@touchmark/client";
-import type { DryRunStop } from "@touchmark/tasks";
+import { previewError } from "@touchmark/client";
+import { toJson } from "@touchmark/core";
+import { registry } from "@touchmark/state";
+import { type DryRunStop } from "@touchmark/tasks";
 import { type Output, objectOf } from "../terminal/output.ts";
 
 export const DRY_RUN_FLAG = ["--dry-run", "Check the first transaction, and sign nothing"] as const;

@@ -1,33 +1,19 @@
 /** N-123: the commands that check a unit. They need no key, because a passport is public. */
 
-import {
-  ApiError,
-  type AuthenticitySubject,
-  type Id,
-  idToText,
-  type PublicUnit,
-  parseSubject,
-  publicUnits,
-  shortId,
-  toJson,
-  type Unit,
-  units,
-  verifyAuthenticity,
-} from "@touchmark/client";
-import { participantName, readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
+import { ApiError } from "@touchmark/client";
+import { type AuthenticitySubject, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { type PublicUnit, publicUnits, type Unit, units } from "@touchmark/state";
+import { participantName, resolveSeal, sealsOnUnits, versionTitle, readUnitUsage } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
-import type { Command } from "commander";
-import {
-  isDisclosureArgument,
-  openDisclosure,
-  printDisclosure,
-  requireVouched,
-} from "../channels/disclosure-output.ts";
+import { type Command } from "commander";
+import { isDisclosureArgument, openDisclosure, printDisclosure, requireVouched } from "../channels/disclosure-output.ts";
 import { usageFields } from "../service/meter.ts";
 import { laterLifeFields } from "../service/remanufacture.ts";
 import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/production.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type SessionOf } from "../session/session.ts";
 import { CliError } from "../terminal/errors.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime, type Row } from "../terminal/output.ts";

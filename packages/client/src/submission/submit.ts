@@ -5,16 +5,17 @@
  * N-154: a node that has seen the bytes can pass them on, whatever it responds. With a trust point, the submitter
  * therefore reports only outcomes that are proven, and rejections that it can check by itself.
  */
+
+import type { TransactionStatus } from "@touchmark/api";
 import { bytesToHex, type Height, must, type Txid } from "@touchmark/core";
 import { REFUSALS } from "@touchmark/state";
-import type { TransactionStatus } from "../api-schemas.ts";
-import { backoffMs, type RetryTimer, systemTimer } from "../backoff.ts";
 import { ApiError, ClientError, isTrustError } from "../errors.ts";
-import type { Api, Wait } from "../http.ts";
+import type { Api, Wait } from "../http/api.ts";
+import { backoffMs, type RetryTimer, systemTimer } from "../http/backoff.ts";
 import { LightClient, type LightOptions } from "../light/light-client.ts";
 import { proveOutcome } from "../light/outcomes.ts";
 import { type TrustPoint, withSharedStore } from "../light/trust-point.ts";
-import { type Defect, defectOf, type SignedTransaction } from "../transaction.ts";
+import { type Defect, defectOf, type SignedTransaction } from "./transaction.ts";
 
 export interface Outcome {
   /**

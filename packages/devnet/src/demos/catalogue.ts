@@ -2,11 +2,12 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, DAY, Duration, type Id, parseMaterial, parseTolerances } from "@touchmark/client";
-import { writeDurably } from "@touchmark/client/native";
-import { publishDesign } from "@touchmark/tasks/designs";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { createDesign } from "@touchmark/tasks/designs";
 import { publishOffer } from "@touchmark/tasks/trade";
-import type { Actors } from "../actors.ts";
+import { writeDurably } from "@touchmark/client/native";
+import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { CATALOGUE, type CatalogueDesign } from "./catalogue-designs.ts";
@@ -46,7 +47,7 @@ async function publishWithRemixes(
     ...entry
   } = design;
   const name = entry.title.toLowerCase().replace(/\W+/g, "-");
-  const { version } = await publishDesign(await actors.once(designer, name), {
+  const { version } = await createDesign(await actors.once(designer, name), {
     ...entry,
     ...(await modelFiles(name, shape(), views)),
     currency: CURRENCY,

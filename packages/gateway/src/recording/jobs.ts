@@ -1,19 +1,12 @@
 /** Chooses the job to which a machine's activity belongs. */
-import {
-  equalBytes,
-  type Id,
-  InputError,
-  idFromText,
-  idToText,
-  isRejection,
-  jobs,
-  SECOND,
-  shortId,
-} from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idFromText, idToText, isRejection, SECOND } from "@touchmark/core";
+import { jobs } from "@touchmark/state";
 import { findRelated, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
-import type { MachineJob } from "../common/input.ts";
+import type { MachineJob } from "../machine-data/input.ts";
 
 /** Allows for a machine's clock that is slightly behind the validators' clocks. */
 const CLOCK_TOLERANCE = 10n * SECOND;

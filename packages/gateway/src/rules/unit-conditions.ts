@@ -1,9 +1,10 @@
 /** The minimum and maximum of a unit's condition, such as its temperature, in each interval. */
-import { type ConfigSection, idToText, integer, Nanos, tuple } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { idToText, integer, Nanos, tuple } from "@touchmark/core";
 import { MEASURED_BYTES_MAX, MEASURED_IN_BYTES_MAX, measure } from "../buffer/event.ts";
 import { Telemetry } from "../buffer/telemetry.ts";
-import type { Observation } from "../common/input.ts";
-import { isClockError, now } from "../common/time.ts";
+import type { Observation } from "../machine-data/input.ts";
+import { isClockError, now } from "../machine-data/time.ts";
 import {
   isOneOf,
   loadState,

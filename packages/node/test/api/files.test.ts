@@ -1,22 +1,21 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { UPLOAD_CHUNK_BYTES, uploadChunkDigest } from "@touchmark/api";
+import { Api } from "@touchmark/client";
 import {
-  Api,
   bytesSource,
   downloadFile,
   readAllBytes,
   type StoredFile,
-  UPLOAD_CHUNK_BYTES,
-  uploadChunkDigest,
   uploadFile,
   waitForCopies,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
 import { bytesToHex, idToText, must, toId } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { files, type Op } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { parseRange } from "../../src/api/byte-range.ts";
-import { DownloadSlots } from "../../src/api/download-slots.ts";
+import { parseRange } from "../../src/api/http/byte-range.ts";
+import { DownloadSlots } from "../../src/api/http/download-slots.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
 import { entryPage } from "../../src/api/state-queries.ts";
 import { nameOf } from "../../src/files/content.ts";

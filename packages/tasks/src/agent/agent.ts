@@ -3,19 +3,19 @@
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 
-import type { WorkflowStore } from "@touchmark/client";
-import { type InboxItem, InputError, readInbox } from "@touchmark/client";
+import { type WorkflowStore, InputError } from "@touchmark/client";
+import { type InboxItem, getInbox } from "@touchmark/api";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
-import { needsRekey, rekeyFile } from "../files/rekey.ts";
-import type { MachineKeys } from "../production/machines.ts";
+import { needsRekey, shareKeyAgain } from "../files/rekey.ts";
+import { type MachineKeys } from "../production/machines.ts";
 import { WorkflowClient, type WorkflowOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";
-import type { AgentContext, AgentEvent } from "./context.ts";
+import { type AgentContext, type AgentEvent } from "./context.ts";
 import { advanceOrder } from "./fulfilment.ts";
-import type { AgentPolicy } from "./policy.ts";
+import { type AgentPolicy } from "./policy.ts";
 import { Declined } from "./pricing.ts";
 
 export interface AgentOptions {
@@ -46,8 +46,8 @@ function describe(error: unknown): string {
 /** F-8: a node only suggests the file. The proven state decides whether it needs new shares. */
 async function renewShares({ client, log }: AgentContext, text: string): Promise<void> {
   const file = idFromText("file", text);
-  if (isRejection(file) || !(await needsRekey(client, { file }))) return;
-  const { threshold, custodians } = await rekeyFile(client, { file });
+  if (isRejection(file) || !(await needsRekey(client, file))) return;
+  const { threshold, custodians } = await shareKeyAgain(client, file);
   log("rekey", `Shared the key again. Reading needs ${threshold} of ${custodians.length} custodians.`);
 }
 
@@ -142,7 +142,7 @@ export class Agent {
     await Promise.all(
       client.options.apis.map((api, at) =>
         this.attempt(`node ${at}`, undefined, async () => {
-          items.push(...(await readInbox(api, me, { signal: client.signal })).items);
+          items.push(...(await api.call(getInbox, { participant: me, signal: client.signal })).items);
         }),
       ),
     );

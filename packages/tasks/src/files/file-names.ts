@@ -1,6 +1,7 @@
 /** Finds the file that a person means by an id, a design's title, a kit or an order. */
 
-import { extensionOf, InputError, shortId } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { extensionOf, shortId } from "@touchmark/client/text";
 import { equalBytes, hexToBytes, type Id, type IdKind, toDigest } from "@touchmark/core";
 import {
   attachments,
@@ -36,7 +37,7 @@ async function ownFileWith(client: WorkflowClient, digest: Uint8Array): Promise<
   if (file !== undefined) return file;
   throw new InputError(
     "you have no file with this digest",
-    "Pass --as with the key of its owner.",
+    "Only the participant that stored a file can find it by its digest.",
     "NOT_FOUND",
   );
 }

@@ -1,8 +1,9 @@
 /** A participant's proven balances, and the holds that make up the held money. */
 
-import { type HoldPurpose, listHolds, PAGE_MAX } from "@touchmark/client";
+import { type HoldPurpose, listHolds, PAGE_MAX } from "@touchmark/api";
 import { bytesToKey, equalBytes, fromBech32m, type Id, isRejection } from "@touchmark/core";
 import { type Balance, balances, currencies, type Hold, holds } from "@touchmark/state";
+import { type Found } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
@@ -45,7 +46,7 @@ function isManagedBy(id: Id<"hold">, { owner }: Hold, record: string): boolean {
 /** The caller's holds, each proven and listed once. `unexplainedHeld` shows whether the node left any out. */
 export async function readHolds(client: WorkflowClient): Promise<readonly ProvenHold[]> {
   const me = await client.me();
-  const { items } = await listHolds(client.api, me, { signal: client.signal });
+  const { items } = await client.api.call(listHolds, { id: me, signal: client.signal });
   const distinct = new Map(items.map((it) => [bytesToKey(it.hold), it]));
   const found = await Promise.all(
     [...distinct.values()].map(async ({ hold: id, purpose, record }) => {
@@ -60,4 +61,21 @@ export async function readHolds(client: WorkflowClient): Promise<readonly Proven
 /** The held money that none of these holds accounts for. */
 export function unexplainedHeld({ currency, held }: CurrencyBalance, listed: readonly Hold[]): number {
   return listed.reduce((rest, it) => (it.currency === currency ? rest - it.left : rest), held);
+}
+
+/** The holds of other payers in which the caller is the payee, the releaser or the issuer. The node could leave some out. */
+export async function readHoldsOfOthers(client: WorkflowClient): Promise<readonly Found<"hold", Hold>[]> {
+  const me = await client.me();
+  const isMe = (id: Id<"acct">) => equalBytes(id, me);
+  const isOthers = ({ payer, owner }: Hold) =>
+    !isMe(payer) &&
+    (owner.kind === "parties"
+      ? isMe(owner.payee) || isMe(owner.releaser)
+      : owner.kind === "redemption" && isMe(owner.issuer));
+  const { asParty } = await client.api.call(listHolds, { id: me, signal: client.signal });
+  const proven = asParty.map(async (id) => {
+    const record = await getIfReadable(client, holds, id);
+    return record !== undefined && isOthers(record) ? [{ id, record }] : [];
+  });
+  return (await Promise.all(proven)).flat();
 }

@@ -1,6 +1,8 @@
 /** Finds standards, units, lots and seals by their public records. */
 
-import { findUnitByGtin, InputError, serialisedGtinIn } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { findUnitByGtin } from "@touchmark/client/light";
+import { serialisedGtinIn } from "@touchmark/client/text";
 import { type Id, idToText, utf8Length } from "@touchmark/core";
 import {
   type Entity,

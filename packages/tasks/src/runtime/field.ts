@@ -1,5 +1,6 @@
 /** One input of a task. A field parses, resolves, validates and displays its value for every user interface. */
-import type { CurrencyFormat, FileInput } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
+import type { CurrencyFormat } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
 import type { Entity, Role } from "@touchmark/state";
 import type { WorkflowClient } from "./client.ts";
@@ -58,6 +59,8 @@ export interface FieldKind<V> {
   display?(value: V, context: FieldContext): string | Promise<string>;
   /** Completes a value before the task runs, for example with a file's digest. */
   prepare?(value: V, context: FieldContext): Promise<V>;
+  /** The currency that the value implies, if the user names none. */
+  currencyOf?(value: V, context: FieldContext): Promise<string | undefined>;
   /** What identifies the value when a task resumes. It must not depend on the time or the ledger. The default is the value. */
   identify?(value: V): unknown;
 }
@@ -140,6 +143,7 @@ export class Field<V, IsRequired extends boolean = true> {
         display: async (values, context) =>
           (await each(values, (it) => kind.display?.(it, context) ?? "")).join(", "),
         prepare: (values, context) => each(values, (it) => kind.prepare?.(it, context) ?? it),
+        ...(kind.currencyOf && { currencyOf: async ([first], context) => first === undefined ? undefined : (await kind.currencyOf?.(first, context)) }),
         identify: (values) => values.map((it) => (kind.identify ? kind.identify(it) : it)),
       },
       { ...this.options, isList: true },
@@ -160,7 +164,9 @@ export interface AnyField {
 export type Fields = Readonly<Record<string, AnyField>>;
 
 type ValueOfField<F> = F extends Field<infer V, boolean> ? V : never;
-type RequiredNames<F> = { [Name in keyof F]: F[Name] extends { options: { isRequired: true } } ? Name : never }[keyof F];
+type RequiredNames<F> = {
+  [Name in keyof F]: F[Name] extends { options: { isRequired: true } } ? Name : never;
+}[keyof F];
 
 /** The values that a task's body receives. Defaults have been applied. */
 export type Values<F> = { readonly [Name in keyof F]: ValueOfField<F[Name]> };

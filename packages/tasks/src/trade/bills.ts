@@ -1,9 +1,11 @@
 /** Bills of materials, an order's sub-orders, and installing its parts. All reads are proven. */
 
-import { assembliesResponse, type FieldsOf, InputError, op, PIECES, shortId } from "@touchmark/client";
-import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
+import { listAssemblies } from "@touchmark/api";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { PIECES } from "@touchmark/client/files";
+import { shortId } from "@touchmark/client/text";
+import { type Amount, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import {
-  BILL_PARTS_MAX,
   type BillLines,
   bills,
   designVersions,
@@ -19,7 +21,6 @@ import {
   type Unit,
   units,
 } from "@touchmark/state";
-import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
@@ -54,30 +55,13 @@ export async function readBill(client: WorkflowClient, id: Id<"vers">): Promise<
   return parts.length + boughtIn.length === 0 ? undefined : { parts, boughtIn };
 }
 
-/** Parses `Wheel hub=2`. A title may contain "=", so only a final number counts as the quantity. */
-export async function resolvePart(client: WorkflowClient, text: string): Promise<BillLines[number]> {
-  const [, name = text, count = "1"] = /^(.+)=(\d+)$/.exec(text) ?? [];
-  const qty = Number(count);
-  if (qty < 1 || qty > BILL_PARTS_MAX)
-    throw new InputError(
-      `the quantity of the part ${JSON.stringify(name)} is ${count}`,
-      `Use 1 to ${BILL_PARTS_MAX}. Group further parts into subassemblies.`,
-    );
-  return { version: (await resolveVersion(client, name)).id, qty };
-}
-
 /** Up to `limit` versions that have this one as a part. Each is proven, but a node can omit some. */
 export async function findAssemblies(
   client: WorkflowClient,
   part: Id<"vers">,
   limit: number,
 ): Promise<readonly Id<"vers">[]> {
-  const path = `/v1/versions/${idToText("vers", part)}/assemblies`;
-  const { items } = await client.api.json(assembliesResponse, {
-    path,
-    query: { limit },
-    signal: client.signal,
-  });
+  const { items } = await client.api.call(listAssemblies, { id: part, limit, signal: client.signal });
   const found: Id<"vers">[] = [];
   for (const { version } of items.slice(0, limit))
     if ((await client.get(bills, version))?.lines.some((it) => equalBytes(it.version, part)))

@@ -1,17 +1,10 @@
-import { tasksIn } from "@touchmark/tasks";
-import * as identity from "@touchmark/tasks/identity";
+import { tasksIn, participantName } from "@touchmark/tasks";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import {
-  type Id,
-  idToText,
-  ignoreDenial,
-  type Participant,
-  participants,
-  SEARCH_PAGE_MAX,
-  searchDesigns,
-  shortId,
-} from "@touchmark/client";
-import { participantName } from "@touchmark/tasks";
+import { type Id, idToText } from "@touchmark/core";
+import { ignoreDenial } from "@touchmark/client";
+import { type Participant, participants } from "@touchmark/state";
+import { SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
+import { shortId } from "@touchmark/client/text";
 import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";
 import { useRoute } from "preact-iso";
@@ -32,6 +25,7 @@ import { Time } from "../ui/time.tsx";
 import { capabilitiesOf } from "./capabilities.ts";
 import { DESIGNS_PER_PAGE, DesignGrid } from "./design-grid.tsx";
 import { regionName } from "./places.ts";
+import * as identity from "@touchmark/tasks/identity";
 
 interface ParticipantView {
   readonly id: Id<"acct">;
@@ -192,7 +186,7 @@ function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesig
   const client = useClient();
   const { after } = useSearchQuery().query;
   const found = useLoad(
-    () => searchDesigns(client.api, { designer: id, after, limit: DESIGNS_PER_PAGE }),
+    () => client.api.call(searchDesigns, { designer: id, after, limit: DESIGNS_PER_PAGE }),
     [client, id, after],
   );
   return (
@@ -205,7 +199,7 @@ function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesig
               <DesignGrid
                 designs={items}
                 allDesigns={(cursor) =>
-                  searchDesigns(client.api, { designer: id, after: cursor, limit: SEARCH_PAGE_MAX })
+                  client.api.call(searchDesigns, { designer: id, after: cursor, limit: SEARCH_PAGE_MAX })
                 }
               />
             ) : (

@@ -1,9 +1,10 @@
 import { createSession, setRecoveryKey } from "@touchmark/tasks/identity";
 import { NewKeyButton } from "./new-key-button.tsx";
-import { bytesToHex, shortIdText } from "@touchmark/client";
+import { bytesToHex } from "@touchmark/core";
+import { shortIdText } from "@touchmark/client/text";
 import { Download } from "lucide-preact";
 import { type Me, useConnection } from "../account/account.ts";
-import type { StoredKey } from "../account/database.ts";
+import { type StoredKey } from "../account/database.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { signInOf, storedKey } from "../account/stored-keys.ts";
 import { ParticipantLink } from "../records/links.tsx";

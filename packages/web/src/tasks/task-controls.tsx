@@ -1,6 +1,7 @@
 /** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
 
-import { type Entity, toJson } from "@touchmark/client";
+import { toJson } from "@touchmark/core";
+import type { Entity } from "@touchmark/state";
 import {
   type AnyTask,
   currencyOfRecord,
@@ -9,7 +10,7 @@ import {
   recordFieldOf,
   type TaskReport,
   viewerOf,
-  WorkflowClient,
+  type WorkflowClient,
 } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -66,10 +67,12 @@ export function TaskForm(
 interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
   /** With several tasks, the form lets the user choose one, and the children are the button's text. */
   readonly task: AnyTask | readonly [AnyTask, ...AnyTask[]];
+  /** Shown above the fields, such as the money that is available. */
+  readonly note?: ComponentChildren;
 }
 
 /** Opens the task's form in a dialog, or starts the task if the page has fixed all of its fields. */
-export function TaskButton({ task: offered, children, ...props }: TaskButtonProps) {
+export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
   const [{ fixed = {} }, [first], open] = [props, tasks, tasks.find((it) => it.name === openName)];
@@ -98,6 +101,7 @@ export function TaskButton({ task: offered, children, ...props }: TaskButtonProp
             ) : (
               <p class="muted">{open.summary}.</p>
             )}
+            {note}
           </TaskForm>
         </Dialog>
       )}

@@ -1,0 +1,132 @@
+/** N-173: decides which state entries and events a request may read. */
+
+import { Problem } from "@touchmark/api";
+import { decode, equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
+import {
+  allows,
+  decodeStored,
+  KEYSPACE_DEFINITIONS,
+  KEYSPACE_NUMBER_BYTES,
+  type Keyspace,
+  keys,
+  type Member,
+  machines,
+  type Named,
+  numberOfKey,
+  registry,
+  type StateView,
+  sessions,
+  type Transaction,
+  type Visibility,
+} from "@touchmark/state";
+import { ASK_FOR_TOKEN } from "./authenticator.ts";
+import type { AccessMode, Caller } from "./caller.ts";
+import { MACHINE_ROUTES, type MachineReader, machineCanRead, machineCanReadEvent } from "./machine-access.ts";
+
+const EVENT_VISIBILITY = new Map(registry.events.map((it) => [it.name, it.visibility]));
+const KEYSPACES_BY_NUMBER = new Map(KEYSPACE_DEFINITIONS.map((it) => [it.number, it]));
+
+export function holderOfKey(state: StateView, key: Uint8Array): Id<"acct"> | undefined {
+  const holder = state.get(keys, key);
+  if (holder?.kind === "machine") return state.get(machines, holder.id)?.owner;
+  if (holder?.kind === "session") return state.get(sessions, holder.id)?.grantor;
+  return holder?.kind === "seal" ? undefined : holder?.id;
+}
+
+/** The latest state and time. Access is always decided against them, also for past records and events. */
+interface Present {
+  readonly state: StateView;
+  now(): Nanos;
+}
+
+export class Viewer {
+  /** True for the operator, and in public mode for every caller but the page of an unlisted origin. */
+  readonly seesEverything: boolean;
+  /** The signed-in participant, if any. */
+  readonly participant: Id<"acct"> | undefined;
+  private readonly machine: MachineReader | undefined;
+  private readonly isSignedIn: boolean;
+  private readonly present: Present;
+
+  constructor(mode: AccessMode, caller: Caller, present: Present) {
+    this.seesEverything =
+      caller.kind === "operator" || (mode === "public" && caller.kind !== "unlistedOrigin");
+    this.participant = caller.kind === "member" ? caller.participant : undefined;
+    this.machine =
+      caller.kind === "machine"
+        ? { id: caller.machine, owner: caller.participant, state: present.state }
+        : undefined;
+    this.isSignedIn = caller.kind === "member" || caller.kind === "limited" || caller.kind === "machine";
+    this.present = present;
+  }
+
+  /** With an undefined `value`: whether the viewer may learn that the entry is absent. */
+  canSeeEntry<K, V>(space: Keyspace<K, V>, key: K, value: V | undefined): boolean {
+    if (this.machine !== undefined && machineCanRead(this.machine, space, key, value)) return true;
+    return this.canSee(space.visibility, { key, value });
+  }
+
+  canSeeEvent(event: Named): boolean {
+    if (this.machine !== undefined && machineCanReadEvent(this.machine, event)) return true;
+    return this.canSee(EVENT_VISIBILITY.get(event.kind) ?? "operator", event);
+  }
+
+  /** Whether the viewer may read every subject that has this visibility. */
+  canSeeAll(visibility: Visibility<never>): boolean {
+    return typeof visibility === "string" ? this.canSee(visibility, undefined) : this.seesEverything;
+  }
+
+  /** N-176: decides a raw store key. An unknown keyspace or a malformed key is for the operator only. */
+  canSeeStored(key: Uint8Array, value: Uint8Array | undefined): boolean {
+    const space = KEYSPACES_BY_NUMBER.get(numberOfKey(key));
+    if (space === undefined) return this.seesEverything;
+    if (this.canSeeAll(space.visibility)) return true;
+    if (typeof space.visibility === "string" && this.machine === undefined) return false;
+    const decodedKey = decode(space.key, key.subarray(KEYSPACE_NUMBER_BYTES));
+    if (isRejection(decodedKey)) return false;
+    return this.canSeeEntry(space, decodedKey, value && decodeStored(space.value, value, space.name));
+  }
+
+  /** N-175: whether the viewer is the participant that holds the signing key, or that the sender acted for. */
+  isSenderOf(transaction: Pick<Transaction, "sender" | "for">): boolean {
+    const { machine } = this;
+    const current = machine?.state.get(machines, machine.id)?.key;
+    if (current !== undefined) return equalBytes(current, transaction.sender);
+    return this.is(transaction.for) || this.is(holderOfKey(this.present.state, transaction.sender));
+  }
+
+  is(id: Uint8Array | undefined): boolean {
+    return id !== undefined && this.participant !== undefined && equalBytes(id, this.participant);
+  }
+
+  /** Denies a request about a participant's private records, unless the viewer may read them all. */
+  requireSelf(id: Id<"acct">): void {
+    if (!this.seesEverything && !this.is(id)) throw this.denial();
+  }
+
+  /** N-557: whether the viewer is a machine that may call a route that otherwise needs a participant. */
+  isMachineOn(path: string): boolean {
+    return this.machine !== undefined && MACHINE_ROUTES.has(path);
+  }
+
+  /** N-557: whether the viewer is this machine, or a machine of this participant. */
+  isMachineOf(id: Uint8Array): boolean {
+    return (
+      this.machine !== undefined && [this.machine.id, this.machine.owner].some((it) => equalBytes(it, id))
+    );
+  }
+
+  /** The error for data that this viewer may not read. It must not depend on the data. */
+  denial(): Problem {
+    return this.isSignedIn
+      ? new Problem("ACCESS_DENIED")
+      : new Problem("SIGN_IN_REQUIRED", "", ASK_FOR_TOKEN);
+  }
+
+  private canSee<Subject>(visibility: Visibility<Subject>, subject: Subject): boolean {
+    if (this.seesEverything || visibility === "public") return true;
+    if (this.participant === undefined) return false;
+    const member: Member = { id: this.participant, state: this.present.state, now: this.present.now() };
+    return allows(visibility, member, subject);
+  }
+}
