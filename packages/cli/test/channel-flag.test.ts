@@ -97,7 +97,7 @@ test.each([
   [new ClientError("OUTCOME_PENDING", "txid"), "`touchmark tx resolve --channel supply`"],
   [
     new InputError("no role", "Choose another key with --as, or ask a registrar.", "ROLE_MISSING"),
-    "`touchmark proposal open grant-role NAME registrar --channel supply`",
+    "`touchmark governance proposal create grant-role NAME registrar --channel supply`",
   ],
 ])("the advice for an error in a channel applies to that channel (%#)", async (error, advice) => {
   const rethrow = rethrowInChannel({ channel: "supply", channels: new Channels(home) });

@@ -167,8 +167,9 @@ export class WorkflowClient {
     if (this.account !== undefined) return this.account;
     throw new InputError(
       "your key is not registered on this network",
-      "Run `touchmark participant request`, and ask a registrar to approve the request.",
+      "Request admission, and ask a registrar to approve the request.",
       "UNKNOWN_SENDER",
+      { fix: { task: "participant.request" } },
     );
   }
 
