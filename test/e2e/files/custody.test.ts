@@ -112,7 +112,7 @@ beforeAll(async () => {
   devnet = await startDevnet(home, "--access", "members", "--validators", `${VALIDATORS.length}`);
   writeFileSync(pathOf("impeller.stl"), DESIGN);
   const terms = ["--title", TITLE, "--price", "2.50", "--policy", "licensed"];
-  await cli("ada", "design", "publish", pathOf("impeller.stl"), ...terms);
+  await cli("ada", "design", "create", pathOf("impeller.stl"), ...terms);
   await cli("ada", "file", "fee", TITLE, "5.00");
   file = await resolveFile(await clientOf("ada"), { text: TITLE });
 });
@@ -142,7 +142,7 @@ test("F-5 a maker decrypts the licensed file without the designer's key, and so 
 });
 
 test("F-6 an unrelated participant can neither request the key nor use another's request", async () => {
-  const refused = await tryCli("cy", "file", "get", TITLE, "--out", pathOf("stolen.stl"));
+  const refused = await tryCli("cy", "file", "download", TITLE, "--out", pathOf("stolen.stl"));
   expect(refused.err).toContain("cy may not read");
   const [cy, ada] = [await clientOf("cy"), await clientOf("ada")];
   const { id, record } = must(
@@ -233,7 +233,7 @@ test("F-4 a record that copies another file's encrypted shares gets none of them
 
 test("F-6 a file that is restricted to machines opens only with the key in the machine's certificate", async () => {
   await cli("ada", "file", "restrict", TITLE, "--machines", "DEV-1");
-  const get = () => tryCli("mia", "file", "get", TITLE, "--out", pathOf("restricted.stl"));
+  const get = () => tryCli("mia", "file", "download", TITLE, "--out", pathOf("restricted.stl"));
   expect((await get()).err).toContain("restricted to machines that are certified to DEV-1");
   const certifier = await clientOf("certifier");
   const printer = await certifier.get(keys, await (await clientOf("mia-printer")).publicKey());
@@ -261,10 +261,10 @@ test("F-8 F-10 the buyer of a design checks its key, rekeys its file, and a lice
   const offer = ["design", "sale", "create", TITLE, "--to", "ben", "--price", "0"];
   await cli("ada", ...offer);
   expect((await custodyOfDesign()).custody.ownerCopies).toEqual(before.custody.ownerCopies);
-  expect((await tryCli("ben", "design", "accept", TITLE)).err).toContain("gives you no key that decrypts");
-  await cli("ada", "design", "rescind", TITLE);
+  expect((await tryCli("ben", "design", "sale", "accept", TITLE)).err).toContain("gives you no key that decrypts");
+  await cli("ada", "design", "sale", "cancel", TITLE);
   await cli("ada", ...offer, "--share-keys");
-  await cli("ben", "design", "accept", TITLE);
+  await cli("ben", "design", "sale", "accept", TITLE);
   expect((await tryCli("ada", "file", "rekey", TITLE)).err).toContain("belongs to ben");
   expect((await custodyOfDesign()).custody.shares).not.toEqual(before.custody.shares);
   expect((await expectToRead("mia")).err).toBe("");
@@ -288,10 +288,10 @@ test("an interrupted upload resumes with the same record, and a grantee reads it
     [id],
   );
   expect(readdirSync(pathOf("spool"))).toEqual([]);
-  await cli("ivo", "file", "get", id, "--out", pathOf("report.pdf"));
+  await cli("ivo", "file", "download", id, "--out", pathOf("report.pdf"));
   expect(readFileSync(pathOf("report.pdf")).equals(await readAllBytes(source.stream(0)))).toBe(true);
   await cli("sue", "file", "revoke", id, "ivo");
-  expect((await tryCli("ivo", "file", "get", id, "--out", pathOf("report.pdf"))).code).not.toBe(0);
+  expect((await tryCli("ivo", "file", "download", id, "--out", pathOf("report.pdf"))).code).not.toBe(0);
   await cli("sue", "file", "remove", id);
 });
 
@@ -336,7 +336,7 @@ test("F-7 a file with a wrong key leaves no output, and the arbiter's ruling ref
     return must(await max.get(balances, { account: await max.me(), currency: "EUR" }), "balance").free;
   };
   const before = await free();
-  const failed = await tryCli("max", "file", "get", TITLE, "--out", pathOf("broken.stl"));
+  const failed = await tryCli("max", "file", "download", TITLE, "--out", pathOf("broken.stl"));
   expect(failed.err).toMatch(/does not decrypt[\s\S]*touchmark file challenge/);
   expect(readdirSync(user.directory).filter((it) => it.startsWith("broken"))).toEqual([]);
   expect(await free()).toBe(before - FEE);

@@ -3,9 +3,8 @@ import { join } from "node:path";
 import { DevnetChannel } from "@touchmark/devnet";
 import { bytesSource } from "@touchmark/client/files";
 import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
-import { publishDesign } from "@touchmark/tasks/designs";
 import { finishJob, startJob, createMachine } from "@touchmark/tasks/production";
-import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
+import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import { type Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
@@ -17,6 +16,7 @@ import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { balanceOf, memoryChip } from "./support/devnet.ts";
 import { hideDevnetService, NEW_PASSPHRASE_FIELDS } from "./support/membership.ts";
 import { CHANNEL_PAGES, PAGES, readPage } from "./support/pages.ts";
+import { createDesign } from "@touchmark/tasks/designs";
 
 const TITLE = "Confidential winch";
 const SERIAL = "WINCH-1";
@@ -31,7 +31,7 @@ const [main, mia] = await Promise.all([devnet.actors.as("mia"), actors.as("mia")
 /** Mia designs, makes and seals a unit in the channel. */
 async function makeUnit() {
   const file = { name: "winch.step", source: bytesSource(Buffer.from(TITLE)) };
-  const { version } = await publishDesign(mia, {
+  const { version } = await createDesign(mia, {
     file,
     title: TITLE,
     policy: "open",
@@ -52,7 +52,7 @@ async function makeUnit() {
   });
   const { unit } = must((await finishJob(mia, { job, serials: [SERIAL] })).units[0], "a unit");
   const sealed = { units: [unit], chips: [memoryChip().chip] };
-  await issueSeals(await actors.as("sealer"), { chips: sealed.chips });
+  await createSeals(await actors.as("sealer"), { chips: sealed.chips });
   await attachSeals(mia, { ...sealed, slot: "body" });
   await activateSeals(await actors.as("ivo"), sealed);
   return { unit, version };

@@ -1,12 +1,13 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
+
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { searchDesigns } from "@touchmark/api";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { type WorkflowClient, type Input } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
-import { grantLicence, type PublishDesignInput, type PublishedDesign, publishDesign, publishKit, reviseDesign } from "@touchmark/tasks/designs";
-import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
+import { grantLicence, type PublishedDesign, publishKit, reviseDesign, createDesign, createKit } from "@touchmark/tasks/designs";
+import { closeJob, finishJob, inspectUnits, startJob, endJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
@@ -36,11 +37,14 @@ function specification(lengthMm: number, mass: string) {
 }
 
 /** A repeated demo publishes a new version, so the catalogue has no duplicates and the prices are as expected. */
-async function publishOrRevise(client: WorkflowClient, input: PublishDesignInput): Promise<PublishedDesign> {
+async function publishOrRevise(
+  client: WorkflowClient,
+  input: Input<typeof createDesign.input>,
+): Promise<PublishedDesign> {
   const { items } = await client.api.call(searchDesigns, { designer: await client.me(), q: input.title });
-  const design = items.find((it) => it.title === input.title)?.design;
-  if (design === undefined) return await publishDesign(client, input);
-  return await reviseDesign(client, { ...input, design, retirePrevious: true });
+  const version = items.find((it) => it.title === input.title)?.version;
+  if (version === undefined) return await createDesign(client, input);
+  return await reviseDesign(client, { ...input, version, retirePrevious: true });
 }
 
 /** Publishes Ada's design and Ben's remix, and returns the remix. `run` keeps the files unique across demos. */
@@ -89,8 +93,7 @@ export async function license(
   allowance: Allowance,
 ): Promise<Id<"licn">> {
   const terms = { ...allowance, grantee: actors.account(maker), validFor: LICENCE_TERM };
-  return (await grantLicence(await actors.as("ben"), { subject: { kind: "version", id: version }, ...terms }))
-    .licence;
+  return (await grantLicence(await actors.as("ben"), { version, ...terms })).licence;
 }
 
 /** Publishes Otto's kit (tested print settings). He must first make and inspect a test unit. */
@@ -112,5 +115,5 @@ export async function publishSettings(
   const units = made.units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: workshop.ottosGauge, measurements: PASSING_MEASUREMENTS });
   await closeJob(otto, { job });
-  return (await publishKit(otto, { job, settings, fee: Amount.of(80) })).kit;
+  return (await createKit(otto, { job, settings, fee: Amount.of(80) })).kit;
 }

@@ -2,19 +2,14 @@
 import { digestOfSource } from "@touchmark/client/files";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { type RewardWork, rewards } from "@touchmark/state";
-import { type PublishedDesign, publishKit } from "@touchmark/tasks/designs";
-import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
+import { type PublishedDesign, publishKit, createKit } from "@touchmark/tasks/designs";
+import { closeJob, finishJob, inspectUnits, startJob, endJob } from "@touchmark/tasks/production";
 import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
-import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
+import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
-import {
-  COMMUNITY_CURRENCY,
-  communityBalance,
-  issueCommunityCurrency,
-  formatCommunityMoney as money,
-} from "./community-currency.ts";
+import { COMMUNITY_CURRENCY, communityBalance, issueCommunityCurrency, formatCommunityMoney as money } from "./community-currency.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
 
@@ -123,14 +118,14 @@ async function publishTestedKit(actors: Actors, { version }: PublishedDesign): P
   const units = (await finishJob(otto, { job, })).units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   await closeJob(otto, { job });
-  return (await publishKit(otto, { job, settings, fee: Amount.of(0) })).kit;
+  return (await createKit(otto, { job, settings, fee: Amount.of(0) })).kit;
 }
 
 async function repairAndRecycle(actors: Actors, unit: Id<"unit">): Promise<void> {
   const [max, moe, sue] = await Promise.all([actors.as("max"), actors.as("moe"), actors.as("sue")]);
   await authoriseService(max, { units: [unit], organisation: actors.account("moe"), validFor: DAY });
   await recordService(moe, { unit, work: "repair", summary: "Bonded a cracked clamp" });
-  await offerUnit(max, { unit, what: "both", to: actors.account("sue"), expiresIn: DAY });
+  await transferUnit(max, { unit, to: actors.account("sue"), expires: DAY });
   await acceptUnit(sue, { unit });
   await recycleUnit(sue, { unit, yields: [] });
 }

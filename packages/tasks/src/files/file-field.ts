@@ -1,6 +1,8 @@
 /** The field that names a stored file. */
+
 import type { Id } from "@touchmark/core";
 import { type FileRecord, files } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { type RecordOptions, record } from "../fields/records.ts";
 import type { Field } from "../runtime/field.ts";
 import { resolveFile } from "./file-names.ts";
@@ -22,4 +24,11 @@ export function fileField({ kit, isLicensed, ...options }: FileOptions = {}): Fi
       return { id: await resolveFile(context.client, { text, isKit, licensee }) };
     },
   });
+}
+
+const kit = field.flag("Kit", "Use the settings file of the design's kit").hiddenBy("file");
+
+/** The fields with which a task names its file. */
+export function fileFields(options: Omit<FileOptions, "kit">) {
+  return { file: fileField({ ...options, kit }).positional(), kit };
 }

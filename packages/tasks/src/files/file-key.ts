@@ -1,40 +1,17 @@
 /** F-5, F-7: requests the key of an encrypted file, and recovers it from the custodians' shares. */
 
+import { type AsyncSigner } from "@touchmark/client/keys";
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
-import {
-  type CustodianOutcome,
-  collectShares,
-  combineShares,
-  decryptOwnerCopy,
-  type EncryptionKeyPair,
-  encryptionKeyPairOf,
-  newEncryptionKeyPair,
-  type ShareBinding,
-} from "@touchmark/client/files";
-import type { AsyncSigner } from "@touchmark/client/keys";
+import { type CustodianOutcome, collectShares, combineShares, decryptOwnerCopy, type EncryptionKeyPair, encryptionKeyPairOf, newEncryptionKeyPair, type ShareBinding } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
-import { DAY, Duration, equalBytes, type Id } from "@touchmark/core";
-import {
-  type AccessReason,
-  balances,
-  type FileRecord,
-  fileCustody,
-  fileRequests,
-  firstRequests,
-  keys,
-  licences,
-} from "@touchmark/state";
+import { DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
+import { type AccessReason, balances, type FileRecord, fileCustody, fileRequests, firstRequests, keys, licences } from "@touchmark/state";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
-import {
-  type Entitlement,
-  type FileRef,
-  fileOwnerOf,
-  findEntitlement,
-  meetRestriction,
-} from "./file-access.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { type Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
+import { type Entitlement, type FileRef, fileOwnerOf, findEntitlement, meetRestriction } from "./file-access.ts";
 
 export interface KeyRequestOptions {
   /** Overrides the reason that the workflow would find. */
@@ -157,10 +134,13 @@ async function describe(client: WorkflowClient, { custodian, outcome }: Custodia
   return `custodian ${await participantName(client, custodian)} ${OUTCOME_TEXTS[outcome.kind]}`;
 }
 
-/** The advice for a failure that an arbiter can confirm. */
-export function challengeAdvice({ id, record }: FileRef): string {
-  const challenge = `A licence holder can ask an arbiter to check: \`touchmark file challenge ${shortId("file", id)}\`.`;
-  return record.attachedTo === undefined ? "Ask the file's owner to store it again." : challenge;
+/** A failure that an arbiter can confirm. */
+export function faultError({ id, record }: FileRef, message: string, code: string, advice = ""): InputError {
+  if (record.attachedTo === undefined)
+    return new InputError(message, `${advice}Ask the file's owner to store it again.`, code);
+  return new InputError(message, `${advice}A licence holder can ask an arbiter to check the file.`, code, {
+    fix: suggest("file.challenge", idToText("file", id)),
+  });
 }
 
 /** N-196: skips wrong shares and names their custodians in a warning. */
@@ -179,13 +159,11 @@ export async function recoverKey(
   const shares = outcomes.flatMap(({ outcome }) => (outcome.kind === "valid" ? [outcome.share] : []));
   if (shares.length < custody.threshold) {
     const lines = await Promise.all(outcomes.map(async (it) => `  ${await describe(client, it)}`));
-    throw new InputError(
+    throw faultError(
+      file,
       `the key of ${name} needs ${custody.threshold} valid shares, but the custodians sent ${shares.length}`,
-      [
-        ...lines,
-        `Try again later, or through another node. If the custodians have left, the owner can run \`touchmark file rekey --all\`. ${challengeAdvice(file)}`,
-      ].join("\n"),
       "KEY_UNAVAILABLE",
+      `${lines.join("\n")}\nTry again later, or through another node. If the custodians have left, the owner can rekey the file. `,
     );
   }
   for (const it of outcomes)
@@ -193,7 +171,7 @@ export async function recoverKey(
       client.warn(await describe(client, it));
   const key = await combineShares(shares.slice(0, custody.threshold));
   if (key !== undefined) return key;
-  throw new InputError(`the shares of ${name} do not form a key`, challengeAdvice(file), "FILE_MISMATCH");
+  throw faultError(file, `the shares of ${name} do not form a key`, "FILE_MISMATCH");
 }
 
 export function bindingOf({ chainId }: WorkflowClient, { record }: FileRef): ShareBinding {

@@ -1,10 +1,10 @@
 /** Finds design versions by name, and checks that the caller may change them. */
 
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
 import { findMine, findRelated } from "./related.ts";
@@ -67,8 +67,9 @@ export async function requireOwnDesign(client: WorkflowClient, id: Id<"dsgn">): 
   if (offer === undefined || offer.until < client.now()) return design;
   throw new InputError(
     `${await quotedTitle(client, design.head)} cannot change while it is offered to ${await participantName(client, offer.to)}`,
-    `End the offer first: \`touchmark design rescind ${shortId("dsgn", id)}\`.`,
+    "Cancel the offer first.",
     "WRONG_STATUS",
+    { fix: suggest("design.sale.cancel", idToText("dsgn", id)) },
   );
 }
 
@@ -80,9 +81,13 @@ export async function requireOwnVersion(client: WorkflowClient, id: Id<"vers">):
   throw new InputError(
     `${await quotedTitle(client, id)} is ${version.status}`,
     version.status === "RETIRED"
-      ? `Publish a new version with \`touchmark design revise ${shortId("dsgn", version.design)} FILE\`.`
+      ? "Publish a new version."
       : "Wait until the arbiter has decided the contest.",
     "WRONG_STATUS",
+    {
+      fix:
+        version.status === "RETIRED" ? suggest("design.revise", idToText("dsgn", version.design)) : undefined,
+    },
   );
 }
 

@@ -101,7 +101,7 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
       variant={variant}
       task={inspectUnits}
       fixed={fixed}
-      controls={controls}
+      note={controls}
       onDone={() => setValues({})}
     />
   );

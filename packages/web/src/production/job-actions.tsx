@@ -136,5 +136,5 @@ function FinishJobForm({ job, fields, style }: FinishJobProps & { readonly field
     />
   ));
   const initial = { qty: `${job.record.qty - job.record.made}` };
-  return <TaskButton {...style} task={finishJob} fixed={fixed} initial={initial} controls={controls} />;
+  return <TaskButton {...style} task={finishJob} fixed={fixed} initial={initial} note={controls} />;
 }

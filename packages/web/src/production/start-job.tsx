@@ -139,7 +139,7 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
       task={machine.hasKey ? startJob : createJob}
       fixed={fixed}
       initial={{ qty: `${props.qty}` }}
-      controls={controls}
+      note={controls}
       provide={provide}
     >
       Start a job

@@ -1,18 +1,9 @@
 /** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
 
 import { toJson } from "@touchmark/core";
-import type { Entity } from "@touchmark/state";
-import {
-  type AnyTask,
-  currencyOfRecord,
-  type Entries,
-  performTask,
-  recordFieldOf,
-  type TaskReport,
-  viewerOf,
-  type WorkflowClient,
-} from "@touchmark/tasks";
-import type { ComponentChildren } from "preact";
+import { type Entity } from "@touchmark/state";
+import { type AnyTask, currencyOfRecord, type Entries, performTask, recordFieldOf, type TaskReport, viewerOf, type WorkflowClient } from "@touchmark/tasks";
+import { type ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
@@ -67,12 +58,12 @@ export function TaskForm(
 interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
   /** With several tasks, the form lets the user choose one, and the children are the button's text. */
   readonly task: AnyTask | readonly [AnyTask, ...AnyTask[]];
-  /** The page's own controls, whose values it passes in `fixed`. */
-  readonly controls?: ComponentChildren;
+  /** Shown above the fields, such as the money that is available or the page's own controls. */
+  readonly note?: ComponentChildren;
 }
 
 /** Opens the task's form in a dialog, or starts the task if the page has fixed all of its fields. */
-export function TaskButton({ task: offered, children, controls, ...props }: TaskButtonProps) {
+export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
   const [{ fixed = {} }, [first], open] = [props, tasks, tasks.find((it) => it.name === openName)];
@@ -89,7 +80,7 @@ export function TaskButton({ task: offered, children, controls, ...props }: Task
     <>
       <Button
         {...props}
-        onClick={() => (hasForm || controls || tasks.length > 1 ? setOpenName(first.name) : start(first, fixed, props))}
+        onClick={() => (hasForm || tasks.length > 1 ? setOpenName(first.name) : start(first, fixed, props))}
       >
         {children ?? first.title}
       </Button>
@@ -101,7 +92,7 @@ export function TaskButton({ task: offered, children, controls, ...props }: Task
             ) : (
               <p class="muted">{open.summary}.</p>
             )}
-            {controls}
+            {note}
           </TaskForm>
         </Dialog>
       )}

@@ -3,7 +3,9 @@ export const TASK_PAGES: Readonly<Record<string, string>> = {
   "production.machine.create": "/workshop",
   "production.machine.rotate": "/workshop",
   "production.machine.accept": "/workshop",
-
+  "unit.code.check": "/labels",
+  "unit.code.create": "/labels",
+  "unit.seal.create": "/workshop/seals",
   "participant.rotate": "/account",
   "participant.session.create": "/account",
   "participant.set-recovery-key": "/account",

@@ -11,8 +11,8 @@ import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowCl
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
-import { createLot } from "@touchmark/tasks/production";
-import { openRecall } from "@touchmark/tasks/recalls";
+import { createLot, registerLot } from "@touchmark/tasks/production";
+import { openRecall, createRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
 import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
 import { type Page } from "playwright-core";
@@ -157,8 +157,8 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
       // No unit is made from this lot, so other tests see no recall.
       const sue = await actors.as("sue");
       const { lot } = await createLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
-      const { recall } = await openRecall(sue, {
-        source: { kind: "lot", id: lot },
+      const { recall } = await createRecall(sue, {
+        lot,
         reason: "Wrong hardness",
       });
       return idToText("rcll", recall);
