@@ -90,7 +90,7 @@ test("the browser accepts only a machine's own key file and a chip's current fil
   const fields = { type: "fabricator", model: "MK4", serial: uniqueName("printer") } as const;
   const { machine } = await createMachine(max, { ...fields, newKey: async () => signerOf(secret) });
   // Other tests rely on max having one printer.
-  onTestFinished(() => retireMachine(max, { machine }));
+  onTestFinished(async () => void (await retireMachine(max, { machine })));
   const page = await openBrowser(url, (await acceptedOrder(design)).path, "max");
   await button(page, "Start a job").click();
   await page.getByRole("dialog").getByLabel("Machine").selectOption(idToText("mach", machine));

@@ -1,13 +1,19 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
 
-import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { searchDesigns } from "@touchmark/api";
 import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
-import { searchDesigns } from "@touchmark/api";
-import { type WorkflowClient, type Input } from "@touchmark/tasks";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { type Input, type WorkflowClient } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
-import { grantLicence, type PublishedDesign, publishKit, reviseDesign, createDesign, createKit } from "@touchmark/tasks/designs";
-import { closeJob, finishJob, inspectUnits, startJob, endJob } from "@touchmark/tasks/production";
+import {
+  createDesign,
+  createKit,
+  grantLicence,
+  type PublishedDesign,
+  reviseDesign,
+} from "@touchmark/tasks/designs";
+import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
@@ -74,7 +80,8 @@ export async function publishHinges(
     parents: [{ version: original.version }],
   });
   await createCertificate(await actors.as("certifier"), {
-    kind: "design", subject: remix.version,
+    kind: "design",
+    subject: remix.version,
     standard,
     verdict: "pass",
   });
@@ -108,10 +115,12 @@ export async function publishSettings(
   const settings = sampleFile("hinge.ini", `; demo ${run}\nlayer_height = 0.2\nfill_density = 40%\n`);
   const { job } = await startJob(otto, {
     ...workshop.otto,
-    target: { version }, type: "test", licence,
+    target: { version },
+    type: "test",
+    licence,
     settings: await digestOfSource(settings.source),
   });
-  const made = await finishJob(otto, { job, });
+  const made = await finishJob(otto, { job });
   const units = made.units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: workshop.ottosGauge, measurements: PASSING_MEASUREMENTS });
   await closeJob(otto, { job });

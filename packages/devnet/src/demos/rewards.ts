@@ -2,14 +2,19 @@
 import { digestOfSource } from "@touchmark/client/files";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { type RewardWork, rewards } from "@touchmark/state";
-import { type PublishedDesign, publishKit, createKit } from "@touchmark/tasks/designs";
-import { closeJob, finishJob, inspectUnits, startJob, endJob } from "@touchmark/tasks/production";
+import { createKit, type PublishedDesign } from "@touchmark/tasks/designs";
+import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
-import { COMMUNITY_CURRENCY, communityBalance, issueCommunityCurrency, formatCommunityMoney as money } from "./community-currency.ts";
+import {
+  COMMUNITY_CURRENCY,
+  communityBalance,
+  issueCommunityCurrency,
+  formatCommunityMoney as money,
+} from "./community-currency.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
 
@@ -112,10 +117,10 @@ async function publishTestedKit(actors: Actors, { version }: PublishedDesign): P
   const [otto, { machine, gauge, lot }] = await Promise.all([actors.as("otto"), equipMaker(actors, "otto")]);
   const settings = sampleFile("bracket.ini", `; ${Date.now()}\nlayer_height = 0.2\n`);
   const { job } = await startJob(otto, {
-    ...{ target: { version }, type: "test", machine, lots: [lot], },
+    ...{ target: { version }, type: "test", machine, lots: [lot] },
     settings: await digestOfSource(settings.source),
   });
-  const units = (await finishJob(otto, { job, })).units.map((it) => it.unit);
+  const units = (await finishJob(otto, { job })).units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   await closeJob(otto, { job });
   return (await createKit(otto, { job, settings, fee: Amount.of(0) })).kit;

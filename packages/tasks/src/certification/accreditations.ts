@@ -1,22 +1,28 @@
 /** The accreditations of those who certify, audit and test under a standard. */
 
 import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
-import { type Duration, equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  type Accreditation,
   accreditationHolders,
   accreditations,
+  OFFICES,
   type Office,
-  type Standard,
-  standardCodes,
   standards,
 } from "@touchmark/state";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
-import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
-import { participantName } from "../records/names.ts";
-import { findMine, onlyChoice } from "../records/related.ts";
+import { field } from "../fields/field.ts";
+import { standardField } from "../fields/production.ts";
+import { submitWithDocument, textDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
+import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { participantName, resolve, resolveParticipant } from "../records/names.ts";
+import { findMine, findRelated, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type FieldContext, type Values } from "../runtime/field.ts";
+import { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { ownStandardField, requireOwnStandard } from "./standards.ts";
 
 export const createAccreditation = task({
   name: "certification.accreditation.create",

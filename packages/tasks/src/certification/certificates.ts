@@ -1,14 +1,31 @@
 /** Certificates, which record that a design version, kit, lot, unit or machine passed or failed a standard. */
 
-import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
-import { measurementIn, type NamedMeasurement, storageUnitOf } from "@touchmark/client/text";
-import type { Duration, Id } from "@touchmark/core";
-import { type CertificateSubject, certificates, standards } from "@touchmark/state";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { measurementIn, shortId, storageUnitOf } from "@touchmark/client/text";
+import { idToText, toId } from "@touchmark/core";
+import {
+  type Certificate,
+  type CertificateSubject,
+  certificates,
+  kits,
+  lots,
+  machines,
+  standards,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { machineField, measurementsField } from "../fields/production.ts";
+import { makerField, unitField } from "../fields/units.ts";
+import { versionField } from "../fields/version.ts";
+import { submitWithDocument, textDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
+import { quotedTitle } from "../records/design-lookup.ts";
+import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { accreditedStandard } from "./accreditations.ts";
+import { type Values } from "../runtime/field.ts";
+import { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { accreditedStandard, accreditedStandardField } from "./accreditations.ts";
 
 const kindField = field
   .choice("Kind", "The kind of subject", ["design", "kit", "lot", "unit", "machine"])

@@ -1,15 +1,29 @@
 /** Programmes, which certify a supplier's production of one material, and their audits. */
 
 import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
-import { type Measurement, quantityIn, shortId, storageUnitOf } from "@touchmark/client/text";
-import { addNanos, type Duration, equalBytes, type Id, idToText } from "@touchmark/core";
-import { audits, type Programme, programmes, standards } from "@touchmark/state";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import { formatMeasurement, quantityIn, shortId, storageUnitOf } from "@touchmark/client/text";
+import { addNanos, equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  audits,
+  hasRole,
+  type Office,
+  type Programme,
+  participants,
+  programmes,
+  standards,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { measurementField, standardField } from "../fields/production.ts";
+import { submitWithDocument, textDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { findRelated } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { accreditedStandard } from "./accreditations.ts";
+import { type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
+import { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { accreditedStandard, isAccredited } from "./accreditations.ts";
+import { VERDICTS, verdictField } from "./certificates.ts";
 
 type Statuses = readonly Programme["status"][];
 

@@ -1,25 +1,20 @@
 /** Standards and their editions. */
 
 import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
-import { shortId } from "@touchmark/client/text";
-import { type Duration, equalBytes, type Id } from "@touchmark/core";
-import {
-  accreditationHolders,
-  accreditations,
-  type Office,
-  type Standard,
-  standardCodes,
-  standards,
-} from "@touchmark/state";
+import { type Id, idToText } from "@touchmark/core";
+import { type Standard, standardCodes, standards } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { standardField } from "../fields/production.ts";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
-import { participantName } from "../records/names.ts";
-import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { StepReceipt } from "../runtime/receipt.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
 
-
-export const ownStandardField = standardField({ where: (it, { isMe }) => isMe(it.body) && it.status !== "WITHDRAWN" });
+export const ownStandardField = standardField({
+  where: (it, { isMe }) => isMe(it.body) && it.status !== "WITHDRAWN",
+});
 
 export async function requireOwnStandard(
   client: WorkflowClient,
@@ -60,9 +55,14 @@ export const createStandard = task({
     submitWithDocument(client, run, document, async (digest) => {
       await requireOwnRole(client, "standards");
       if ((await client.get(standardCodes, code)) !== undefined)
-        throw new InputError(`the standard ${code} exists`, "Choose another code. Its publisher can add an edition.", "DUPLICATE", {
-          fix: suggest("certification.standard.revise", undefined, { standard: code }),
-        });
+        throw new InputError(
+          `the standard ${code} exists`,
+          "Choose another code. Its publisher can add an edition.",
+          "DUPLICATE",
+          {
+            fix: suggest("certification.standard.revise", undefined, { standard: code }),
+          },
+        );
       return { readers: "public", ops: op("standard.publish", { code, version, digest, auditMaxAge }) };
     }).then(published),
   report: ({ input, result }) => reportEdition(`Published ${input.code}.`, result),
@@ -75,9 +75,13 @@ export const reviseStandard = task({
   details: "Programmes and accreditations stay with their edition. The new one needs its own.",
   examples: ["AM-100 --document am-100.pdf --as bureau"],
   input: {
-    standard: standardField({ where: (it, { isMe }) => isMe(it.body) && it.status === "CURRENT" }).positional(),
+    standard: standardField({
+      where: (it, { isMe }) => isMe(it.body) && it.status === "CURRENT",
+    }).positional(),
     document,
-    edition: field.integer("Edition", "Leave it out for the next number", 1, Number.MAX_SAFE_INTEGER).optional(),
+    edition: field
+      .integer("Edition", "Leave it out for the next number", 1, Number.MAX_SAFE_INTEGER)
+      .optional(),
     auditMaxAge: field.duration("Audits count for", `${AUDIT_AGE_HINT}. Leave it out to keep it`).optional(),
   },
   execute: (client, { standard, document, ...input }, run) =>
@@ -86,7 +90,10 @@ export const reviseStandard = task({
       const current = await requireOwnStandard(client, standard, ["CURRENT"]);
       const { edition: version = current.version + 1, auditMaxAge = current.auditMaxAge } = input;
       if (version <= current.version)
-        throw new InputError(`${current.code} is already at edition ${current.version}`, "Use a higher edition.");
+        throw new InputError(
+          `${current.code} is already at edition ${current.version}`,
+          "Use a higher edition.",
+        );
       return { readers: "public", ops: op("standard.supersede", { standard, version, digest, auditMaxAge }) };
     }).then(published),
   report: ({ shown, result }) => reportEdition(`Published a new edition of ${shown.standard}.`, result),

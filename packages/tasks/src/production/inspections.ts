@@ -3,8 +3,8 @@
 import { ApiError, InputError, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
 import { NodePassportSource } from "@touchmark/client/light";
-import { formatMeasurement, measurementIn, type NamedMeasurement, shortId } from "@touchmark/client/text";
-import { equalBytes, type Id, isRejection, type Nanos, tuple, validate } from "@touchmark/core";
+import { formatMeasurement, measurementIn, type NamedMeasurement } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText, isRejection, type Nanos, tuple, validate } from "@touchmark/core";
 import {
   type Characteristic,
   designVersions,
@@ -18,13 +18,19 @@ import {
   TRANSACTION_BYTES_MAX,
   units,
 } from "@touchmark/state";
-import { accreditedStandard } from "../certification/accreditations.ts";
+import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
+import { field } from "../fields/field.ts";
+import { machineField, measurementsField } from "../fields/production.ts";
+import { selectedUnits, unitsFields } from "../fields/units.ts";
 import { type DocumentResult, documentDigest, storeDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { storageName } from "../runtime/run.ts";
+import { type Values, type Viewer } from "../runtime/field.ts";
+import { Run, storageName } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 export const INSPECTOR_FIELDS = {
   instrument: machineField({

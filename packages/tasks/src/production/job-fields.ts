@@ -1,18 +1,20 @@
 /** Finds the job, order or design that a user names. */
 
-import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { formatMeasurement, type NamedMeasurement, shortId } from "@touchmark/client/text";
-import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
-import { documentDigest } from "../files/documents.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
-import { versionTitle } from "../records/design-metadata.ts";
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Job, jobs, type Order, orders } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { lookUpId } from "../fields/records.ts";
+import { versionField } from "../fields/version.ts";
+import { requireActingAs } from "../records/checks.ts";
+import { preferring, resolve } from "../records/names.ts";
+import { onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
-import { licenseOrder } from "../trade/orders.ts";
-import { planConsumption, type Stock } from "./job-materials.ts";
-import { planJob } from "./job-plans.ts";
-import { actingMachine, machineSigner } from "./machines.ts";
+import { type FieldContext } from "../runtime/field.ts";
+import { suggest } from "../runtime/task.ts";
+import { JOB_OPTIONS, type JobTarget, unplannedUnits } from "./job-plans.ts";
+import { actingMachine } from "./machines.ts";
 
 type Statuses = readonly Job["status"][];
 

@@ -1,18 +1,32 @@
 /** Records the steps and the units of a running job. */
 
-import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { formatMeasurement, type NamedMeasurement, shortId } from "@touchmark/client/text";
-import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
+import { InputError, op, type Suggestion } from "@touchmark/client";
+import { formatMeasurement } from "@touchmark/client/text";
+import { type Id, idToText, Nanos } from "@touchmark/core";
+import {
+  designVersions,
+  JOB_UNITS_MAX,
+  type Job,
+  jobs,
+  lots,
+  type Op,
+  orders,
+  unitSerials,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { measurementsField } from "../fields/production.ts";
 import { documentDigest } from "../files/documents.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
+import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
-import { licenseOrder } from "../trade/orders.ts";
+import { type Input, type Values } from "../runtime/field.ts";
+import { StepReceipt } from "../runtime/receipt.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { digestField } from "./digest-field.ts";
+import { jobField, requireJob } from "./job-fields.ts";
 import { planConsumption, type Stock } from "./job-materials.ts";
-import { planJob } from "./job-plans.ts";
 import { actingMachine, machineSigner } from "./machines.ts";
+import { nextSerials, serialPrefixOf } from "./serials.ts";
 
 const STEP_FIELDS = {
   job: jobField(["RUNNING"]),

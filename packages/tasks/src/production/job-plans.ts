@@ -3,10 +3,21 @@
 import type { FieldsOf } from "@touchmark/client";
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { Amount, addNanos, DAY, type Digest, Duration, equalBytes, type Id, toDigest } from "@touchmark/core";
+import {
+  Amount,
+  addNanos,
+  DAY,
+  type Digest,
+  Duration,
+  equalBytes,
+  type Id,
+  idToText,
+  toDigest,
+} from "@touchmark/core";
 import {
   certificates,
   designVersions,
+  JOB_UNITS_MAX,
   jobs,
   kitSettings,
   kits,
@@ -22,33 +33,62 @@ import {
   standards,
   type Version,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { machineField } from "../fields/production.ts";
 import { dueLines } from "../payments/sales.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values } from "../runtime/field.ts";
+import { suggest } from "../runtime/task.ts";
+import { digestField } from "./digest-field.ts";
 import { planReservations, type Stock } from "./job-materials.ts";
+import { ownLotField } from "./lots.ts";
 
 export const JOB_OPTIONS = {
   type: field
-    .choice("Type", "Makes a design without an order. Stock costs its royalties, and a test proves machine settings for a kit", ["stock", "test"], { isFlags: true })
+    .choice(
+      "Type",
+      "Makes a design without an order. Stock costs its royalties, and a test proves machine settings for a kit",
+      ["stock", "test"],
+      { isFlags: true },
+    )
     .optional(),
-  qty: field.integer("Units to make", "Leave it out for what the order still needs, or 1", 1, JOB_UNITS_MAX).optional(),
-  spare: field.integer("Spare pieces", "Also reserve material for this many failed pieces", 0, JOB_UNITS_MAX).optional(),
-  machine: machineField({ hint: "Leave it out for your only machine that fits" }).optional().under("Machine and material"),
+  qty: field
+    .integer("Units to make", "Leave it out for what the order still needs, or 1", 1, JOB_UNITS_MAX)
+    .optional(),
+  spare: field
+    .integer("Spare pieces", "Also reserve material for this many failed pieces", 0, JOB_UNITS_MAX)
+    .optional(),
+  machine: machineField({ hint: "Leave it out for your only machine that fits" })
+    .optional()
+    .under("Machine and material"),
   lots: ownLotField(["OPEN"], {
     label: "Lots",
     hint: "A lot to use. Leave it out for your only one that fits each material. If the design lists no materials, all of the lot is reserved",
-  }).list().optional().flag("lot").under("Machine and material"),
-  settings: digestField("Machine settings", "Only the digest is recorded. Leave it out for those of the order's kit").under("Details"),
+  })
+    .list()
+    .optional()
+    .flag("lot")
+    .under("Machine and material"),
+  settings: digestField(
+    "Machine settings",
+    "Only the digest is recorded. Leave it out for those of the order's kit",
+  ).under("Details"),
   licence: field
     .record(licences, {
       hint: "Leave it out for one of yours, or a new one",
       where: (it, { isMe }) => isMe(it.grantee) && it.status === "ACTIVE",
     })
-    .optional().under("Details").onlyIf("type", "stock", "test"),
-  due: field.duration("Due", "When an unfinished job ends. Leave it out for when the order fails, or 30d").optional().under("Details"),
+    .optional()
+    .under("Details")
+    .onlyIf("type", "stock", "test"),
+  due: field
+    .duration("Due", "When an unfinished job ends. Leave it out for when the order fails, or 30d")
+    .optional()
+    .under("Details"),
 };
 
 export type JobOptions = Values<typeof JOB_OPTIONS>;
@@ -92,8 +132,8 @@ async function chooseMachine(
   throw new InputError(
     id === undefined ? `you have no ${wanted}` : `that machine is not your own ${wanted}`,
     "Register a machine.",
-"MACHINE_UNSUITABLE",
-{ fix: suggest("production.machine.create") },
+    "MACHINE_UNSUITABLE",
+    { fix: suggest("production.machine.create") },
   );
 }
 
@@ -267,7 +307,8 @@ async function planWithoutOrder(
 export function planJob(client: WorkflowClient, target: JobTarget, input: JobOptions): Promise<JobPlan> {
   const { type, licence } = input;
   if ("version" in target && type !== undefined) return planWithoutOrder(client, input, type, target.version);
-  if ("order" in target && type === undefined && licence === undefined) return planForOrder(client, input, target.order);
+  if ("order" in target && type === undefined && licence === undefined)
+    return planForOrder(client, input, target.order);
   throw new InputError(
     "the job's type does not fit its order or design",
     "A job without an order needs a type. An order's job takes no type and no licence.",

@@ -1,17 +1,17 @@
 /** Production jobs, from their creation to their end. */
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { formatMeasurement, type NamedMeasurement, shortId } from "@touchmark/client/text";
-import { type Digest, type Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
-import { designVersions, type Job, jobs, lots, type Op, orders, unitSerials } from "@touchmark/state";
-import { documentDigest } from "../files/documents.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { shortId } from "@touchmark/client/text";
+import { type Digest, equalBytes, type Id, idToText } from "@touchmark/core";
+import { designVersions, jobs, machines, orders } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { licenseOrder } from "../trade/orders.ts";
-import { planConsumption, type Stock } from "./job-materials.ts";
-import { planJob } from "./job-plans.ts";
+import { digestField } from "./digest-field.ts";
+import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from "./job-fields.ts";
+import { JOB_OPTIONS, type JobOptions, type JobTarget, planJob } from "./job-plans.ts";
 import { actingMachine, machineSigner } from "./machines.ts";
 
 async function contentOf(client: WorkflowClient, version: Id<"vers">, content: Digest | undefined) {
@@ -21,8 +21,8 @@ async function contentOf(client: WorkflowClient, version: Id<"vers">, content: D
   throw new InputError(
     "the file is not the design's registered file",
     "Download the registered file.",
-"CONTENT_MISMATCH",
-{ fix: suggest("file.get", idToText("vers", version)) },
+    "CONTENT_MISMATCH",
+    { fix: suggest("file.get", idToText("vers", version)) },
   );
 }
 
@@ -33,11 +33,7 @@ async function open(
   check: (fields: FieldsOf<"job.open">) => Promise<unknown>,
 ): Promise<Id<"job">> {
   if ((await actingMachine(client)) !== undefined)
-    throw new InputError(
-      "a machine cannot open a job",
-      "Its owner must create the job first.",
-      "NOT_YOURS",
-    );
+    throw new InputError("a machine cannot open a job", "Its owner must create the job first.", "NOT_YOURS");
   const prepare = async () => {
     const { takesLicence, ...fields } = await planJob(client, target, input);
     await check(fields);
@@ -57,8 +53,12 @@ async function open(
   return (await run.submit("open", prepare)).id("job", "job.opened", "job");
 }
 
-
-async function reportJob(client: WorkflowClient, id: Id<"job">, past: string, next: string): Promise<TaskReport> {
+async function reportJob(
+  client: WorkflowClient,
+  id: Id<"job">,
+  past: string,
+  next: string,
+): Promise<TaskReport> {
   const { qty, version, machine, lots: reserved } = await client.require(jobs, id);
   const [{ serial }, job] = [await client.require(machines, machine), idToText("job", id)];
   return {
@@ -93,28 +93,40 @@ export const startJob = task({
   name: "production.job.start",
   title: "Start a job",
   summary: "Create a job for an order, for stock or as a test, and start it",
-  details: "The machine's key must be on this computer. Given a job that is open already, this only starts it.",
+  details:
+    "The machine's key must be on this computer. Given a job that is open already, this only starts it.",
   examples: ['"Wheel hub" --as mia', '"Wheel hub" --stock --qty 10 --as mia'],
   input: {
     target: startTargetField,
     ...JOB_OPTIONS,
-    content: digestField("Machine file", "The file that the machine will use, to check that it is the registered one").flag("file").under("Details"),
+    content: digestField(
+      "Machine file",
+      "The file that the machine will use, to check that it is the registered one",
+    )
+      .flag("file")
+      .under("Details"),
   },
   inbox: ["order.make", "job.start"],
   async execute(client, { target, content, ...options }, run) {
     if ("job" in target) return await start(client, run, target.job, content);
     const job = await open(client, run, { target, ...options }, async ({ machine, purpose }) => {
       await machineSigner(client, machine);
-      const version = purpose.kind === "order" ? (await client.require(orders, purpose.order)).terms.version : purpose.version;
+      const version =
+        purpose.kind === "order"
+          ? (await client.require(orders, purpose.order)).terms.version
+          : purpose.version;
       await contentOf(client, version, content);
     });
-    if ((await run.isSigned("start")) || (await client.require(jobs, job)).status === "OPEN") return await start(client, run, job, content);
+    if ((await run.isSigned("start")) || (await client.require(jobs, job)).status === "OPEN")
+      return await start(client, run, job, content);
     // The job of an interrupted attempt has moved on. Its run must end, or it would block this request.
-    throw run.endWith(new InputError(
-      `an earlier attempt opened job ${shortId("job", job)}, which has since been started or ended`,
-      "Repeat the request to open another job.",
-      "WRONG_STATUS",
-    ));
+    throw run.endWith(
+      new InputError(
+        `an earlier attempt opened job ${shortId("job", job)}, which has since been started or ended`,
+        "Repeat the request to open another job.",
+        "WRONG_STATUS",
+      ),
+    );
   },
   report: ({ client, result }) => reportJob(client, result.job, "Started", "production.job.finish"),
 });
@@ -131,9 +143,14 @@ export const closeJob = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       if ((await requireJob(client, input.job, UNFINISHED)).made > 0) return op("job.close", input);
-      throw new InputError(`job ${shortId("job", input.job)} has made no units`, "Finish the job to record them, or cancel it.", "WRONG_STATUS", {
-        fix: suggest("production.job.finish", idToText("job", input.job)),
-      });
+      throw new InputError(
+        `job ${shortId("job", input.job)} has made no units`,
+        "Finish the job to record them, or cancel it.",
+        "WRONG_STATUS",
+        {
+          fix: suggest("production.job.finish", idToText("job", input.job)),
+        },
+      );
     }),
   report: "Closed the job.",
 });

@@ -1,37 +1,59 @@
 /** Lots of material. */
 
 import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
+import { formatMeasurement, quantityIn, shortId, storageUnitOf, timeFromText } from "@touchmark/client/text";
+import { addNanos, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
-  formatMeasurement,
-  type Measurement,
-  quantityIn,
-  shortId,
-  storageUnitOf,
-} from "@touchmark/client/text";
-import { addNanos, type Duration, equalBytes, type Id, type Nanos } from "@touchmark/core";
-import { type Lot, lots, programmes, publicLots } from "@touchmark/state";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
-import { confirmPurchase, type TransferOffer } from "../payments/sales.ts";
+  type Entity,
+  type Lot,
+  lots,
+  type PublicLot,
+  programmes,
+  publicLots,
+  standards,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { measurementField } from "../fields/production.ts";
+import { type RecordOptions } from "../fields/records.ts";
+import { TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
+import { submitWithDocument, textDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
+import { confirmPurchase } from "../payments/sales.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
+import { resolveAnyLot } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-
+import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 const LOT_FIELDS = {
   material: field.text("Material", "For example PLA").positional(),
   quantity: measurementField("Quantity", "A number and its unit, such as 25kg").positional(),
   programme: field
-    .parsed<Id<"prog"> | "none">("Programme", 'The programme that certifies it, or "none". Leave it out for your only active one for the material', {
-      argument: "programme",
-      parse: (text, context) => (text === "none" ? text : field.record(programmes).kind.parse([text], context)),
-    })
+    .parsed<Id<"prog"> | "none">(
+      "Programme",
+      'The programme that certifies it, or "none". Leave it out for your only active one for the material',
+      {
+        argument: "programme",
+        parse: (text, context) =>
+          text === "none" ? text : field.record(programmes).kind.parse([text], context),
+      },
+    )
     .optional()
     .under("Details"),
   // The time stays as text, so that a relative time is the same request in a retry.
-  produced: field.text("Produced", "When it was produced, such as 2026-03-31. Leave it out for now").optional().under("Details"),
-  shelfLife: field.duration("Shelf life", "How long after production it may be used").optional().under("Details"),
-  document: field.file("Document", "For example a certificate of analysis. Only you can read it until you share it").optional().under("Details"),
+  produced: field
+    .text("Produced", "When it was produced, such as 2026-03-31. Leave it out for now")
+    .optional()
+    .under("Details"),
+  shelfLife: field
+    .duration("Shelf life", "How long after production it may be used")
+    .optional()
+    .under("Details"),
+  document: field
+    .file("Document", "For example a certificate of analysis. Only you can read it until you share it")
+    .optional()
+    .under("Details"),
 };
 
 async function programmeFor(client: WorkflowClient, { material, programme }: Values<typeof LOT_FIELDS>) {
@@ -50,12 +72,14 @@ async function programmeFor(client: WorkflowClient, { material, programme }: Val
   );
 }
 
-
 async function productionTime(client: WorkflowClient, text: string | undefined): Promise<Nanos> {
   if (text === undefined) return (await client.light.readHead()).header.time;
   const time = timeFromText(text.includes("T") ? text : `${text}T00:00Z`, Date.now());
   if (time !== undefined) return time;
-  throw new InputError(`invalid production date ${JSON.stringify(text)}`, "Write a date such as 2026-03-31, or 2026-03-31T12:00Z.");
+  throw new InputError(
+    `invalid production date ${JSON.stringify(text)}`,
+    "Write a date such as 2026-03-31, or 2026-03-31T12:00Z.",
+  );
 }
 
 async function describe(client: WorkflowClient, id: Id<"lot">): Promise<string> {
@@ -92,7 +116,11 @@ export const createLot = task({
   },
   report: async ({ client, result: { lot, programme, ...stored } }) => ({
     message: `Registered ${await describe(client, lot)}${programme === undefined ? ", without a programme" : ""}.`,
-    fields: { lot: idToText("lot", lot), programme: programme && idToText("prog", programme), ...fileOutput(stored) },
+    fields: {
+      lot: idToText("lot", lot),
+      programme: programme && idToText("prog", programme),
+      ...fileOutput(stored),
+    },
     next: [suggest("production.lot.transfer", idToText("lot", lot))],
   }),
 });
@@ -101,11 +129,17 @@ const hint = "The lot's material or id";
 const fixes = { WRONG_STATUS: "production.lot.show" };
 
 export function ownLotField(statuses: readonly Lot["status"][], options: RecordOptions<"lot", Lot> = {}) {
-  return field.record(lots, { hint, where: (it, { isMe }) => isMe(it.owner) && statuses.includes(it.status), ...options });
+  return field.record(lots, {
+    hint,
+    where: (it, { isMe }) => isMe(it.owner) && statuses.includes(it.status),
+    ...options,
+  });
 }
 
 const openLotField = ownLotField(["OPEN"]).positional();
-const offeredLotField = field.record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) }).positional();
+const offeredLotField = field
+  .record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) })
+  .positional();
 
 async function requireOwnLot(client: WorkflowClient, id: Id<"lot">, ...statuses: readonly Lot["status"][]) {
   const [lot, name] = [await client.require(lots, id), `lot ${shortId("lot", id)}`];
@@ -125,18 +159,23 @@ function requireFree({ left, reserved, unit }: Lot, quantity: number): void {
   );
 }
 
-
 export const splitLot = task({
   name: "production.lot.split",
   title: "Split the lot",
   summary: "Split new lots off a lot",
   examples: ["ABS 5kg 2.5kg --as sue"],
-  input: { lot: openLotField, quantities: measurementField("Quantities", "The size of each new lot, such as 5kg").list().positional() },
+  input: {
+    lot: openLotField,
+    quantities: measurementField("Quantities", "The size of each new lot, such as 5kg").list().positional(),
+  },
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
       const record = await requireOwnLot(client, input.lot, "OPEN");
       const quantities = input.quantities.map((it) => quantityIn(it, record.unit));
-      requireFree(record, quantities.reduce((sum: number, it) => sum + it, 0));
+      requireFree(
+        record,
+        quantities.reduce((sum: number, it) => sum + it, 0),
+      );
       return op("lot.split", { lot: input.lot, quantities });
     });
     return { lots: receipt.ids("lot", "lot.split", "part") };
@@ -154,7 +193,8 @@ async function parseMergedLots(entries: readonly Entry[], context: FieldContext)
   const { kind } = openLotField.list();
   if (entries.length > 1 || typeof material !== "string") return await kind.parse(entries, context);
   const ids = await context.lookUp(`lots of ${material}`, async () => {
-    const fits = (it: Lot, me: Id<"acct">) => equalBytes(it.owner, me) && it.status === "OPEN" && it.class === material;
+    const fits = (it: Lot, me: Id<"acct">) =>
+      equalBytes(it.owner, me) && it.status === "OPEN" && it.class === material;
     return (await findMine(context.client, lots, fits)).map((it) => idToText("lot", it.id)).join(" ");
   });
   return await kind.parse(ids.split(" ").filter(Boolean), context);
@@ -168,13 +208,19 @@ export const mergeLots = task({
   input: {
     lots: new Field<readonly Id<"lot">[]>(
       { control: { kind: "text" }, argument: "lot", parse: parseMergedLots },
-      { label: "Lots", hint: "The ids of the lots, or a material to merge all your open lots of it", isRequired: true, isList: true },
+      {
+        label: "Lots",
+        hint: "The ids of the lots, or a material to merge all your open lots of it",
+        isRequired: true,
+        isList: true,
+      },
     ).positional(),
     document: field.file("Document", "A record of the mixing. It is stored encrypted").optional(),
   },
   async execute(client, input, run) {
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
-      if (input.lots.length < 2) throw new InputError("a merge needs at least two lots", "Give the id of each lot.");
+      if (input.lots.length < 2)
+        throw new InputError("a merge needs at least two lots", "Give the id of each lot.");
       for (const id of input.lots) await requireOwnLot(client, id, "OPEN");
       return { readers: [], ops: op("lot.merge", { lots: input.lots, digest }) };
     });
@@ -215,7 +261,10 @@ export const transferLot = task({
   input: {
     lot: openLotField,
     ...TRANSFER_FIELDS,
-    quantity: measurementField("Quantity", "The part to split off and offer, such as 5kg. Leave it out to offer all").optional(),
+    quantity: measurementField(
+      "Quantity",
+      "The part to split off and offer, such as 5kg. Leave it out to offer all",
+    ).optional(),
   },
   async execute(client, input, run) {
     const { quantity } = input;
@@ -223,10 +272,15 @@ export const transferLot = task({
       const record = await requireOwnLot(client, input.lot, "OPEN");
       const offered = quantity === undefined ? record.left : quantityIn(quantity, record.unit);
       requireFree(record, offered);
-      if (equalBytes(input.to, record.owner)) throw new InputError("the lot is already yours", "Choose another recipient.");
+      if (equalBytes(input.to, record.owner))
+        throw new InputError("the lot is already yours", "Choose another recipient.");
       return offered;
     };
-    const split = quantity && (await run.submit("split", async () => op("lot.split", { lot: input.lot, quantities: [await check()] })));
+    const split =
+      quantity &&
+      (await run.submit("split", async () =>
+        op("lot.split", { lot: input.lot, quantities: [await check()] }),
+      ));
     const lot = split?.id("lot", "lot.split", "part") ?? input.lot;
     await run.submit("offer", async () => {
       if (split === undefined) await check();
@@ -289,7 +343,9 @@ export const cancelLot = task({
   title: "Cancel the registration",
   summary: "Cancel an unused lot that you registered by mistake",
   examples: ["ABS --as sue"],
-  input: { lot: field.record(lots, { hint, where: (it, { isMe }) => isMe(it.owner) && isUnused(it) }).positional() },
+  input: {
+    lot: field.record(lots, { hint, where: (it, { isMe }) => isMe(it.owner) && isUnused(it) }).positional(),
+  },
   execute: (_, input, run) => run.submitOnly(() => op("lot.withdraw", input)),
   report: "Cancelled the lot.",
 });
@@ -302,7 +358,13 @@ function certifiedLotField(isBlocked: boolean) {
     return isMe(certifier) || (isBlocked && isMe((await client.require(standards, standard)).body));
   };
   const entity: Entity<Id<"lot">, PublicLot> = { ...publicLots, noun: "lot", path: "lots", idKind: "lot" };
-  return field.record(entity, { hint, where, find: (text, { client }, fits) => resolveAnyLot(client, text, { where: fits }) }).positional();
+  return field
+    .record(entity, {
+      hint,
+      where,
+      find: (text, { client }, fits) => resolveAnyLot(client, text, { where: fits }),
+    })
+    .positional();
 }
 
 export const blockLot = task({
@@ -320,7 +382,13 @@ export const blockLot = task({
           `lot ${shortId("lot", lot)} has no programme, so no certifier can block it`,
           "Record the finding in a certificate.",
           "NOT_YOURS",
-          { fix: suggest("certification.certificate.create", undefined, { kind: "lot", subject: idToText("lot", lot), verdict: "fail" }) },
+          {
+            fix: suggest("certification.certificate.create", undefined, {
+              kind: "lot",
+              subject: idToText("lot", lot),
+              verdict: "fail",
+            }),
+          },
         );
       const { certifier } = await client.require(programmes, record.programme);
       await requireActingAs(client, [certifier], "block this lot");
@@ -338,7 +406,7 @@ export const unblockLot = task({
   name: "production.lot.unblock",
   title: "Unblock the lot",
   summary: "Unblock a lot, as its certifier or the standards body",
-  examples: ["PLA --as certifier"],
+  examples: ["lot1k3v9x2mq --as certifier"],
   input: { lot: certifiedLotField(true) },
   execute: (_, input, run) => run.submitOnly(() => op("lot.unblock", input)),
   report: "Unblocked the lot.",

@@ -1,15 +1,29 @@
 /** Factory machines and their keys. */
 
 import { InputError, op, requireValidOps } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
+import { recipientFromText, recipientToText } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
-import { type Duration, durationToText, equalBytes, type Id, SIGNATURE_BYTES } from "@touchmark/core";
-import { keys, type Machine, machineSerials, machines, participants } from "@touchmark/state";
-import { accreditedStandard } from "../certification/accreditations.ts";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import { durationToText, equalBytes, type Id, idToText, SIGNATURE_BYTES } from "@touchmark/core";
+import {
+  hasRole,
+  keys,
+  type Machine,
+  machineSerials,
+  machines,
+  participants,
+  type Role,
+} from "@touchmark/state";
+import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
+import { CERTIFICATE_FIELDS, issueCertificate } from "../certification/certificates.ts";
+import { field } from "../fields/field.ts";
+import { machineField } from "../fields/production.ts";
+import { submitWithDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values, type Viewer } from "../runtime/field.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
 export type NewMachineKey = (serial: string) => Promise<AsyncSigner>;

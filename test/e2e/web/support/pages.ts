@@ -2,17 +2,23 @@
 
 import { randomUUID } from "node:crypto";
 import { listBlocks } from "@touchmark/api";
-import { type Actors } from "@touchmark/devnet";
 import { bytesSource } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { type Actors } from "@touchmark/devnet";
 import { advances, type Order, orders, rfqs } from "@touchmark/state";
-import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
+import {
+  type Found,
+  resolveVersion,
+  sealsOnUnits,
+  versionFiles,
+  type WorkflowClient,
+} from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
-import { createLot, registerLot } from "@touchmark/tasks/production";
-import { openRecall, createRecall } from "@touchmark/tasks/recalls";
+import { createLot } from "@touchmark/tasks/production";
+import { createRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
 import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
 import { type Page } from "playwright-core";
