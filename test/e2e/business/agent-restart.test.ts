@@ -1,6 +1,6 @@
 import { publishProduct } from "@touchmark/cli";
 import { Amount, idToText, rfqs } from "@touchmark/client";
-import { cancelRfq, placeOrder, receiveOrder } from "@touchmark/tasks/trade";
+import { cancelRfq, createOrder, receiveOrder } from "@touchmark/tasks/trade";
 import { expect, onTestFinished, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";
@@ -33,7 +33,7 @@ test("an agent that is killed after signing each transaction delivers an assembl
   const before = await provenBalance(actors, "mia");
   const { height } = (await cy.light.readHead()).header;
   const maker = actors.account("mia");
-  const { order } = await placeOrder(cy, {
+  const { order } = await createOrder(cy, {
     version,
     maker,
     qty: 1,
@@ -50,7 +50,7 @@ test("an agent that is killed after signing each transaction delivers an assembl
     );
     await cancelRfq(mia, { rfq: id });
     await waitForStatus(cy, order, "SHIPPED");
-    await receiveOrder(cy, { order, chips: [] });
+    await receiveOrder(cy, { order });
     await agent.stop();
   };
   const [kills] = await Promise.all([killing, buy()]);

@@ -22,9 +22,8 @@ import { repriceDesign } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
 import {
   cancelRfq,
-  type OrderInput,
-  placeOrder,
-  publishRfq,
+  createOrder,
+  createRfq,
   readOrderParts,
   receiveOrder,
 } from "@touchmark/tasks/trade";
@@ -76,7 +75,7 @@ async function design(title: string, ...parts: readonly Id<"vers">[]): Promise<I
 async function order(
   version: Id<"vers">,
   cents: number,
-  changes: Partial<OrderInput> = {},
+  changes: Partial<Parameters<typeof createOrder>[1]> = {},
 ): Promise<Id<"ordr">> {
   const deal = {
     version,
@@ -85,7 +84,7 @@ async function order(
     currency: "EUR",
     unitPrice: Amount.of(cents),
   };
-  return (await placeOrder(await actors.as("cy"), { ...deal, ...changes })).order;
+  return (await createOrder(await actors.as("cy"), { ...deal, ...changes })).order;
 }
 
 /** Ends Mia's open RFQ without a winner, so that the test need not wait for its deadline. */
@@ -124,8 +123,8 @@ test("an agent skips orders that are too cheap, too urgent, too risky or need a 
 test("an agent reveals its sealed bid, waits for its machine's reports, and sees its payment", async () => {
   const [version, cy, mia] = [await design("Knob"), await actors.as("cy"), await actors.as("mia")];
   const agent = await agentOf("mia", [version], LIMITS);
-  await publishRfq(cy, {
-    ...{ version, qty: 1, currency: "EUR", maxUnitPrice: Amount.of(500), bidding: { kind: "sealed" } },
+  await createRfq(cy, {
+    ...{ version, qty: 1, currency: "EUR", maxUnitPrice: Amount.of(500), isSealed: true },
     ...{ dueIn: Duration.of(9n * DAY), closesIn: Duration.of(BIDDING_SECONDS * SECOND) },
   });
   await agent.runUntil("book");
@@ -140,7 +139,7 @@ test("an agent reveals its sealed bid, waits for its machine's reports, and sees
   await startJob(mia, job);
   await finishJob(mia, job);
   await agent.run();
-  await receiveOrder(cy, { order: id, chips: [] });
+  await receiveOrder(cy, { order: id });
   await agent.run();
   await agent.run();
   expect(agent.actions().slice(4)).toEqual(["ship", "paid"]);

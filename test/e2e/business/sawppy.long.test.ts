@@ -25,7 +25,7 @@ import { must } from "@touchmark/core";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
 import { publishDesign } from "@touchmark/tasks/designs";
 import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
-import { awardedOrder, publishRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
+import { awardedOrder, createRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
@@ -111,8 +111,8 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
     ] as const;
     for (const it of rivals) it.start();
     const killing = winner.runWithKills();
-    const { rfq } = await publishRfq(cy, {
-      ...{ version, qty: DRIVES, currency: "EUR", maxUnitPrice: Amount.of(9_000), bidding: { kind: "open" } },
+    const { rfq } = await createRfq(cy, {
+      ...{ version, qty: DRIVES, currency: "EUR", maxUnitPrice: Amount.of(9_000) },
       ...{ dueIn: Duration.of(14n * DAY), closesIn: Duration.of(BIDDING_SECONDS * SECOND) },
     });
     const id = await waitFor(
@@ -126,7 +126,7 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
       expect.any(String),
     ]);
     await Promise.race([killing, waitForStatus(cy, id, "SHIPPED")]);
-    await receiveOrder(cy, { order: id, chips: [] });
+    await receiveOrder(cy, { order: id });
     await winner.stop();
     const kills = await killing;
 

@@ -29,12 +29,12 @@ test("a mistake or a declined summary moves no money, and the error names the fi
   const place = "order create Gear --maker max --as cy";
   const terms = scratchFile("terms.yaml", "bond: 5%\nreview-window: 400d\n");
   for (const [flags, expected] of [
-    ["", /no open offer.*--price.*rfq publish/s],
+    ["", /no open offer.*unit price.*trade rfq create/s],
     [" --price 1", /The minimum is 1.02 EUR/],
-    [" --price 5 --terms inspected", /--inspector/],
+    [" --price 5 --terms inspected", /need an inspector/],
     [` --price 5 --terms ${terms}`, /terms.yaml:2: review-window: 400d is outside/],
     [" --price 5 --inspector max", /maker \(max\) and the inspector \(max\) are not independent/],
-    [" --price 5 --bond 0.10 --arbiter-fee 1", /Raise --bond/],
+    [" --price 5 --bond 0.10 --arbiter-fee 1", /Raise the bond/],
     [" --price 9999 --qty 2", /INSUFFICIENT_FUNDS/],
   ] as const)
     expect(await devnet.failure(`${place}${flags}`)).toMatch(expected);
@@ -62,7 +62,7 @@ test("a firm offer with a carrier and seals pays each party what the summary sho
   );
   // The order has no licence, so `production job start` must take one.
   await make("Gear");
-  expect(await devnet.failure("order ship Gear --as mia")).toContain("touchmark seal attach --order");
+  expect(await devnet.failure("order ship Gear --as mia")).toContain("touchmark unit seal attach --order");
   await devnet.run("unit seal attach --order Gear --as mia");
   await devnet.run("order ship Gear --as mia");
   expect(await devnet.failure("order receive Gear --as cy")).toContain(
@@ -94,7 +94,7 @@ test("a tampered seal stops the payment, and only the parties can read the evide
   expect(readFileSync(out, "utf8")).toMatch(/^The loop was cut\n\nReference: [0-9a-f]{32}\n$/);
   await devnet.run(`order rule ${order} --winner buyer --reason Tampered --as arbiter`);
   await devnet.run(`order propose ${order} --settle --as mia`);
-  expect(await devnet.failure(`order approve ${order} --as cy`)).toContain("--ruling or --proposal");
+  expect(await devnet.failure(`order approve ${order} --as cy`)).toContain("choose the ruling or the proposal");
   expect(await devnet.run(`order approve ${order} --ruling --as cy`)).toMatch(
     /cy \(refund\) +10.00 EUR.*SETTLED/s,
   );

@@ -12,6 +12,8 @@ test("an order holds the amount that its breakdown showed, and reaches the maker
   await page.getByLabel("Maker", { exact: true }).selectOption(idToText("acct", await max.me()));
   await page.getByLabel("Price per unit").fill("20");
   await page.getByLabel("Quantity").fill("2");
+  await page.getByText("Arbiters and law").click();
+  await page.getByLabel("Arbiter", { exact: true }).fill("backup");
   await page.getByText("42.00 EUR").waitFor();
   expect(await amountsIn(page, "Summary")).toEqual([
     "Maker max 37.40 EUR",
@@ -25,10 +27,12 @@ test("an order holds the amount that its breakdown showed, and reaches the maker
   await press(page, "Review the order");
   await page.getByRole("heading", { name: "Waiting for max to accept" }).waitFor();
   expect((await balanceOf(ben)).held).toBe(held + 4_200);
+  const { terms } = (await resolve(ben, orders, page.url().split("/").at(-1) ?? "")).record;
+  expect(terms.arbiter).toEqual(await (await clientOf("backup")).me());
 
   await goTo(page, "/inbox", "max");
   await page.getByRole("link", { name: `Accept or decline an order: ${title}` }).click();
-  await press(page, "Decline");
+  await press(page, "Reject the order");
   expect(await amountsIn(page, "Paid out")).toEqual(["Refund ben 40.00 EUR", "Total 40.00 EUR"]);
 });
 
@@ -47,7 +51,7 @@ test("a dispute's evidence is never rendered as markup, and the arbiter rules on
   expect(await page.locator("blockquote").innerText()).toBe(`Cracked ${MARKUP}`);
   expect((await downloaded(page, () => press(page, "Open"))).toString()).toContain(MARKUP);
   await button(page, "Rule on the dispute").click();
-  await page.getByLabel("For the buyer").check();
+  await page.getByLabel("Winner").selectOption("buyer");
   await page.getByLabel("Reasons").fill("The unit is cracked.");
   await press(page, "Continue");
   await button(page, "Rule on the dispute").waitFor({ state: "detached" });

@@ -62,6 +62,7 @@ async function entryOf(cli: Invocation, field: AnyField, word: string): Promise<
     if (word !== "") return word;
     throw usageError(`"${field.options.label}" is empty`, "Pass a value, or leave the argument out.");
   }
+  if (field.kind.control.presets?.includes(word)) return word;
   if (word !== "-") return await fileInput(word);
   return { name: "standard input", source: bytesSource(await readFileOrInput(cli.session.io, word)) };
 }

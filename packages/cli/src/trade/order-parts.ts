@@ -1,4 +1,4 @@
-/** The parts of an order: its sub-orders, and installing what they deliver. */
+/** Prints the parts of an order and its sub-orders. */
 
 import { type Id, idToText, shortId } from "@touchmark/client";
 import { participantName } from "@touchmark/tasks";
@@ -8,34 +8,6 @@ import { defineCommand, type Invocation, onWrite } from "../session/invocation.t
 import type { SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { group } from "../terminal/groups.ts";
-import { ORDER_ARGUMENT, orderDone } from "./order.ts";
-
-export function addAssembleCommands(program: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(group(program, "order"), "assemble", {
-    summary: "Install the parts that an order's units need, as its maker",
-    details:
-      "The parts come from the order's sub-orders, and then from your stock. Repeat the command when more parts arrive. To choose a part yourself, use `unit install`.",
-    examples: ['order assemble "Wheel module" --as mia'],
-  }).argument("<order>", ORDER_ARGUMENT);
-  onWrite(command, sessionOf, async (cli, name: string, _: object) => {
-    const { id } = await findOrder(cli.client, name, { by: ["maker"], in: ["MAKING", "READY"] });
-    const { installed, missing } = await assembleOrder(cli.client, { order: id });
-    const message = `Installed ${installed} ${installed === 1 ? "part" : "parts"}.`;
-    if (missing.length === 0) return await orderDone(cli, id, message, { installed });
-    cli.done({
-      message,
-      fields: {
-        order: idToText("ordr", id),
-        installed,
-        missing: missing.map((it) => `${it.qty} × ${it.title}`),
-      },
-      next: missing.map(
-        (it) =>
-          `trade rfq create ${shellQuote(it.title)} --qty ${it.qty} --max-price PRICE --parent ${shortId("ordr", id)}`,
-      ),
-    });
-  });
-}
 
 function subOrderId(
   { order, rfq }: OrderPart["subOrders"][number],

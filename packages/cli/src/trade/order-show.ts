@@ -24,8 +24,9 @@ import { defineCommand, type Invocation, onRead } from "../session/invocation.ts
 import type { SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { group } from "../terminal/groups.ts";
-import { ORDER_ARGUMENT } from "./order.ts";
 import { partsJson, printParts } from "./order-parts.ts";
+
+export const ORDER_ARGUMENT = "The order's id or id prefix, or the title of its design";
 
 export function addOrderShowCommands(program: Command, sessionOf: SessionOf): void {
   const command = defineCommand(group(program, "order"), "show", {
@@ -47,10 +48,14 @@ export function addOrderShowCommands(program: Command, sessionOf: SessionOf): vo
         payouts: page.payouts.map((it) => ({ ...it, payee: it.payee && idToText("acct", it.payee) })),
         documents: page.documents.map(documentJson),
         parts: page.order.hasBill && partsJson(page.parts),
-        next: page.next,
+        next: page.next && { ...page.next, command: await commandOfStep(id, page.next) },
       });
     },
   );
+}
+
+function commandOfStep(id: Id<"ordr">, step: OrderStep): Promise<string> {
+  return suggestedCommand(suggest(step.task, idToText("ordr", id)));
 }
 
 /** A title means the reader's own order, if the reader is known, and an open order before one that has ended. */
@@ -121,7 +126,7 @@ async function printOrder(cli: Invocation, id: Id<"ordr">, page: OrderPage) {
     units: made.length === 0 ? undefined : `${made.join(", ")}; ${received.length} received`,
     invoice: outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined,
     advance: advance && `${shortId("advn", advance.id)}: ${advance.description}`,
-    next: party && `${await participantName(client, party)}: ${cli.session.commandLine(next.command)}`,
+    next: party && `${await participantName(client, party)}: ${cli.session.commandLine(await commandOfStep(id, next))}`,
     deadline: until && next && `${formatDeadline(until)}, after which ${next.otherwise}`,
   });
   cli.out.note("");

@@ -7,16 +7,15 @@ import type { SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { group } from "../terminal/groups.ts";
 import { documentJson, printDocuments } from "./order-show.ts";
-import { RFQ_ARGUMENT } from "./rfq.ts";
 
 export function addRfqShowCommands(program: Command, sessionOf: SessionOf): void {
   const command = defineCommand(group(program, "trade rfq"), "show", {
     summary: "Show an RFQ with its terms, and the bids that you may see",
     examples: ['trade rfq show "Wheel hub" --as cy'],
-  }).argument("<rfq>", RFQ_ARGUMENT);
+  }).argument("<rfq>", "The RFQ's id or id prefix, or the title of its design");
   onRead(withCsv(command, "bids", "documents"), sessionOf, async (cli, name: string, _: object) => {
     const { client } = cli;
-    const found = await findRfq(client, name, (it) => it.until !== undefined);
+    const found = await preferring(resolve(client, rfqs, name, { where: (it) => it.until !== undefined }), () => resolve(client, rfqs, name));
     const { id } = found;
     const page = await readRfqPage(client, found);
     const { rfq, bids: placed, order, documents } = page;

@@ -3,7 +3,7 @@ import { type Amount, durationToText, equalBytes, type Id, type Nanos, ZERO_DIGE
 import { bids, ORDER_UNITS_MAX, type Order, rfqs, type Terms } from "@touchmark/state";
 import { requireFunds } from "../payments/payments.ts";
 import type { Found } from "../records/names.ts";
-import { ownBid, placeBid, revealBid } from "../trade/bids.ts";
+import { ownBid, createBid, revealBid } from "../trade/bids.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import { acceptOrder } from "../trade/orders.ts";
 import type { Commitment } from "./commitments.ts";
@@ -74,7 +74,7 @@ export async function considerRfq(ctx: AgentContext, id: Id<"rfq">): Promise<voi
   const terms = { ...rfq, ...rfq.agreement, unitPrice: rfq.maxUnitPrice };
   const { price, exposure } = await evaluate(ctx, terms, rfq.decidedBy);
   await commitments.reserve({ rfq: id }, exposure, client.now());
-  const { bid } = await placeBid(client, { rfq: id, unitPrice: price });
+  const { bid } = await createBid(client, { rfq: id, unitPrice: price });
   await commitments.change({ rfq: id }, { bid });
   ctx.log(
     "bid",

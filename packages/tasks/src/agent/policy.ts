@@ -14,7 +14,6 @@ import { designVersions, machines } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { durationOf, oneOf, parsePercent } from "../trade/order-terms.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
 
 /** `per` of the material's `unit` cost `price`. */
@@ -189,3 +188,30 @@ export async function readPolicy(
     limits: await readLimits(values, currency),
   };
 }
+
+/** Parses a percentage such as "2.5%" into basis points. */
+function parsePercent(text: string): number {
+  const [, whole, fraction = ""] = /^(\d{1,3})(?:\.(\d{1,2}))?%$/.exec(text) ?? [];
+  const bps = Number(`${whole}${fraction.padEnd(2, "0")}`);
+  if (bps <= BPS) return bps;
+  throw new InputError(
+    `invalid percentage ${JSON.stringify(text)}`,
+    "Write a value from 0% to 100%, such as 2.5%.",
+  );
+}
+
+function oneOf<const Word extends string>(text: string, words: readonly Word[]): Word {
+  const word = words.find((it) => it === text);
+  if (word !== undefined) return word;
+  throw new InputError(`invalid value ${JSON.stringify(text)}`, `Write one of: ${words.join(", ")}.`);
+}
+
+function durationOf(text: string): Duration {
+  const duration = durationFromText(text);
+  if (duration !== undefined) return duration;
+  throw new InputError(
+    `invalid duration ${JSON.stringify(text)}`,
+    "Write a number with a unit, such as 7d or 12h.",
+  );
+}
+

@@ -30,7 +30,7 @@ import { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { isUsablePart, type OrderPart, unorderedParts } from "../trade/bills.ts";
 import { receiveOrder } from "../trade/order-delivery.ts";
-import { publishRfq } from "../trade/rfqs.ts";
+import { createRfq } from "../trade/rfqs.ts";
 import type { Commitment } from "./commitments.ts";
 import { type AgentContext, purchaseOnce } from "./context.ts";
 import type { Sourcing } from "./policy.ts";
@@ -68,7 +68,7 @@ export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[
       for (const unit of shipped)
         if ((await client.get(publicUnits, unit))?.quality === "FAIL")
           throw new Declined(`a person must dispute ${name}, because a part has failed its inspection`);
-      await receiveOrder(client, { order, chips: [] });
+      await receiveOrder(client, { order });
       const paid = await client.money(terms.qty * terms.unitPrice, terms.currency);
       ctx.log(
         "receive",
@@ -91,10 +91,9 @@ async function requestQuotes(
     plan: () => ({ ...wanted, qty: unorderedParts(part) }),
     async perform(client, { qty, maxUnitPrice, suppliers, bidding, delivery }) {
       const { bond, arbiterFee } = rfqAmounts(maxUnitPrice, qty);
-      const { rfq } = await publishRfq(client, {
+      const { rfq } = await createRfq(client, {
         ...{ parent, version, qty, currency, maxUnitPrice, closesIn: bidding, dueIn: delivery },
-        bidding: { kind: "open" },
-        eligibility: { invited: suppliers },
+        invited: suppliers,
         // Without a grace period, a supplier that fails leaves the lead time for making the part.
         terms: { bond, arbiterFee, lateMax: Duration.of(0n) },
       });

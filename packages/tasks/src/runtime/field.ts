@@ -26,7 +26,8 @@ export type Control =
   | { readonly kind: "text" | "paragraph" | "number" | "money" | "currency" | "duration" | "flag" }
   | { readonly kind: "choice"; readonly choices: readonly string[]; readonly isFlags: boolean }
   | { readonly kind: "participant"; readonly role: Role | undefined }
-  | { readonly kind: "file"; readonly accept: string | undefined }
+  /** `presets` are words that the user can enter instead of a file. */
+  | { readonly kind: "file"; readonly accept: string | undefined; readonly presets?: readonly string[] }
   | RecordControl
   /** The caller passes the value. Users cannot enter it. */
   | { readonly kind: "provided" };

@@ -157,3 +157,9 @@ export class TaskInput implements FieldContext {
     return undefined;
   }
 }
+
+/** The values that a task would receive for these entries, for a preview. */
+export function readEntries<F extends Fields>(client: WorkflowClient, fields: F, entries: Entries): Promise<Values<F>>;
+export function readEntries(client: WorkflowClient, fields: Fields, entries: Entries): Promise<Untyped> {
+  return new TaskInput(client, fields, { given: {}, entries }).all();
+}

@@ -55,17 +55,6 @@ const SALT_BYTES = 32;
 const POLL_MS_MIN = 200;
 const POLL_MS_MAX = 30_000;
 
-export interface BidInput {
-  readonly rfq: Id<"rfq">;
-  readonly unitPrice: Amount;
-  /** The default is the RFQ's due date. */
-  readonly dueIn?: Duration | undefined;
-  readonly kit?: Id<"kit"> | undefined;
-  readonly licence?: Id<"licn"> | undefined;
-  /** The default is one of the caller's machines that meets the RFQ's criteria, if it has any. */
-  readonly machine?: Id<"mach"> | undefined;
-}
-
 function sealedBidSchema() {
   return tuple({ ...quoteFields, salt: binary(SALT_BYTES) });
 }
@@ -80,13 +69,47 @@ export async function ownBid(client: WorkflowClient, rfq: Rfq): Promise<Found<"b
   return (await readBids(client, rfq)).find(({ record }) => equalBytes(record.bidder, me));
 }
 
-/** Places an open or a sealed bid, or lowers an open one. A sealed bid must be revealed with `revealBid`. */
-export async function placeBid(
-  client: WorkflowClient,
-  input: BidInput,
-): Promise<{ readonly bid: Id<"bid">; readonly isSealed: boolean }> {
+async function canBid(rfq: Rfq, { client, isMe, now }: Viewer): Promise<boolean> {
+  if (rfq.status !== "OPEN" || isMe(rfq.buyer)) return false;
+  const isMaker = hasRole(await client.require(participants, await client.me()), "maker", now);
+  return isMaker && (rfq.bidding.kind === "open" || (await ownBid(client, rfq)) === undefined);
+}
+
+/** If no RFQ with a title fits, an undecided one gives the more useful error. */
+function rfqField(where: (rfq: Rfq, viewer: Viewer) => Promise<boolean>) {
+  return field.record(rfqs, {
+    label: "RFQ",
+    where,
+    find: (text, { client }, fits) =>
+      preferring(resolve(client, rfqs, text, { where: (it, id) => it.until !== undefined && fits(it, id) }), () => resolve(client, rfqs, text, { where: fits })),
+  }).positional();
+}
+
+const openRfq = rfqField(canBid);
+
+async function requestedVersion(context: FieldContext): Promise<Id<"vers">> {
+  return (await context.client.require(rfqs, await context.valueOf(openRfq))).agreement.version;
+}
+
+export const createBid = task({
+ name: "trade.bid.create",
+ title: "Place a bid",
+ summary: "Bid on an RFQ, or lower your open bid",
+ details: "A sealed bid must be revealed after bidding closes. Its secret is saved in your home directory or your browser.",
+ examples: ["\"Wheel hub\" --price 11.50 --as mia", "\"Wheel hub\" --price 11.50 --wait --as max"],
+ inbox: ["rfq.bid"],
+ input: {
+    rfq: openRfq,
+    unitPrice: field.money("Price per unit", "Your price per unit, including royalties and fees", { mayBeZero: true }).flag("price"),
+    dueIn: field.duration("Deliver within", "The time until you deliver. Default: the RFQ's due date").flag("due").optional(),
+    shouldWait: field.flag("Wait and reveal", "For a sealed bid, keep running until bidding closes, and then reveal it").flag("wait").under(OTHER_OPTIONS),
+    machine: fabricatorField("Your machine. Default: one that meets the criteria").under(OTHER_OPTIONS),
+    kit: dealKitField(requestedVersion),
+    licence: dealLicenceField("The licence on which the order reserves its units", requestedVersion),
+  },
+  async execute(client, input, run) {
   const { rfq: id } = input;
-  const receipt = await client.submit("rfq.bid", input, async () => {
+  const receipt = await run.submitOnly(async () => {
     const rfq = await client.require(rfqs, id);
     requireRfqStatus(id, rfq, "OPEN");
     const quote = {
@@ -106,7 +129,21 @@ export async function placeBid(
     return op("rfq.commit", { rfq: id, commitment, ...resources });
   });
   const [sealed] = receipt.ids("bid", "rfq.committed", "bid");
-  return { bid: sealed ?? receipt.id("bid", "rfq.quoted", "bid"), isSealed: sealed !== undefined };
+  const revealed = sealed !== undefined && input.shouldWait ? await reveal(client, input, run) : undefined;
+  return { bid: sealed ?? receipt.id("bid", "rfq.quoted", "bid"), isSealed: sealed !== undefined, revealed };
+  },
+  report({ input: { rfq }, result: { bid, isSealed, revealed } }) {
+    if (revealed !== undefined) return revealReport(rfq, revealed);
+    return {
+      message: isSealed ? "Placed the sealed bid. It must be revealed after bidding closes." : "Placed the bid.",
+      fields: { bid: idToText("bid", bid) },
+      next: [isSealed ? revealWhenClosed(rfq) : showRfq(rfq)],
+    };
+  },
+});
+
+function revealWhenClosed(rfq: Id<"rfq">): Suggestion {
+  return suggest("trade.bid.reveal", idToText("rfq", rfq), { shouldWait: "true" });
 }
 
 /** The ledger cannot check a sealed quote until it is revealed, and then an invalid one forfeits the deposit. */
@@ -122,8 +159,7 @@ async function checkQuote(
   if (earlier !== undefined && bidding.kind === "sealed")
     throw new InputError(
       "you have already placed a sealed bid, and it cannot be changed",
-      `Reveal it with \`touchmark rfq reveal ${shortId("rfq", id)} --wait\`.`,
-      "DUPLICATE",
+      "", "DUPLICATE", { fix: revealWhenClosed(id) },
     );
   if (quote.unitPrice > maxUnitPrice)
     throw new InputError(
@@ -169,7 +205,7 @@ async function confirmBid(
       await moneyLine(client, "Your deposit, which becomes the bond", bond, currency),
     ],
     notes: [
-      "A bid cannot be withdrawn.",
+      "A bid cannot be cancelled.",
       ...(terms.paymentTerms === undefined ? [] : [await describeCredit(client, terms.buyer)]),
       ...(await rfqBonusNotes(client, rfq)),
       ...(bidding.kind === "sealed"
@@ -260,16 +296,36 @@ export interface RevealedBid {
   readonly order: Id<"ordr"> | undefined;
 }
 
-/** Reveals the caller's sealed bid. With `shouldWait`, it first waits for bidding to close. */
-export async function revealBid(
-  client: WorkflowClient,
-  { rfq: id, shouldWait = false }: { readonly rfq: Id<"rfq">; readonly shouldWait?: boolean | undefined },
-): Promise<RevealedBid> {
+export const revealBid = task({
+ name: "trade.bid.reveal",
+ title: "Reveal your bid",
+ summary: "Reveal your sealed bid after bidding closes",
+ details: "Use the same home directory or browser as for the bid. A bid that is not revealed in time loses its deposit.",
+ examples: ["\"Wheel hub\" --wait --as mia"],
+ inbox: ["rfq.reveal"],
+ input: {
+    rfq: rfqField(async (it, { client }) => it.until !== undefined && (await ownBid(client, it))?.record.status === "SEALED"),
+    shouldWait: field.flag("Wait", "If bidding is still open, wait until it closes").flag("wait"),
+  },
+  execute: reveal,
+  report: ({ input, result }) => revealReport(input.rfq, result),
+});
+
+function revealReport(rfq: Id<"rfq">, { bid, status, order }: RevealedBid): TaskReport {
+  const results: Partial<Record<Bid["status"], string>> = { AWARDED: " It won.", RETURNED: " It did not win." };
+  return {
+    message: `Revealed the bid.${results[status] ?? ""}`,
+    fields: { bid: idToText("bid", bid), status, order: order && idToText("ordr", order) },
+    next: [order === undefined ? showRfq(rfq) : suggest("production.job.start", idToText("ordr", order))],
+  };
+}
+
+async function reveal(client: WorkflowClient, { rfq: id, shouldWait }: { readonly rfq: Id<"rfq">; readonly shouldWait: boolean }, run: Run): Promise<RevealedBid> {
   const bid = await ownBid(client, await client.require(rfqs, id));
   if (bid?.record.commitment === undefined)
     throw new InputError(
       `you have no sealed bid on RFQ ${shortId("rfq", id)}`,
-      "Check --as. An open bid needs no reveal.",
+      "An open bid needs no reveal.",
       "NOT_FOUND",
     );
   const secret = await client.secret(secretName(bid.record.commitment));
@@ -277,16 +333,15 @@ export async function revealBid(
   if (sealed === undefined || isRejection(sealed))
     throw new InputError(
       "the price and salt of your sealed bid are not stored here",
-      "Reveal it from the browser or the --home directory that you bid with.",
+      "Reveal it from the browser or the home directory that you bid with.",
       "NOT_FOUND",
     );
-  const receipt = await client.submit("rfq.reveal", id, async () => {
+  const receipt = await run.submit("reveal", async () => {
     requireRfqStatus(id, await afterBidding(client, id, shouldWait), "REVEALING");
     if (bid.record.status !== "SEALED")
       throw new InputError(
         "your bid is already revealed",
-        `Run \`touchmark rfq show ${shortId("rfq", id)}\`.`,
-        "WRONG_STATUS",
+        "", "WRONG_STATUS", { fix: showRfq(id) },
       );
     return op("rfq.reveal", { bid: bid.id, ...sealed });
   });
@@ -308,8 +363,7 @@ async function afterBidding(client: WorkflowClient, id: Id<"rfq">, shouldWait: b
     if (leftMs > 0 && !shouldWait)
       throw new InputError(
         `bidding is open until ${closes}`,
-        "Repeat the command then, or add --wait.",
-        "TOO_EARLY",
+        "Reveal the bid then, or let the task wait.", "TOO_EARLY", { fix: revealWhenClosed(id) },
       );
     client.progress({ message: `Bidding closes at ${closes}` });
     await client.sleep(Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, leftMs)));

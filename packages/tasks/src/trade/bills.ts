@@ -199,7 +199,7 @@ export async function checkSubOrder(
     throw new InputError(
       `${await versionTitle(client, version)} is not in the bill of materials of order ${name}`,
       parts.length === 0
-        ? "That order's design has no parts. Leave out --parent."
+        ? "That order's design has no parts. Leave out the parent order."
         : `The bill lists: ${parts.map((it) => `${it.title} (${shortId("vers", it.version)})`).join(", ")}.`,
       "NOT_IN_BILL",
     );
@@ -207,8 +207,8 @@ export async function checkSubOrder(
   if (open + qty > part.needed)
     throw new InputError(
       `order ${name} needs ${part.needed} × ${part.title}, and open sub-orders cover ${open}`,
-      `Order at most ${Math.max(0, part.needed - open)}. \`touchmark order show ${name}\` lists the sub-orders.`,
-      "PARTS_ALREADY_ORDERED",
+      `Order at most ${Math.max(0, part.needed - open)}.`,
+      "PARTS_ALREADY_ORDERED", { fix: showOrder(parent) },
     );
 }
 
@@ -219,19 +219,7 @@ export function isUsablePart(unit: Unit, owner: Id<"acct">): boolean {
   return unit.status === "LIVE" && unit.quality !== "FAIL" && isHeld && isFree;
 }
 
-export interface AssembleInput {
-  readonly order: Id<"ordr">;
-  /** The default is the parts from the order's sub-orders, and then the caller's stock. */
-  readonly parts?: readonly Id<"unit">[] | undefined;
-}
-
-export interface AssembledOrder {
-  readonly installed: number;
-  /** The parts that the order's units still lack. */
-  readonly missing: readonly BillPart[];
-}
-
-async function availableParts(client: WorkflowClient, { order, parts }: AssembleInput, lines: BillLines) {
+async function availableParts(client: WorkflowClient, order: Id<"ordr">, parts: readonly Id<"unit">[] | undefined, lines: BillLines) {
   const me = await client.me();
   const fits = (it: Unit) =>
     isUsablePart(it, me) && lines.some((line) => equalBytes(line.version, it.version));
@@ -252,19 +240,27 @@ function freeSlots({ children }: PublicUnit, line: number, count: number): reado
   return names.filter((name) => !children.some((it) => it.slot === name)).slice(0, count);
 }
 
-/** Installs the available parts in the units that an order has so far. Repeat it when more parts arrive. */
-export function assembleOrder(client: WorkflowClient, input: AssembleInput): Promise<AssembledOrder> {
-  return client.run("order.assemble", input, async (run) => {
-    const order = await requireOrderFor(client, input.order, { by: ["maker"], in: ["MAKING", "READY"] });
+export const assembleOrder = task({
+ name: "order.assemble",
+ title: "Install the parts",
+ summary: "Install the parts that an order's units need, as its maker",
+ details: "Repeat this when more parts arrive.",
+ examples: ["\"Wheel module\" --as mia"],
+ inbox: ["order.assemble"],
+ input: {
+    order: orderField(ORDER_ACTIONS.assemble, { where: (it) => it.hasBill === true }).positional(),
+    parts: field.record(units, { label: "Parts", hint: "A unit to install. Default: those from the order's sub-orders, and then your stock" }).list().flag("part").optional(),
+  },
+  async execute(client, input, run) {
+    const order = await requireOrderFor(client, input.order, ORDER_ACTIONS.assemble);
     const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
     if (!lines)
       throw new InputError(
         "the order's design has no bill of materials",
-        "To install a part anyway, run `touchmark unit install`.",
-        "NOT_FOUND",
+        "You can still install a single part.", "NOT_FOUND", { fix: suggest("unit.install") },
       );
     const assemblies = await readAssemblies(client, lines, order.units);
-    const available = await availableParts(client, input, lines);
+    const available = await availableParts(client, input.order, input.parts, lines);
     const installs: FieldsOf<"unit.install">[] = [];
     const missing: BillPart[] = [];
     for (const [line, { version, qty }] of lines.entries()) {
@@ -290,8 +286,18 @@ export function assembleOrder(client: WorkflowClient, input: AssembleInput): Pro
         batch.map((it) => op("unit.install", it)),
       );
     return { installed: installs.length, missing };
-  });
-}
+  },
+  report({ client, input, result: { installed, missing } }) {
+    const message = `Installed ${installed} ${installed === 1 ? "part" : "parts"}.`;
+    if (missing.length === 0) return orderReport(client, input.order, message, { installed });
+    const parent = shortId("ordr", input.order);
+    return {
+      message: `${message} Order or make the missing parts.`,
+      fields: { installed, missing: missing.map((it) => `${it.qty} × ${it.title}`) },
+      next: missing.map((it) => suggest("trade.rfq.create", idToText("vers", it.version), { qty: `${it.qty}`, parent })),
+    };
+  },
+});
 
 /** BM-2: throws unless every unit of the order has the parts of its bill. */
 export async function requireAssembled(client: WorkflowClient, id: Id<"ordr">, order: Order): Promise<void> {
@@ -306,7 +312,5 @@ export async function requireAssembled(client: WorkflowClient, id: Id<"ordr">, o
   );
   throw new InputError(
     `the parts of ${incomplete.record.serial} do not match the bill of materials: it has ${counts.join(", ")}`,
-    `Install the missing parts with \`touchmark order assemble ${shortId("ordr", id)}\`. Take out extra or failed parts with \`touchmark unit remove\`.`,
-    "RELEASE_UNMET",
-  );
+    "Remove extra or failed parts, and install the missing ones.", "RELEASE_UNMET", { fix: suggest("order.assemble", idToText("ordr", id)) });
 }

@@ -20,40 +20,38 @@ import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { describeTerms, plannedLines } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
 
-export interface OfferInput {
-  readonly version: Id<"vers">;
-  readonly currency: string;
-  readonly unitPrice: Amount;
-  /** The most units that buyers can order. */
-  readonly qty: number;
-  readonly leadTime: Duration;
-  readonly expiresIn: Duration;
-  /** Orders are accepted automatically, and each one holds the bond. */
-  readonly isFirm?: boolean | undefined;
-  /** Its model and region are advertised. The default is the caller's only kind of fabricator. */
-  readonly machine?: Id<"mach"> | undefined;
-  readonly kit?: Id<"kit"> | undefined;
-  readonly licence?: Id<"licn"> | undefined;
-  /** A percentage refers to the price of one unit. */
-  readonly terms?: OrderTerms | undefined;
-  /** It is stored as a public file, because any member may take the offer. */
-  readonly contract?: HashedFile | undefined;
-}
+const QTY_MAX = 1_000_000;
 
-export function publishOffer(
-  client: WorkflowClient,
-  input: OfferInput,
-): Promise<{ readonly offer: Id<"offr">; readonly files: readonly Id<"file">[] }> {
-  const { version, currency, unitPrice, qty, leadTime, kit, licence, isFirm: firm = false } = input;
-  const contract = input.contract?.digest;
-  return client.run("offer.publish", { ...input, contract }, async (run) => {
-    const receipt = await run.submit("publish", async () => {
+export const createOffer = task({
+ name: "trade.offer.create",
+ title: "Publish the offer",
+ summary: "Publish your price for making a design",
+ details: "A buyer's order then uses this price and these terms. The offer ends if the design's royalty changes. A percentage in the terms refers to the price of one unit.",
+ examples: ["\"Wheel hub\" --price 12.00 --lead-time 7d --terms sealed --as mia"],
+ input: {
+    version: designField,
+    unitPrice: field.money("Unit price", "The price per unit, including royalties and the network's fee", { mayBeZero: true }).flag("price"),
+    currency: currencyField,
+    qty: field.integer("Units on offer", "The most units that you offer, across all orders", 1, QTY_MAX).default("100"),
+    leadTime: field.duration("Lead time", "The time from an order to its delivery").default("14d"),
+    expiresIn: field.duration("Open for", "How long the offer stays open").flag("expires").default("30d"),
+    machine: fabricatorField("The machine whose model and region buyers see, if you have several kinds"),
+    isFirm: field.flag("Accept orders automatically", "Accept every order automatically. Each one holds your bond").flag("firm"),
+    ...termsFields,
+    kit: dealKitField((context) => context.valueOf(designField)),
+    licence: dealLicenceField("The licence on which a firm offer's orders reserve their units", (context) => context.valueOf(designField)),
+    contract: contractField("It is a public file, because any member may take the offer"),
+  },
+  async execute(client, input, run) {
+    const { version, currency, unitPrice, qty, leadTime, kit, licence, isFirm: firm } = input;
+    const contract = await hashOptional(input.contract);
+    const receipt = await run.submitOnly(async () => {
       const maker = await client.me();
       const dues = await currentDues(client, { version, currency, kit });
       await checkPrice(client, { ...dues, unitPrice, currency });
       const deal = { version, currency, unitPrice, qty: 1, maker };
-      const agreement = await completeTerms(client, { ...deal, contract }, input.terms ?? {});
-      const { model: machineModel, region } = await advertisedMachine(client, input);
+      const agreement = await completeTerms(client, { ...deal, contract: contract?.digest }, chosenTerms(input));
+      const { model: machineModel, region } = await advertisedMachine(client, input.machine, kit);
       const [until, dueAt] = [client.after(input.expiresIn), client.after(leadTime)];
       const sample = {
         ...agreement,
@@ -71,7 +69,7 @@ export function publishOffer(
           ...(await plannedLines(client, sample)),
         ],
         notes: [
-          `You deliver within ${durationToText(leadTime)}. ${firm ? "Each order is accepted automatically, and your bond is held." : "You can accept or decline each order."}`,
+          `You deliver within ${durationToText(leadTime)}. ${firm ? "Each order is accepted automatically, and your bond is held." : "You can accept or reject each order."}`,
           ...(firm && agreement.paymentTerms !== undefined
             ? ["Any verified buyer that is not in default can order on credit, without your approval."]
             : []),
@@ -91,10 +89,18 @@ export function publishOffer(
         until,
       });
     });
-    const files = await storeDocuments(client, run, [input.contract], "public");
+    const files = await storeDocuments(client, run, [contract], "public");
     return { offer: receipt.id("offr", "offer.published", "offer"), files };
-  });
-}
+  },
+  async report({ client, input, result }) {
+    const [offer, maker] = [idToText("offr", result.offer), await participantName(client, await client.me())];
+    return {
+      message: "Published the offer.",
+      fields: { offer, ...storedFiles(result) },
+      next: [{ ...suggest("order.create", idToText("vers", input.version), { maker }), by: "a buyer" }, suggest("trade.offer.show", offer)],
+    };
+  },
+});
 
 /** The caller's active fabricators. */
 export async function ownFabricators(client: WorkflowClient): Promise<readonly Found<"mach", Machine>[]> {
@@ -104,7 +110,7 @@ export async function ownFabricators(client: WorkflowClient): Promise<readonly F
   return await findRelated(client, machines, idToText("acct", me), where);
 }
 
-async function advertisedMachine(client: WorkflowClient, { machine, kit }: OfferInput): Promise<Machine> {
+async function advertisedMachine(client: WorkflowClient, machine: Id<"mach"> | undefined, kit: Id<"kit"> | undefined): Promise<Machine> {
   if (machine !== undefined) return await client.require(machines, machine);
   const model = kit && (await client.require(kits, kit)).machineModel;
   const own = (await ownFabricators(client)).map((it) => it.record);
@@ -113,24 +119,27 @@ async function advertisedMachine(client: WorkflowClient, { machine, kit }: Offer
   if (first === undefined)
     throw new InputError(
       `you have no active fabricator${model === undefined ? "" : ` of the kit's model, ${model}`}`,
-      "Register one with `touchmark machine register`.",
-      "NOT_FOUND",
+      "", "NOT_FOUND", { fix: suggest("production.machine.create") },
     );
   if (fitting.every((it) => it.model === first.model && it.region === first.region)) return first;
   const choices = fitting.map((it) => `  ${it.serial}  ${it.model}  ${it.region}`).join("\n");
   throw new InputError(
     "you have several kinds of fabricator",
-    `Choose one with --machine:\n${choices}`,
+    `Choose one of these machines:\n${choices}`,
     "AMBIGUOUS",
   );
 }
 
-export async function withdrawOffer(
-  client: WorkflowClient,
-  input: { readonly offer: Id<"offr"> },
-): Promise<void> {
-  await client.submit("offer.withdraw", input, () => op("offer.withdraw", input));
-}
+export const cancelOffer = task({
+ name: "trade.offer.cancel",
+ title: "Cancel the offer",
+ summary: "Cancel your offer",
+ details: "Existing orders are not affected.",
+ examples: ["\"Wheel hub\" --as mia"],
+ input: { offer: field.record(offers, { where: (it, { isMe }) => it.status === "OPEN" && isMe(it.maker) }).positional() },
+  execute: (_, input, run) => run.submitOnly(() => op("offer.withdraw", input)),
+  report: "Cancelled the offer.",
+});
 
 export interface OfferQuery {
   readonly version: Id<"vers">;

@@ -26,9 +26,10 @@ const RUNNING = ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED", "DISPUTE
 
 export const ORDER_ACTIONS = {
   accept: { by: ["maker"], in: ["PLACED"] },
-  decline: { by: ["maker"], in: ["PLACED"] },
-  withdraw: { by: ["buyer"], in: ["PLACED"] },
+  reject: { by: ["maker"], in: ["PLACED"] },
+  cancel: { by: ["buyer"], in: ["PLACED"] },
   leave: { by: ["maker"], in: ["ACCEPTED"] },
+  assemble: { by: ["maker"], in: ["MAKING", "READY"] },
   ship: { by: ["maker"], in: ["READY"] },
   deliver: { by: ["carrier"], in: ["SHIPPED", "DISPUTED"] },
   receive: { by: ["buyer"], in: ["SHIPPED", "DELIVERED"] },
@@ -49,30 +50,7 @@ function isParty({ terms }: Order, id: Id<"acct">, parties: readonly OrderParty[
   return parties.some((name) => terms[name] !== undefined && equalBytes(terms[name], id));
 }
 
-/**
- * Finds an order by id, prefix or design title. A title means the caller's order that the action applies to.
- * Failing that it means another of the caller's orders, so that an interrupted action can resume.
- */
-export async function findOrder(
-  client: WorkflowClient,
-  text: string,
-  action: OrderAction,
-): Promise<Found<"ordr", Order>> {
-  const isMine = async (order: Order) => isParty(order, await client.me(), action.by);
-  for (const statuses of [action.in, OPEN]) {
-    const where = async (order: Order) => statuses.some((it) => it === order.status) && (await isMine(order));
-    try {
-      return await resolve(client, orders, text, { where });
-    } catch (error) {
-      if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
-    }
-  }
-  const that =
-    action.by.length === ORDER_PARTIES.length ? "of yours" : `with you as its ${partyText(action.by)}`;
-  return await resolve(client, orders, text, { where: isMine, that });
-}
-
-function partyText(parties: readonly OrderParty[]): string {
+export function partyText(parties: readonly OrderParty[]): string {
   return parties.map((it) => (it === "backupArbiter" ? "backup arbiter" : it)).join(" or ");
 }
 
@@ -89,7 +67,7 @@ export async function requireOwnOrder(
   );
   throw new InputError(
     `you are not the ${partyText(parties)} of order ${shortId("ordr", id)}`,
-    names.length === 0 ? "The order names none." : `Only ${names.join(" or ")} can do this. Check --as.`,
+    names.length === 0 ? "The order names none." : `Only ${names.join(" or ")} can do this.`,
     "NOT_YOURS",
   );
 }
@@ -101,54 +79,83 @@ export async function requireOrderFor(
 ): Promise<Order> {
   const order = await requireOwnOrder(client, id, action.by);
   if (action.in.includes(order.status)) return order;
-  const short = shortId("ordr", id);
-  const step = nextOrderStep(id, order);
-  const next =
-    step === undefined ? "" : `Next, the ${partyText([step.by])} runs \`touchmark ${step.command}\`. `;
+  const step = nextOrderStep(order);
   throw new InputError(
-    `order ${short} is ${order.status}, not ${action.in.join(" or ")}`,
-    `${next}\`touchmark order show ${short}\` has the details.`,
+    `order ${shortId("ordr", id)} is ${order.status}, not ${action.in.join(" or ")}`,
+    "",
     "WRONG_STATUS",
+    { fix: step === undefined ? showOrder(id) : await suggestForOrder(client, step.task, id, order.terms[step.by]) },
   );
+}
+
+export function showOrder(id: Id<"ordr">): Suggestion {
+  return suggest("order.show", idToText("ordr", id));
+}
+
+/** Suggests a task on an order, and names the participant that must run it unless that is the caller. */
+export async function suggestForOrder(client: WorkflowClient, name: string, id: Id<"ordr">, party: Id<"acct"> | undefined): Promise<Suggestion> {
+  const isOther = party !== undefined && !equalBytes(party, await client.me());
+  return { ...suggest(name, idToText("ordr", id)), by: isOther ? await participantName(client, party) : undefined };
+}
+
+/** Reports an order's id and status, and suggests its next step. */
+export async function orderReport(client: WorkflowClient, id: Id<"ordr">, message: string, fields: TaskReport["fields"] = {}): Promise<TaskReport> {
+  const order = await client.require(orders, id);
+  const step = nextOrderStep(order);
+  const outcome = order.terms.paymentTerms && (await client.get(orderOutcomes, id));
+  const invoice = outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined;
+  return {
+    message: invoice === undefined ? message : `${message} The maker's share is now owed under an invoice.`,
+    fields: { order: idToText("ordr", id), status: order.status, invoice, ...fields },
+    next: [
+      ...(step === undefined ? [] : [await suggestForOrder(client, step.task, id, order.terms[step.by])]),
+      ...(invoice === undefined ? [] : [suggest("finance.invoice.show", invoice)]),
+      showOrder(id),
+    ],
+  };
+}
+
+/** The ids of stored documents, as a field of a report. */
+export function storedFiles({ files }: { readonly files: readonly Id<"file">[] }): TaskReport["fields"] {
+  return { files: files.length === 0 ? undefined : files.map((it) => idToText("file", it)) };
 }
 
 export interface OrderStep {
   readonly by: OrderParty;
-  /** Without "touchmark". */
-  readonly command: string;
+  /** The name of the task, which takes the order. */
+  readonly task: string;
   /** What the ledger does when the order's deadline passes. */
   readonly otherwise: string;
 }
 
 /** The usual next step. Undefined once the order has ended. */
-export function nextOrderStep(id: Id<"ordr">, order: Order): OrderStep | undefined {
-  const short = shortId("ordr", id);
+export function nextOrderStep(order: Order): OrderStep | undefined {
   const fails = "the order fails";
   const isBackup = order.dispute?.isBackup === true;
   const isWithCarrier = order.terms.carrier !== undefined;
   const steps: Readonly<Record<Order["status"], OrderStep | undefined>> = {
-    PLACED: { by: "maker", command: `order accept ${short}`, otherwise: "the buyer is refunded" },
-    ACCEPTED: { by: "maker", command: `production job start ${short}`, otherwise: fails },
+    PLACED: { by: "maker", task: "order.accept", otherwise: "the buyer is refunded" },
+    ACCEPTED: { by: "maker", task: "production.job.start", otherwise: fails },
     MAKING: {
       by: "maker",
-      command: `job ${order.jobs.length > 0 ? "finish" : "start"} ${short}`,
+      task: order.jobs.length > 0 ? "production.job.finish" : "production.job.start",
       otherwise: fails,
     },
-    READY: { by: "maker", command: `order ship ${short}`, otherwise: fails },
+    READY: { by: "maker", task: "order.ship", otherwise: fails },
     SHIPPED: {
       by: isWithCarrier ? "carrier" : "buyer",
-      command: `order ${isWithCarrier ? "deliver" : "receive"} ${short}`,
+      task: isWithCarrier ? "order.deliver" : "order.receive",
       otherwise: "the order goes to the arbiter",
     },
-    DELIVERED: { by: "buyer", command: `order receive ${short}`, otherwise: "the payment is released" },
+    DELIVERED: { by: "buyer", task: "order.receive", otherwise: "the payment is released" },
     DISPUTED: {
       by: isBackup ? "backupArbiter" : "arbiter",
-      command: `order rule ${short} --winner buyer|maker --reason TEXT`,
+      task: "order.rule",
       otherwise: isBackup
         ? "the buyer pays for the acceptable units that it has"
         : "the backup arbiter takes over",
     },
-    RULED: { by: "buyer", command: `order approve ${short}`, otherwise: "the ruling takes effect" },
+    RULED: { by: "buyer", task: "order.approve", otherwise: "the ruling takes effect" },
     SETTLED: undefined,
     CANCELLED: undefined,
   };
@@ -170,7 +177,8 @@ export function orderField(
       const where = async (order: Order, id: Id<"ordr">) =>
         isParty(order, await client.me(), action.by) && (await fits(order, id));
       const that = `with you as its ${action.by.length === ORDER_PARTIES.length ? "party" : partyText(action.by)}`;
-      return resolve(client, orders, text, { where, that });
+      const isOpen = async (order: Order, id: Id<"ordr">) => order.until !== undefined && (await where(order, id));
+      return preferring(resolve(client, orders, text, { where: isOpen }), () => resolve(client, orders, text, { where, that }));
     },
   });
 }

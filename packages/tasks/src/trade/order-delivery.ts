@@ -25,29 +25,28 @@ import { describeSettlement } from "./order-disputes.ts";
 import { describeGoods, describePaymentTerms, payoutLines, settlesOnCustody } from "./order-summary.ts";
 import { linePayout } from "./payouts.ts";
 
-interface OrderRef {
-  readonly order: Id<"ordr">;
-}
-
-export interface OrderProgress {
-  readonly status: Order["status"];
-}
-
-async function outcomeOf(client: WorkflowClient, id: Id<"ordr">): Promise<OrderProgress> {
+async function outcomeOf(client: WorkflowClient, id: Id<"ordr">): Promise<Pick<Order, "status">> {
   return { status: (await client.require(orders, id)).status };
 }
 
 /** Offers custody of the units to the carrier or, without one, to the buyer. */
-export async function shipOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderProgress> {
-  await client.submit("order.ship", id, async () => {
+export const shipOrder = task({
+ name: "order.ship",
+ title: "Ship the order",
+ summary: "Ship a finished order, as its maker",
+ details: "The inspections, certificates and seals that the terms require must be in place.",
+ examples: ["\"Wheel hub\" --as mia"],
+ inbox: ["order.ship"],
+ input: { order: orderField(ORDER_ACTIONS.ship).positional() },
+ execute: (client, { order: id }, run) => run.submitOnly(async () => {
     const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
     await requireAssembled(client, id, order);
     for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
     await confirmLines(client, "Ship", order.terms, "shipped");
     return op("order.ship", { order: id });
-  });
-  return await outcomeOf(client, id);
-}
+ }),
+ report: ({ client, input }) => orderReport(client, input.order, "Shipped the order."),
+});
 
 /** The ledger checks the same, and the certificates, but names neither the unit nor the fix. */
 async function checkShippable(
@@ -58,22 +57,14 @@ async function checkShippable(
 ): Promise<void> {
   const { serial, quality } = (await client.get(publicUnits, unit)) ?? {};
   const found = await sealsOnUnits(client, [unit]);
-  const short = shortId("ordr", id);
-  const unmet = (problem: string, advice: string) =>
-    new InputError(`${serial} ${problem}`, advice, "RELEASE_UNMET");
-  const ask = async (party: Id<"acct"> | undefined, command: string) =>
-    `${await participantName(client, party ?? terms.maker)} must run \`touchmark ${command} --order ${short}\`.`;
-  if (terms.releaseInspection && quality === "NONE")
-    throw unmet("has not been inspected", await ask(terms.inspector, "unit inspect"));
+  const unmet = async (problem: string, name: string, party: Id<"acct"> | undefined, advice = "") =>
+    new InputError(`${serial} ${problem}`, advice, "RELEASE_UNMET", { fix: await suggestForOrder(client, name, id, party) });
+  if (terms.releaseInspection && quality === "NONE") throw await unmet("has not been inspected", "unit.inspect", terms.inspector);
   if (terms.releaseInspection && quality === "FAIL")
-    throw unmet(
-      "failed inspection",
-      `Scrap it with \`touchmark unit scrap\`, and make another with \`touchmark job start ${short}\`.`,
-    );
-  if (terms.releaseSeal && found.length === 0)
-    throw unmet("has no seal", await ask(terms.maker, "unit seal attach"));
+    throw await unmet("failed inspection", "production.job.start", terms.maker, "Scrap it, and then make another.");
+  if (terms.releaseSeal && found.length === 0) throw await unmet("has no seal", "unit.seal.attach", terms.maker);
   if (terms.activation !== "buyer" && found.some(({ record }) => record.status === "BOUND"))
-    throw unmet("has a seal that is not activated", await ask(terms[terms.activation], "unit seal activate"));
+    throw await unmet("has a seal that is not activated", "unit.seal.activate", terms[terms.activation]);
 }
 
 /** Asks only if the action pays third parties. */
@@ -126,8 +117,15 @@ function isOfferedTo({ offer }: Unit, party: Id<"acct">): boolean {
 }
 
 /** The carrier takes the units if it has not yet, offers them to the buyer and reports the delivery. */
-export function deliverOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderProgress> {
-  return client.run("order.deliver", id, async (run) => {
+export const deliverOrder = task({
+ name: "order.deliver",
+ title: "Mark as delivered",
+ summary: "Hand an order to its buyer, as its carrier",
+ details: "This starts the buyer's review window.",
+ examples: ["\"Wheel hub\" --as carl"],
+ inbox: ["order.deliver"],
+ input: { order: orderField(ORDER_ACTIONS.deliver).positional() },
+ async execute(client, { order: id }, run) {
     if (!(await run.isSigned("deliver"))) {
       const order = await requireOrderFor(client, id, ORDER_ACTIONS.deliver);
       const { terms } = order;
@@ -152,23 +150,22 @@ export function deliverOrder(client: WorkflowClient, { order: id }: OrderRef): P
       );
     }
     await run.submit("deliver", () => op("order.deliver", { order: id }));
-    return await outcomeOf(client, id);
-  });
-}
+ },
+ report: ({ client, input }) => orderReport(client, input.order, "Delivered the order."),
+});
 
-export interface ReceiveInput extends OrderRef {
-  /** The chips within reach. Every seal on the units needs its chip. */
-  readonly chips: readonly SealChip[];
-  /** Accepts the units without scanning or confirming, so that the buyer can still dispute. */
-  readonly isCustodyOnly?: boolean | undefined;
-}
-
-/** The buyer checks the seals, accepts the units and releases the payment. */
-export function receiveOrder(
-  client: WorkflowClient,
-  { order: id, chips, isCustodyOnly = false }: ReceiveInput,
-): Promise<OrderProgress> {
-  return client.run("order.receive", { id, isCustodyOnly }, async (run) => {
+export const receiveOrder = task({
+ name: "order.receive",
+ title: "Receive the order",
+ summary: "Accept the units of your order and release the payment",
+ details: "Every seal is scanned first. A cloned or tampered seal stops the payment.",
+ examples: ["\"Wheel hub\" --as cy", "\"Wheel hub\" --custody-only --as cy"],
+ inbox: ["order.receive", "order.confirm"],
+ input: {
+    order: orderField(ORDER_ACTIONS.receive).positional(),
+    isCustodyOnly: field.flag("Take custody only", "Accept the units but keep the payment in escrow, so that you can still dispute").flag("custody-only"),
+  },
+  async execute(client, { order: id, isCustodyOnly }, run) {
     const { status } = await requireOwnOrder(client, id, ["buyer"]);
     if (status === "SETTLED" && (await run.hasEffects())) return { status };
     const action = isCustodyOnly
@@ -187,6 +184,7 @@ export function receiveOrder(
       await acceptCustody(run, arriving);
       return await outcomeOf(client, id);
     }
+    const chips = await client.chips();
     for (const seal of await sealsOnUnits(client, order.units))
       if (seal.record.profile !== "attested") chipOf(seal, chips);
       else
@@ -205,8 +203,10 @@ export function receiveOrder(
       await scanSeals(client, run, { ...scan, purpose: { kind: "receive", order: id } });
     if (await isOpen()) await run.submit("confirm", () => op("order.confirm", { order: id }));
     return await outcomeOf(client, id);
-  });
-}
+  },
+  report: ({ client, input, result }) =>
+    orderReport(client, input.order, result.status === "SETTLED" ? "Received the units and released the payment." : "Received the units. The payment is still in escrow."),
+});
 
 async function arrivingUnits(
   client: WorkflowClient,
@@ -217,25 +217,19 @@ async function arrivingUnits(
   const found = await unitsInTransit(client, order);
   const missing = found.find(({ record }) => !isOfferedTo(record, buyer));
   if (missing === undefined) return found.map((it) => it.id);
-  const command =
-    order.status === "SHIPPED" && carrier !== undefined
-      ? `order deliver ${shortId("ordr", id)}`
-      : "unit transfer";
-  const holder = await participantName(client, carrier ?? maker);
-  throw new InputError(
-    `${missing.record.serial} has not been handed to you`,
-    `${holder} must run \`touchmark ${command}\`.`,
-    "NOT_RECEIVED",
-  );
+  const isUndelivered = order.status === "SHIPPED" && carrier !== undefined;
+  const fix = isUndelivered ? suggest("order.deliver", idToText("ordr", id)) : suggest("unit.transfer", idToText("unit", missing.id));
+  throw new InputError(`${missing.record.serial} has not been handed to you`, "", "NOT_RECEIVED", {
+    fix: { ...fix, by: await participantName(client, carrier ?? maker) },
+  });
 }
 
 function checkCustodyOnly(id: Id<"ordr">, { terms, status }: Order): void {
   if (status === "DISPUTED" || !settlesOnCustody(terms)) return;
   throw new InputError(
     "under this order's terms, accepting the units releases the payment",
-    `Examine them before you accept. If they are wrong, leave them and run \`touchmark order propose ${shortId("ordr", id)}\`, or wait until the order goes to the arbiter.`,
-    "RELEASES_PAYMENT",
-  );
+    "Examine them before you accept. If they are wrong, leave them. Then wait until the order goes to the arbiter, or propose a settlement.",
+    "RELEASES_PAYMENT", { fix: suggest("order.propose", idToText("ordr", id)) });
 }
 
 export async function confirmRelease(
@@ -259,11 +253,17 @@ export async function confirmRelease(
   });
 }
 
-/** The buyer releases the payment for a delivered order without scanning its seals. */
-export async function confirmOrder(client: WorkflowClient, { order: id }: OrderRef): Promise<OrderProgress> {
-  await client.submit("order.confirm", id, async () => {
+export const confirmOrder = task({
+ name: "order.confirm",
+ title: "Pay without scanning",
+ summary: "Release the payment for a delivered order without scanning its seals",
+ details: "Receiving an order usually releases the payment.",
+ examples: ["\"Wheel hub\" --as cy"],
+ input: { order: orderField(ORDER_ACTIONS.confirm, { where: (it) => it.received.length === it.units.length }).positional() },
+ execute: (client, { order: id }, run) => run.submitOnly(async () => {
     await confirmRelease(client, await requireOrderFor(client, id, ORDER_ACTIONS.confirm));
     return op("order.confirm", { order: id });
-  });
-  return await outcomeOf(client, id);
-}
+  }),
+ report: ({ client, input }) => orderReport(client, input.order, "Released the payment."),
+});
+

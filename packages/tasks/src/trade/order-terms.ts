@@ -39,23 +39,6 @@ import { type TermKey, termKeys, type WrittenTerms } from "./terms-file.ts";
 
 type Agreement = Offer["agreement"];
 
-/** A fixed amount, or basis points of the price of the units. */
-export type Charge = Amount | { readonly bps: number };
-
-/** An absent term has its default. `inspector: undefined` removes the inspector that an offer names. */
-export type OrderTerms = Partial<
-  Omit<
-    Agreement,
-    "version" | "currency" | "termsDigest" | "releaseCertificates" | "bond" | "arbiterFee" | "paymentTerms"
-  > &
-    LateInterest & {
-      /** FI-1: the period of the payment terms. Undefined removes those of an offer. */
-      readonly paymentPeriod: Duration | undefined;
-      readonly bond: Charge;
-      readonly arbiterFee: Charge;
-    }
->;
-
 const DEFAULT_GRACE_DAYS = 7n;
 const DEFAULT_REVIEW_DAYS = 3n;
 const DEFAULT_LATE_BPS_PER_DAY = 100;
@@ -63,130 +46,18 @@ const DEFAULT_LATE_CAP_BPS = 1_000;
 const DEFAULT_BOND: Charge = { bps: 1_000 };
 const DEFAULT_ARBITER_FEE: Charge = { bps: 500 };
 export const DEFAULT_LATE_INTEREST: LateInterest = { bpsPerYear: 800, capBps: 1_000 };
-const LABEL_BYTES_MAX = 32;
 /** Other participants' delegations can be private. The ledger checks independence with all of them. */
 const AS_FAR_AS_READABLE = { isDenialAbsent: true };
-
-/** Parses a percentage such as "2.5%" into basis points. */
-export function parsePercent(text: string): number {
-  const [, whole, fraction = ""] = /^(\d{1,3})(?:\.(\d{1,2}))?%$/.exec(text) ?? [];
-  const bps = Number(`${whole}${fraction.padEnd(2, "0")}`);
-  if (bps <= BPS) return bps;
-  throw new InputError(
-    `invalid percentage ${JSON.stringify(text)}`,
-    "Write a value from 0% to 100%, such as 2.5%.",
-  );
-}
 
 export function formatPercent(bps: number): string {
   return `${bps / 100}%`;
 }
 
-export function oneOf<const Word extends string>(text: string, words: readonly Word[]): Word {
-  const word = words.find((it) => it === text);
-  if (word !== undefined) return word;
-  throw new InputError(`invalid value ${JSON.stringify(text)}`, `Write one of: ${words.join(", ")}.`);
-}
-
-export function durationOf(text: string): Duration {
-  const duration = durationFromText(text);
-  if (duration !== undefined) return duration;
-  throw new InputError(
-    `invalid duration ${JSON.stringify(text)}`,
-    "Write a number with a unit, such as 7d or 12h.",
-  );
-}
-
-function labelOf(text: string): string {
-  if (utf8Length(text) <= LABEL_BYTES_MAX) return text;
-  throw new InputError("the text is too long", `Use at most ${LABEL_BYTES_MAX} bytes.`);
-}
-
-async function linesOf(client: WorkflowClient, items: readonly string[], currency: CurrencyFormat) {
-  if (items.length > LINES_MAX) throw new InputError("too many payments", `List at most ${LINES_MAX}.`);
-  const lines: Agreement["lines"][number][] = [];
-  for (const item of items) {
-    const [, amount = "", payee, event] = /^(\S+) to (.+) on (shipping|delivery)$/.exec(item) ?? [];
-    if (payee === undefined)
-      throw new InputError(
-        `invalid payment ${JSON.stringify(item)}`,
-        'Write it like "4.50 to ben on delivery".',
-      );
-    const when = event === "shipping" ? "shipped" : "delivered";
-    lines.push({
-      payee: await resolveParticipant(client, payee),
-      amount: parseMoney(amount, currency),
-      when,
-    });
-  }
-  return lines;
-}
-
-async function readTerm(
-  client: WorkflowClient,
-  key: TermKey,
-  items: readonly string[],
-  currency: CurrencyFormat,
-): Promise<OrderTerms> {
-  const [text = ""] = items;
-  const party = () => resolveParticipant(client, text);
-  const partyOrNone = async () => (text === "none" ? undefined : await party());
-  const isTrue = () => oneOf(text, ["true", "false"]) === "true";
-  const charge = (): Charge =>
-    text.endsWith("%") ? { bps: parsePercent(text) } : parseMoney(text, currency);
-  const standardIds = () => Promise.all(items.map(async (it) => (await resolve(client, standards, it)).id));
-  const readers: Readonly<Record<TermKey, () => OrderTerms | Promise<OrderTerms>>> = {
-    inspector: async () => ({ inspector: await partyOrNone() }),
-    "inspection-fee": () => ({ inspectionFee: parseMoney(text, currency) }),
-    "require-inspection": () => ({ releaseInspection: isTrue() }),
-    "require-seal": () => ({ releaseSeal: isTrue() }),
-    "seal-activation": () => ({ activation: oneOf(text, ["buyer", "inspector", "maker"]) }),
-    "lot-standards": async () => ({ lotStandards: await standardIds() }),
-    "unit-standards": async () => ({ unitStandards: await standardIds() }),
-    carrier: async () => ({ carrier: await partyOrNone() }),
-    payments: async () => ({ lines: await linesOf(client, items, currency) }),
-    "grace-period": () => ({ lateMax: durationOf(text) }),
-    "late-penalty": () => ({ lateBpsPerDay: parsePercent(text) }),
-    "late-penalty-max": () => ({ lateCapBps: parsePercent(text) }),
-    "review-window": () => ({ window: durationOf(text) }),
-    "payment-terms": () => ({ paymentPeriod: text === "none" ? undefined : durationOf(text) }),
-    "late-interest": () => ({ bpsPerYear: parsePercent(text) }),
-    "late-interest-max": () => ({ capBps: parsePercent(text) }),
-    bond: () => ({ bond: charge() }),
-    arbiter: async () => ({ arbiter: await party() }),
-    "backup-arbiter": async () => ({ backupArbiter: await party() }),
-    "arbiter-fee": () => ({ arbiterFee: charge() }),
-    jurisdiction: () => ({ jurisdiction: labelOf(text) }),
-    market: () => ({ market: labelOf(text) }),
-  };
-  return await readers[key]();
-}
-
-/** Parses the values, resolves the names and checks the chain's limits. An error says where the term was written. */
-export async function readTerms(
-  client: WorkflowClient,
-  written: WrittenTerms,
-  currency: CurrencyFormat,
-): Promise<OrderTerms> {
-  const terms: OrderTerms = {};
-  for (const key of termKeys()) {
-    const term = written[key];
-    if (term === undefined) continue;
-    try {
-      const value = await readTerm(client, key, term.items, currency);
-      await checkLimits(client, value);
-      Object.assign(terms, value);
-    } catch (error) {
-      if (error instanceof InputError) error.message = `${term.source}: ${error.message}`;
-      throw error;
-    }
-  }
-  return terms;
-}
-
-async function checkLimits(client: WorkflowClient, terms: OrderTerms) {
-  const { window, lateBpsPerDay, lateCapBps, paymentPeriod } = terms;
-  if (paymentPeriod !== undefined) {
+/** Throws if a term is outside the limits of the network. */
+export async function checkLimits(client: WorkflowClient, terms: OrderTerms) {
+  const { window, lateBpsPerDay, lateCapBps, paymentPeriod, lines = [] } = terms;
+  if (lines.length > LINES_MAX) throw new InputError("too many payments", `List at most ${LINES_MAX}.`);
+  if (typeof paymentPeriod === "bigint") {
     const max = await client.parameter("paymentPeriodMax");
     if (paymentPeriod === 0n || paymentPeriod > max)
       throw new InputError(
@@ -203,9 +74,9 @@ async function checkLimits(client: WorkflowClient, terms: OrderTerms) {
         `Choose from ${range}.`,
       );
   }
-  const penalty = lateBpsPerDay ?? lateCapBps;
-  const maxBps = penalty === undefined ? BPS : await client.parameter("lateBpsMax");
-  if (penalty !== undefined && penalty > maxBps)
+  const penalty = Math.max(lateBpsPerDay ?? 0, lateCapBps ?? 0);
+  const maxBps = penalty === 0 ? BPS : await client.parameter("lateBpsMax");
+  if (penalty > maxBps)
     throw new InputError(
       `${formatPercent(penalty)} is above this network's limit`,
       `Choose at most ${formatPercent(maxBps)}.`,
@@ -223,16 +94,20 @@ export interface Deal {
   readonly contract: Digest | undefined;
 }
 
+function unlessNone<V>(value: V | "none"): V | undefined {
+  return value === "none" ? undefined : value;
+}
+
 /** FI-1: applies the chosen period and interest to the payment terms of an offer. */
 function paymentTermsOf(chosen: OrderTerms, offered: Agreement | undefined): Agreement["paymentTerms"] {
-  const period = "paymentPeriod" in chosen ? chosen.paymentPeriod : offered?.paymentTerms?.period;
+  const period = unlessNone(chosen.paymentPeriod ?? offered?.paymentTerms?.period);
   const usual = offered?.paymentTerms?.lateInterest ?? DEFAULT_LATE_INTEREST;
   const { bpsPerYear = usual.bpsPerYear, capBps = usual.capBps } = chosen;
   if (period !== undefined) return { period, lateInterest: { bpsPerYear, capBps } };
   if ((chosen.bpsPerYear ?? chosen.capBps) === undefined) return undefined;
   throw new InputError(
     "late interest needs payment terms",
-    "Add --payment-terms, such as 60d.",
+    "Set the payment terms, such as 60d.",
     "TERMS_INCOMPLETE",
   );
 }
@@ -245,27 +120,48 @@ export async function completeTerms(
   offered?: Agreement,
 ): Promise<Agreement> {
   const { version, currency } = deal;
-  const { paymentPeriod: _, bpsPerYear: __, capBps: ___, ...others } = chosen;
-  const terms = { ...(await defaultTerms(client)), ...offered, ...impliedByInspector(chosen), ...others };
+  await checkLimits(client, chosen);
+  const usual = { ...(await defaultTerms(client)), ...offered, ...impliedByInspector(chosen) };
+  const terms = {
+    inspector: unlessNone(chosen.inspector ?? offered?.inspector),
+    carrier: unlessNone(chosen.carrier ?? offered?.carrier),
+    arbiter: chosen.arbiter ?? offered?.arbiter,
+    backupArbiter: chosen.backupArbiter ?? offered?.backupArbiter,
+    inspectionFee: chosen.inspectionFee ?? usual.inspectionFee,
+    releaseInspection: chosen.releaseInspection ?? usual.releaseInspection,
+    releaseSeal: chosen.releaseSeal ?? usual.releaseSeal,
+    activation: chosen.activation ?? usual.activation,
+    lotStandards: chosen.lotStandards ?? usual.lotStandards,
+    unitStandards: chosen.unitStandards ?? usual.unitStandards,
+    lines: chosen.lines ?? usual.lines,
+    lateMax: chosen.lateMax ?? usual.lateMax,
+    lateBpsPerDay: chosen.lateBpsPerDay ?? usual.lateBpsPerDay,
+    lateCapBps: chosen.lateCapBps ?? usual.lateCapBps,
+    window: chosen.window ?? usual.window,
+    bond: chosen.bond ?? usual.bond,
+    arbiterFee: chosen.arbiterFee ?? usual.arbiterFee,
+    jurisdiction: chosen.jurisdiction ?? usual.jurisdiction,
+    market: chosen.market ?? usual.market,
+  };
   const price = deal.unitPrice * deal.qty;
   if (!Amount.is(price))
     throw new InputError("the total price is too large", "Lower the price or the quantity.");
   const amountOf = (charge: Charge) => (typeof charge === "number" ? charge : bpsOf(price, charge.bps));
   const [fee, deposit] = [amountOf(terms.arbiterFee), amountOf(terms.bond)];
-  // The ledger requires a bond that covers the arbiter's fee. A term that the user did not choose gives way.
+  // The ledger requires a bond that covers the arbiter's fee. The one that the user did not choose is adjusted.
   const bond = chosen.bond === undefined ? Amount.of(Math.max(deposit, fee)) : deposit;
   const arbiterFee = chosen.arbiterFee === undefined ? Amount.of(Math.min(fee, bond)) : fee;
   if (bond < arbiterFee)
     throw new InputError(
       `the bond of ${await client.money(bond, currency)} does not cover the arbiter's fee of ${await client.money(arbiterFee, currency)}`,
-      "Raise --bond, or lower --arbiter-fee.",
+      "Raise the bond, or lower the arbiter's fee.",
       "BOND_TOO_LOW",
     );
   if (
     terms.inspector === undefined &&
     (terms.releaseInspection || terms.inspectionFee > 0 || terms.activation === "inspector")
   )
-    throw new InputError("these terms need an inspector", "Name one with --inspector.", "TERMS_INCOMPLETE");
+    throw new InputError("these terms need an inspector", "Name the inspector.", "TERMS_INCOMPLETE");
   return {
     ...terms,
     ...(await chooseArbiters(client, { ...terms, ...deal })),
@@ -285,14 +181,12 @@ async function defaultTerms(client: WorkflowClient) {
   const review = Duration.of(DEFAULT_REVIEW_DAYS * DAY);
   const atLeastMin = review < min ? min : review;
   return {
-    inspector: undefined,
     inspectionFee: Amount.of(0),
     releaseInspection: false,
     releaseSeal: false,
     activation: "buyer",
     lotStandards: [],
     unitStandards: [],
-    carrier: undefined,
     lines: [],
     lateMax: Duration.of(DEFAULT_GRACE_DAYS * DAY),
     lateBpsPerDay: Math.min(DEFAULT_LATE_BPS_PER_DAY, lateBpsMax),
@@ -305,23 +199,13 @@ async function defaultTerms(client: WorkflowClient) {
   } as const;
 }
 
-function impliedByInspector(chosen: OrderTerms): OrderTerms {
-  if (!("inspector" in chosen)) return {};
-  if (chosen.inspector !== undefined) return { releaseInspection: true };
+function impliedByInspector({ inspector }: OrderTerms): Partial<Pick<Agreement, "releaseInspection" | "inspectionFee" | "activation">> {
+  if (inspector === undefined) return {};
+  if (inspector !== "none") return { releaseInspection: true };
   return { releaseInspection: false, inspectionFee: Amount.of(0), activation: "buyer" };
 }
 
-type PartyName = "buyer" | "maker" | "inspector" | "carrier" | "arbiter" | "backupArbiter";
-type Parties = Partial<Record<PartyName, Id<"acct"> | undefined>>;
-
-const PARTY_LABELS: readonly (readonly [PartyName, string])[] = [
-  ["buyer", "buyer"],
-  ["maker", "maker"],
-  ["inspector", "inspector"],
-  ["carrier", "carrier"],
-  ["arbiter", "arbiter"],
-  ["backupArbiter", "backup arbiter"],
-];
+type Parties = Partial<Record<OrderParty, Id<"acct"> | undefined>>;
 
 const SORTED_ARBITERS_MAX = 8;
 
@@ -353,7 +237,7 @@ export async function chooseArbiters(
       const chosen = { ...parties };
       const fits = (id: Id<"acct">) => {
         const record = state.get(participants, id);
-        const others = PARTY_LABELS.flatMap(([name]) => chosen[name] ?? []);
+        const others = ORDER_PARTIES.flatMap((name) => chosen[name] ?? []);
         const isActive = record?.status === "VERIFIED" && hasRole(record, "arbiter", now);
         return isActive && others.every((other) => isIndependent(state, id, other, now));
       };
@@ -388,12 +272,11 @@ async function checkParties(client: WorkflowClient, parties: Parties): Promise<v
   for (const role of ["maker", "carrier"] as const) {
     const id = parties[role];
     if (id === undefined || hasRole(await client.require(participants, id), role, now)) continue;
-    const advice = role === "maker" ? "`touchmark search --makers` lists the makers. " : "";
     const message = `${await participantName(client, id)} does not have the role ${role}`;
-    throw new InputError(message, `${advice}A registrar can grant the role.`, "ROLE_MISSING");
+    throw new InputError(message, `Choose another ${role}, or ask a registrar to grant the role.`, "ROLE_MISSING");
   }
-  const named = PARTY_LABELS.flatMap(([name, label]) =>
-    parties[name] ? [{ id: parties[name], label }] : [],
+  const named = ORDER_PARTIES.flatMap((name) =>
+    parties[name] ? [{ id: parties[name], label: partyText([name]) }] : [],
   );
   const pairs = named.flatMap((a, at) => named.slice(at + 1).map((b) => [a, b] as const));
   const linked = await withProvenState(
@@ -423,7 +306,7 @@ export async function currentDues(
   if (version.status === "RETIRED")
     throw new InputError(
       "this version is retired",
-      "Find a newer one with `touchmark search`.",
+      "Search for a newer version.",
       "WRONG_STATUS",
     );
   if (version.price > 0 && version.currency !== currency)

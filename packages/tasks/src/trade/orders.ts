@@ -49,46 +49,47 @@ const DEFAULT_ACCEPT_DAYS = 3n;
 /** A taken licence has no scrap allowance, so its quota must cover remakes. Unused quota costs nothing. */
 const QUOTA_PER_ORDERED_UNIT = 2;
 
-export interface OrderInput {
-  readonly version: Id<"vers">;
-  readonly maker: Id<"acct">;
-  readonly qty: number;
-  readonly currency: string;
-  /** Without a price, the price and the default terms are those of the maker's offer. */
-  readonly unitPrice?: Amount | undefined;
-  /** Needed only if the maker has several offers. */
-  readonly offer?: Id<"offr"> | undefined;
-  readonly dueIn?: Duration | undefined;
-  readonly acceptWithin?: Duration | undefined;
-  readonly kit?: Id<"kit"> | undefined;
-  readonly terms?: OrderTerms | undefined;
-  /** The caller's own order, for which these units are parts. */
-  readonly parent?: Id<"ordr"> | undefined;
-  /** Both are stored encrypted, for the maker and the arbiters. */
-  readonly contract?: HashedFile | undefined;
-  readonly configuration?: HashedFile | undefined;
-}
+const READERS = "It is stored encrypted, for the maker and the arbiters";
 
-export interface PlacedOrder {
-  readonly order: Id<"ordr">;
-  readonly status: Order["status"];
-  readonly files: readonly Id<"file">[];
-}
+const orderFields = {
+  version: designField,
+  maker: field.participant("Maker", "Who makes the units", "maker"),
+  qty: quantityField.default("1"),
+  unitPrice: field.money("Price per unit", "The price per unit, including royalties. Default: that of the maker's offer", { mayBeZero: true }).flag("price").optional(),
+  currency: currencyField,
+  dueIn: field.duration("Deliver within", "The time until delivery. Default: the offer's lead time, or 14d").flag("due").optional(),
+  configuration: configurationField(READERS),
+  ...termsFields,
+  offer: field.record(offers, { hint: "The id of the maker's offer, if it has several" }).optional().under(OTHER_OPTIONS),
+  acceptWithin: field.duration("Time to accept", "How long the maker has to accept. Default: up to 3d").optional().under(OTHER_OPTIONS),
+  kit: dealKitField((context) => context.valueOf(designField)),
+  parent: parentField,
+  contract: contractField(READERS),
+};
 
-export function placeOrder(client: WorkflowClient, input: OrderInput): Promise<PlacedOrder> {
-  const { contract, configuration } = input;
-  const request = { ...input, contract: contract?.digest, configuration: configuration?.digest };
-  return client.run("order.place", request, async (run) => {
-    const receipt = await run.submit("place", () => buildOrder(client, input));
+type OrderInput = Values<typeof orderFields>;
+
+export const createOrder = task({
+ name: "order.create",
+ title: "Place the order",
+ summary: "Order units of a design from a maker",
+ details: "Your payment is held in escrow until you receive the units. Without a price, the price and the terms come from the maker's offer. To compare prices, create a request for quotes.",
+ examples: ["\"Wheel hub\" --maker mia --qty 3 --due 14d --price 12.00 --as cy", "\"Wheel hub\" --maker mia --price 12.00 --terms inspected --inspector ivo --as cy"],
+ input: orderFields,
+  async execute(client, input, run) {
+    const documents = [await hashOptional(input.contract), await hashOptional(input.configuration)];
+    const receipt = await run.submitOnly(async () => {
+      const { terms, operation, isFirm } = await draftOrder(client, input);
+      await confirmPlacement(client, terms, isFirm);
+      await requireSameDues(client, terms);
+      return operation;
+    });
     const order = receipt.id("ordr", "order.placed", "order");
     const { status, terms } = await client.require(orders, order);
-    return {
-      order,
-      status,
-      files: await storeDocuments(client, run, [contract, configuration], documentReaders(terms)),
-    };
-  });
-}
+    return { order, status, files: await storeDocuments(client, run, documents, documentReaders(terms)) };
+  },
+  report: ({ client, result }) => orderReport(client, result.order, "Placed the order.", storedFiles(result)),
+});
 
 /** The participants that can read the documents about an order. */
 export function documentReaders({ buyer, maker, arbiter, backupArbiter }: Terms): readonly Id<"acct">[] {
@@ -105,9 +106,11 @@ async function draftOrder(client: WorkflowClient, input: OrderInput) {
   const deal = { version, currency, unitPrice, qty, buyer: await client.me(), maker };
   const contract = input.contract?.digest;
   const configDigest = input.configuration?.digest;
-  const agreed = await completeTerms(client, { ...deal, contract }, input.terms ?? {}, offer?.agreement);
+  const agreed = await completeTerms(client, { ...deal, contract }, chosenTerms(input), offer?.agreement);
   const agreement = { ...agreed, qty, configDigest };
   const isTaken = offer !== undefined && takesAsOffered(input, offer);
+  if (isTaken && qty > offer.qtyLeft)
+ throw new InputError("the offer has too few units left", `Order at most ${offer.qtyLeft}.`);
   const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
   const dueAt = client.after(dueIn);
   const answerBy = client.after(acceptancePeriod(input, dueIn));
@@ -120,13 +123,6 @@ async function draftOrder(client: WorkflowClient, input: OrderInput) {
   return { terms, operation, isFirm: isTaken && offer.firm };
 }
 
-async function buildOrder(client: WorkflowClient, input: OrderInput) {
-  const { terms, operation, isFirm } = await draftOrder(client, input);
-  await confirmPlacement(client, terms, isFirm);
-  await requireSameDues(client, terms);
-  return operation;
-}
-
 export interface OrderPreview {
   readonly terms: Terms;
   readonly payouts: readonly OrderPayout[];
@@ -134,9 +130,9 @@ export interface OrderPreview {
   readonly isFirm: boolean;
 }
 
-/** The terms and payouts that `placeOrder` would ask the buyer to confirm. It signs nothing. */
-export async function previewOrder(client: WorkflowClient, input: OrderInput): Promise<OrderPreview> {
-  const { terms, isFirm } = await draftOrder(client, input);
+/** The terms and payouts that `createOrder` would ask the buyer to confirm. It signs nothing. */
+export async function previewOrder(client: WorkflowClient, entries: Entries): Promise<OrderPreview> {
+  const { terms, isFirm } = await draftOrder(client, await readEntries(client, orderFields, entries));
   return { terms, isFirm, payouts: await withProvenState(client, (state) => plannedPayouts(state, terms)) };
 }
 
@@ -150,13 +146,12 @@ export async function needsLicenceGrant(
   return policy === "private" && (await usableLicence(client, order, deal, deal.qty)) === undefined;
 }
 
-/** Any change makes the order a new request, which the maker may decline even if its offer is firm. */
+/** Any change makes the order a new request, which the maker may reject even if its offer is firm. */
 function takesAsOffered(
-  { terms = {}, unitPrice, kit, contract, acceptWithin, dueIn }: OrderInput,
-  offer: Offer,
-): boolean {
+  input: OrderInput, offer: Offer): boolean {
+ const { unitPrice, kit, contract, acceptWithin, dueIn } = input;
   const isChanged =
-    Object.keys(terms).length > 0 || [unitPrice, kit, contract, acceptWithin].some((it) => it !== undefined);
+    Object.keys(chosenTerms(input)).length > 0 || [unitPrice, kit, contract, acceptWithin].some((it) => it !== undefined);
   return !isChanged && (dueIn === undefined || (offer.firm && offer.leadTime <= dueIn));
 }
 
@@ -166,7 +161,7 @@ function acceptancePeriod({ acceptWithin }: OrderInput, dueIn: Duration): Durati
   if (acceptWithin < dueIn) return acceptWithin;
   throw new InputError(
     `the maker has ${durationToText(acceptWithin)} to accept, but the order is due in ${durationToText(dueIn)}`,
-    "Make --accept-within shorter than --due.",
+    "Make the time to accept shorter than the time until delivery.",
   );
 }
 
@@ -189,7 +184,7 @@ async function priceOf(client: WorkflowClient, input: OrderInput): Promise<Price
   )
     throw new InputError(
       `offer ${shortId("offr", id)} is for another maker, design or currency`,
-      `Run \`touchmark offer show ${shortId("offr", id)}\`.`,
+      "", "USAGE", { fix: suggest("trade.offer.show", idToText("offr", id)) },
     );
   return { unitPrice: unitPrice ?? offer.unitPrice, id, offer };
 }
@@ -203,14 +198,15 @@ async function onlyOffer(client: WorkflowClient, { version, maker, qty }: OrderI
   if (only !== undefined)
     throw new InputError(
       `${name} has ${own.length} offers for this design`,
-      `Choose one with --offer:\n${await listOffers(client, own)}`,
+      `Choose one of these offers:\n${await listOffers(client, own)}`,
       "AMBIGUOUS",
     );
   const others = all.length === 0 ? "" : `\nOther makers offer it:\n${await listOffers(client, all)}`;
   throw new InputError(
     `${name} has no open offer for ${await describeGoods(client, { qty, version })}, so the price is unknown`,
-    `Propose a unit price with --price, or ask makers for quotes with \`touchmark rfq publish\`.${others}`,
+    `Propose a unit price, or ask makers for quotes.${others}`,
     "PRICE_UNKNOWN",
+ { fix: suggest("trade.rfq.create", idToText("vers", version)) },
   );
 }
 
@@ -236,19 +232,22 @@ async function confirmPlacement(client: WorkflowClient, terms: Terms, isFirm: bo
   });
 }
 
-export interface AcceptInput {
-  readonly order: Id<"ordr">;
-  /** The default is a licence that the maker has or, if the design allows it, a new one. */
-  readonly licence?: Id<"licn"> | undefined;
-}
+const placedOrder = orderField(ORDER_ACTIONS.accept).positional();
 
-/** Accepts an order and gets its licence. An order that is already accepted only gets the licence. */
-export function acceptOrder(
-  client: WorkflowClient,
-  input: AcceptInput,
-): Promise<{ readonly licence: Id<"licn"> | undefined }> {
-  const { order: id } = input;
-  return client.run("order.accept", input, async (run) => {
+export const acceptOrder = task({
+ name: "order.accept",
+ title: "Accept the order",
+ summary: "Accept an order, as its maker",
+ details: "Your bond is held until the order ends. If the design needs a licence, one of yours is used or a new one is taken. For an order that is already accepted, this only attaches the licence.",
+ examples: ["\"Wheel hub\" --as mia"],
+ inbox: ["order.accept"],
+ input: {
+    order: placedOrder,
+    licence: dealLicenceField("The licence to use. Default: one of yours or, if the design allows it, a new one",
+      async (context) => (await context.client.require(orders, await context.valueOf(placedOrder))).terms.version),
+  },
+  async execute(client, input, run) {
+    const { order: id } = input;
     const { status } = await client.require(orders, id);
     if (!(status === "ACCEPTED" || status === "MAKING") || (await run.isSigned("accept")))
       await run.submit("accept", async () => {
@@ -258,8 +257,10 @@ export function acceptOrder(
         return op("order.accept", { order: id, licence });
       });
     return { licence: await licenseOrder(client, run, id, input.licence) };
-  });
-}
+  },
+  report: ({ client, input, result: { licence } }) =>
+    orderReport(client, input.order, "Accepted the order.", { licence: licence && idToText("licn", licence) }),
+});
 
 async function confirmAcceptance(client: WorkflowClient, terms: Terms, hasLicence: boolean): Promise<void> {
   const { currency, bond } = terms;
@@ -349,7 +350,7 @@ export async function licenseOrder(
 }
 
 /** F-7: the maker's request for a file of the order whose challenge an arbiter upheld after the commitment. */
-export async function findUpheldChallenge(
+async function findUpheldChallenge(
   client: WorkflowClient,
   { terms, placedAt, committedAt = placedAt }: Order,
 ): Promise<Id<"freq"> | undefined> {
@@ -364,19 +365,24 @@ export async function findUpheldChallenge(
 }
 
 /** F-7: the maker cancels without penalty, because an arbiter upheld its challenge of the design's or kit's file. */
-export async function leaveOrder(
-  client: WorkflowClient,
-  { order: id }: { readonly order: Id<"ordr"> },
-): Promise<void> {
-  await client.submit("order.leave", id, async () => {
+export const leaveOrder = task({
+ name: "order.leave",
+ title: "Leave without penalty",
+ summary: "Cancel an accepted order whose design file is unusable, as its maker",
+ details: "An arbiter must have upheld your challenge of the file. You get your bond back.",
+ examples: ["\"Wheel hub\" --as mia"],
+ inbox: ["order.leave"],
+ input: { order: orderField(ORDER_ACTIONS.leave, { where: async (it, { client }) => (await findUpheldChallenge(client, it)) !== undefined }).positional() },
+ execute: (client, { order: id }, run) => run.submitOnly(async () => {
     const order = await requireOrderFor(client, id, ORDER_ACTIONS.leave);
     const { terms } = order;
     const request = await findUpheldChallenge(client, order);
     if (request === undefined)
       throw new InputError(
         "no arbiter has upheld a challenge of this order's files since you accepted it",
-        `If a file is missing or wrong, run \`touchmark file challenge\`. Otherwise run \`touchmark order propose ${shortId("ordr", id)} --cancel\`.`,
+        "If a file is missing or wrong, challenge it. Otherwise propose to cancel the order.",
         "NO_RULING",
+ { fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }) },
       );
     await client.confirm({
       title: `Leave the order for ${await describeGoods(client, terms)}`,
@@ -386,37 +392,41 @@ export async function leaveOrder(
       ],
     });
     return op("order.leave", { order: id, request });
-  });
-}
+ }),
+ report: ({ client, input }) => orderReport(client, input.order, "Left the order. The buyer was refunded, and your bond was returned."),
+});
 
-async function cancelPlacedOrder(
-  client: WorkflowClient,
-  id: Id<"ordr">,
-  verb: "decline" | "withdraw",
-): Promise<void> {
-  await client.submit(`order.${verb}`, id, async () => {
-    const { terms } = await requireOrderFor(client, id, ORDER_ACTIONS[verb]);
+function endPlacedOrder(action: OrderAction, operation: "order.decline" | "order.withdraw") {
+  return (client: WorkflowClient, { order: id }: { readonly order: Id<"ordr"> }, run: Run) => run.submitOnly(async () => {
+    const { terms } = await requireOrderFor(client, id, action);
     const label = `Refund to ${await participantName(client, terms.buyer)}`;
     await client.confirm({
       title: `Cancel the order for ${await describeGoods(client, terms)}`,
       lines: [await moneyLine(client, label, escrowTotal(terms) + terms.arbiterFee, terms.currency)],
     });
-    return op(`order.${verb}`, { order: id });
+    return op(operation, { order: id });
   });
 }
 
-/** The maker cancels an order that it has not accepted. */
-export function declineOrder(
-  client: WorkflowClient,
-  { order }: { readonly order: Id<"ordr"> },
-): Promise<void> {
-  return cancelPlacedOrder(client, order, "decline");
-}
+export const rejectOrder = task({
+ name: "order.reject",
+ title: "Reject the order",
+ summary: "Reject an order, as its maker",
+ examples: ["\"Wheel hub\" --as mia"],
+ inbox: ["order.accept"],
+ input: { order: orderField(ORDER_ACTIONS.reject).positional() },
+ execute: endPlacedOrder(ORDER_ACTIONS.reject, "order.decline"),
+ report: ({ client, input }) => orderReport(client, input.order, "Rejected the order. The buyer was refunded."),
+});
 
-/** The buyer cancels an order that the maker has not accepted. */
-export function withdrawOrder(
-  client: WorkflowClient,
-  { order }: { readonly order: Id<"ordr"> },
-): Promise<void> {
-  return cancelPlacedOrder(client, order, "withdraw");
-}
+export const cancelOrder = task({
+ name: "order.cancel",
+ title: "Cancel the order",
+ summary: "Cancel your order before the maker accepts it",
+ details: "After that, you can only propose to cancel it, and the maker must agree.",
+ examples: ["\"Wheel hub\" --as cy"],
+ input: { order: orderField(ORDER_ACTIONS.cancel).positional() },
+ execute: endPlacedOrder(ORDER_ACTIONS.cancel, "order.withdraw"),
+ report: ({ client, input }) => orderReport(client, input.order, "Cancelled the order. You were refunded."),
+});
+

@@ -29,64 +29,87 @@ const DEFAULT_REVEAL_DAYS = 1n;
 /** A default period takes at most this fraction of the time until the due date. */
 const PERIODS_UNTIL_DUE = 4n;
 
-export type BiddingInput =
-  | { readonly kind: "open"; readonly tick?: Amount | undefined }
-  | { readonly kind: "sealed"; readonly revealWithin?: Duration | undefined };
+const [BIDDING, BIDDERS] = ["Bidding options", "Limit who may bid"];
+const READERS = "Anyone can read it, unless you invite makers by name";
 
-export interface RfqInput {
-  readonly version: Id<"vers">;
-  readonly qty: number;
-  readonly currency: string;
-  readonly maxUnitPrice: Amount;
-  readonly dueIn: Duration;
-  readonly closesIn?: Duration | undefined;
-  readonly bidding: BiddingInput;
-  /** How long the buyer has to pick the winner once the prices are known. Without it, the lowest price wins. */
-  readonly chooseWithin?: Duration | undefined;
-  readonly eligibility?: Partial<Eligibility> | undefined;
-  /** RW-7: the most that the winner receives on top of its price. It falls to zero as bidding closes. */
-  readonly bonus?: Amount | undefined;
-  /** The caller's own order, for which these units are parts. */
-  readonly parent?: Id<"ordr"> | undefined;
-  /** A percentage refers to the highest total price. */
-  readonly terms?: OrderTerms | undefined;
-  /** Both are encrypted for the invited makers and the arbiters. Without invitations they are public files. */
-  readonly contract?: HashedFile | undefined;
-  readonly configuration?: HashedFile | undefined;
-}
+const rfqFields = {
+  version: designField,
+  qty: quantityField.default("1"),
+  maxUnitPrice: field.money("Highest price per unit", "The most that you pay per unit, including royalties").flag("max-price"),
+  currency: currencyField,
+  dueIn: field.duration("Deliver within", "The longest time until delivery, including the bidding").flag("due").default("14d"),
+  configuration: configurationField(READERS),
+  closesIn: field.duration("Time to bid", "How long makers can bid. Default: up to 3d").flag("closes").optional(),
+  isSealed: field.flag("Sealed bids", "Keep the prices secret until bidding closes").flag("sealed"),
+  chooseWithin: field.duration("Time to choose", "Choose the winner yourself in this time, or the bidders share your deposit. Default: the lowest price wins").optional(),
+  revealWithin: field.duration("Time to reveal bids", "How long makers have to reveal sealed bids. Default: up to 1d").optional().under(BIDDING),
+  tick: field.money("Smallest step", "The smallest step by which a maker lowers an open bid").optional().under(BIDDING),
+  bonus: field.money("Bonus for an early bid", "A bonus for the winner, which falls to zero the later its last bid was", { mayBeZero: true }).optional().under(BIDDING),
+  invited: field.participant("Invited makers", "Only these makers may bid", "maker").list().flag("invite").optional().under(BIDDERS),
+  process: field.text("Process", "The process of the maker's machine, such as fdm").optional().under(BIDDERS),
+  material: field.text("Material", "A material that the machine handles, such as PLA").optional().under(BIDDERS),
+  model: field.text("Model", "The model of the machine").optional().under(BIDDERS),
+  regions: field.text("Regions", "The machine's region, exactly as registered").list().flag("region").optional().under(BIDDERS),
+  standards: field.record(standards, { label: "Standards", hint: "A standard that the maker or its machine meets" }).list().flag("certified").optional().under(BIDDERS),
+  minCompleted: field.integer("Past buyers", "The fewest buyers for which the maker has completed orders", 0, Number.MAX_SAFE_INTEGER).default("0").under(BIDDERS),
+  maxDisputedBps: field.percent("Dispute rate", "The maker's highest dispute rate").flag("max-disputed").default("100%").under(BIDDERS),
+  ...termsFields,
+  parent: parentField,
+  contract: contractField(READERS),
+};
+
+type RfqInput = Values<typeof rfqFields>;
 
 /** The tags that a maker's machine must have for a process, such as "fdm", and a material, such as "PLA". */
-export function machineTagsFor(process: string | undefined, material: string | undefined): readonly string[] {
+function machineTagsFor(process: string | undefined, material: string | undefined): readonly string[] {
   return [process && `process:${process.toLowerCase()}`, material && `material:${material}`].flatMap(
     (it) => it || [],
   );
 }
 
-export function publishRfq(
-  client: WorkflowClient,
-  input: RfqInput,
-): Promise<{ readonly rfq: Id<"rfq">; readonly files: readonly Id<"file">[] }> {
-  const { contract, configuration } = input;
-  const request = { ...input, contract: contract?.digest, configuration: configuration?.digest };
-  return client.run("rfq.publish", request, async (run) => {
-    const receipt = await run.submit("publish", () => buildRfq(client, input));
+export const createRfq = task({
+ name: "trade.rfq.create",
+ title: "Request quotes",
+ summary: "Ask makers to bid for an order",
+ details: "The winning bid becomes an accepted order. Until then, your money for the highest price is held, with a deposit that you lose if you cancel. A percentage in the terms refers to the highest total price.",
+ examples: ["\"Wheel hub\" --qty 3 --max-price 15.00 --sealed --closes 5m --as cy"],
+ inbox: ["order.sourceParts"],
+ input: rfqFields,
+  async execute(client, input, run) {
+    const documents = [await hashOptional(input.contract), await hashOptional(input.configuration)];
+    const receipt = await run.submitOnly(() => buildRfq(client, input));
     const rfq = receipt.id("rfq", "rfq.published", "rfq");
     const { eligibility, agreement } = await client.require(rfqs, rfq);
     const { invited } = eligibility;
     const readers =
       invited.length === 0 ? "public" : [...invited, agreement.arbiter, agreement.backupArbiter];
-    return { rfq, files: await storeDocuments(client, run, [contract, configuration], readers) };
-  });
+    return { rfq, files: await storeDocuments(client, run, documents, readers) };
+  },
+  report({ result }) {
+    const rfq = idToText("rfq", result.rfq);
+    return {
+      message: "Published the RFQ.",
+      fields: { rfq, ...storedFiles(result) },
+      next: [{ ...suggest("trade.bid.create", rfq), by: "a maker" }, showRfq(result.rfq)],
+    };
+  },
+});
+
+export function showRfq(id: Id<"rfq">): Suggestion {
+  return suggest("trade.rfq.show", idToText("rfq", id));
 }
 
 async function buildRfq(client: WorkflowClient, input: RfqInput) {
-  const { version, currency, qty, maxUnitPrice, bidding, contract, configuration } = input;
+  const { version, currency, qty, maxUnitPrice, isSealed, contract, configuration, invited = [] } = input;
+  if (isSealed && input.tick !== undefined) throw new InputError("a sealed bid cannot be lowered", "Leave out the smallest step.");
+  if (!isSealed && input.revealWithin !== undefined)
+    throw new InputError("open bids are not revealed", "Ask for sealed bids, or leave out the time to reveal them.");
   await checkSubOrder(client, input);
   const buyer = await client.me();
   const deal = { version, currency, qty, buyer, unitPrice: maxUnitPrice };
   const dues = await currentDues(client, { version, currency, kit: undefined });
   await checkPrice(client, { ...dues, ...deal });
-  const agreed = await completeTerms(client, { ...deal, contract: contract?.digest }, input.terms ?? {});
+  const agreed = await completeTerms(client, { ...deal, contract: contract?.digest }, chosenTerms(input));
   const agreement = { ...agreed, qty, configDigest: configuration?.digest };
   const { closesIn, revealWithin } = await periodsOf(client, input);
   const dueAt = client.after(input.dueIn);
@@ -95,10 +118,10 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
   const { bonus } = input;
   const total = orderTotal(dearest) + arbiterFee + bond + (bonus ?? 0);
   const isPublic =
-    (contract ?? configuration) !== undefined && (input.eligibility?.invited ?? []).length === 0;
+    (contract ?? configuration) !== undefined && invited.length === 0;
   await requireFunds(client, total, currency);
   await client.confirm({
-    title: `Request ${bidding.kind} bids for ${await describeGoods(client, deal)} at up to ${await client.money(maxUnitPrice, currency)} each`,
+    title: `Request ${isSealed ? "sealed" : "open"} bids for ${await describeGoods(client, deal)} at up to ${await client.money(maxUnitPrice, currency)} each`,
     lines: [
       await moneyLine(client, "You pay at most", orderTotal(dearest), currency),
       ...(await plannedLines(client, dearest, { isMakerKnown: false })),
@@ -117,14 +140,8 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
   // The time spent on the confirmation must not shorten a brief bidding period.
   const closesAt = client.after(closesIn);
   const revealsBy = addNanos(closesAt, revealWithin);
-  const anyMaker = {
-    standards: [],
-    tags: [],
-    regions: [],
-    invited: [],
-    minCompleted: 0,
-    maxDisputedBps: BPS,
-  };
+  const { model, minCompleted, maxDisputedBps, regions = [] } = input;
+  const tags = machineTagsFor(input.process, input.material);
   return op("rfq.publish", {
     agreement,
     maxUnitPrice,
@@ -133,22 +150,22 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
     parent: input.parent,
     chooseBy: input.chooseWithin && addNanos(revealsBy, input.chooseWithin),
     ...(bonus ? { bonus } : {}),
-    eligibility: { ...anyMaker, role: undefined, model: undefined, ...input.eligibility },
+    eligibility: { role: undefined, standards: input.standards ?? [], tags, model, regions, invited, minCompleted, maxDisputedBps },
     bidding:
-      bidding.kind === "sealed"
+      isSealed
         ? { kind: "sealed", revealsBy }
-        : { kind: "open", tick: bidding.tick ?? Amount.of(1), softClose: undefined },
+        : { kind: "open", tick: input.tick ?? Amount.of(1), softClose: undefined },
   });
 }
 
-async function periodsOf(client: WorkflowClient, { dueIn, bidding, chooseWithin, ...input }: RfqInput) {
+async function periodsOf(client: WorkflowClient, { dueIn, isSealed, chooseWithin, ...input }: RfqInput) {
   const atMost = (days: bigint) =>
     Duration.of(days * DAY < dueIn / PERIODS_UNTIL_DUE ? days * DAY : dueIn / PERIODS_UNTIL_DUE);
   const closesIn = input.closesIn ?? atMost(DEFAULT_BIDDING_DAYS);
   let revealWithin = Duration.of(0n);
-  if (bidding.kind === "sealed") {
+  if (isSealed) {
     const [min, usual] = [await client.parameter("revealMin"), atMost(DEFAULT_REVEAL_DAYS)];
-    revealWithin = bidding.revealWithin ?? (usual < min ? min : usual);
+    revealWithin = input.revealWithin ?? (usual < min ? min : usual);
     if (revealWithin < min)
       throw new InputError(
         "the reveal period is too short",
@@ -161,20 +178,6 @@ async function periodsOf(client: WorkflowClient, { dueIn, bidding, chooseWithin,
     `finding the winner can take ${durationInWords(decidedIn)}, but the order is due in ${durationInWords(dueIn)}`,
     "Allow more time for delivery, or less for bidding, revealing or choosing.",
   );
-}
-
-/** Finds an RFQ by id, prefix or design title. A title means an RFQ that satisfies `prefer`, if there is one. */
-export async function findRfq(
-  client: WorkflowClient,
-  text: string,
-  prefer: (rfq: Rfq) => boolean | Promise<boolean>,
-): Promise<Found<"rfq", Rfq>> {
-  try {
-    return await resolve(client, rfqs, text, { where: prefer });
-  } catch (error) {
-    if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
-    return await resolve(client, rfqs, text);
-  }
 }
 
 /** The bids that the caller may read. R-3: those with a price come first, best first. */
@@ -194,29 +197,34 @@ export function requireRfqStatus(id: Id<"rfq">, { status, until }: Rfq, wanted: 
   if (status === wanted) return;
   throw new InputError(
     `RFQ ${shortId("rfq", id)} is ${status}${until === undefined ? "" : ` until ${formatDeadline(until)}`}, not ${wanted}`,
-    `\`touchmark rfq show ${shortId("rfq", id)}\` has the details.`,
-    "WRONG_STATUS",
+    "", "WRONG_STATUS", { fix: showRfq(id) },
   );
 }
 
 async function requireOwnRfq(client: WorkflowClient, id: Id<"rfq">): Promise<Rfq> {
   const rfq = await client.require(rfqs, id);
   if (equalBytes(rfq.buyer, await client.me())) return rfq;
-  const advice = `Only ${await participantName(client, rfq.buyer)} can do this. Check --as.`;
+  const advice = `Only ${await participantName(client, rfq.buyer)} can do this.`;
   throw new InputError(`you are not the buyer of RFQ ${shortId("rfq", id)}`, advice, "NOT_YOURS");
 }
 
-/** Awards an RFQ to a maker's bid. The default is the best bid. */
-export async function chooseBid(
-  client: WorkflowClient,
-  input: { readonly rfq: Id<"rfq">; readonly maker?: Id<"acct"> | undefined },
-): Promise<{ readonly order: Id<"ordr"> }> {
-  const { rfq: id, maker } = input;
-  const show = `\`touchmark rfq show ${shortId("rfq", id)}\` lists the bids.`;
-  const receipt = await client.submit("rfq.choose", input, async () => {
+function ownRfqField(status: Rfq["status"]) {
+  return field.record(rfqs, { label: "RFQ", where: (it, { isMe }) => it.status === status && isMe(it.buyer) }).positional();
+}
+
+export const chooseBid = task({
+ name: "trade.rfq.choose",
+ title: "Choose a bid",
+ summary: "Choose the winner of an RFQ that gives you time to choose",
+ examples: ["\"Wheel hub\" --maker mia --as cy"],
+ inbox: ["rfq.choose"],
+ input: { rfq: ownRfqField("CHOOSING"), maker: field.participant("Maker", "Whose bid wins. Default: the lowest price", "maker").optional() },
+  async execute(client, { rfq: id, maker }, run) {
+  const show = { fix: showRfq(id) };
+  const receipt = await run.submitOnly(async () => {
     const rfq = await requireOwnRfq(client, id);
     if (rfq.chooseBy === undefined)
-      throw new InputError("the lowest price wins this RFQ automatically", show, "WRONG_STATUS");
+      throw new InputError("the lowest price wins this RFQ automatically", "", "WRONG_STATUS", show);
     requireRfqStatus(id, rfq, "CHOOSING");
     // Unlike `readBids`, this fails if the node hides a bid, which could be the best one.
     for (const bid of rfq.bids) await client.require(bids, bid);
@@ -225,7 +233,7 @@ export async function chooseBid(
         record.status === "STANDING" && (maker === undefined || equalBytes(record.bidder, maker)),
     );
     if (bid?.record.quote === undefined)
-      throw new InputError("that maker has no standing bid", show, "NOT_FOUND");
+      throw new InputError("that maker has no standing bid", "", "NOT_FOUND", show);
     const terms = termsOfBid(rfq, bid.record, bid.record.quote);
     const bonus = rfq.bonus === undefined ? 0 : earlyBidBonus(rfq.bonus, bid.record.priorityAt);
     await client.confirm({
@@ -242,13 +250,19 @@ export async function chooseBid(
   if (order !== undefined) return { order };
   throw new InputError(
     "the bid was dropped, because its maker can no longer take the order",
-    `Choose another. ${show}`,
-    "BID_DROPPED",
-  );
-}
+    "Choose another.", "BID_DROPPED", show);
+  },
+  report: ({ client, result }) => orderReport(client, result.order, "Chose the bid, which is now an order."),
+});
 
-export async function cancelRfq(client: WorkflowClient, input: { readonly rfq: Id<"rfq"> }): Promise<void> {
-  await client.submit("rfq.cancel", input, async () => {
+export const cancelRfq = task({
+ name: "trade.rfq.cancel",
+ title: "Cancel the request",
+ summary: "Cancel your RFQ before bidding closes",
+ details: "If there are bids, the bidders share your deposit.",
+ examples: ["\"Wheel hub\" --as cy"],
+ input: { rfq: ownRfqField("OPEN") },
+ execute: (client, input, run) => run.submitOnly(async () => {
     const rfq = await requireOwnRfq(client, input.rfq);
     requireRfqStatus(input.rfq, rfq, "OPEN");
     const { agreement, maxUnitPrice: unitPrice } = rfq;
@@ -263,8 +277,9 @@ export async function cancelRfq(client: WorkflowClient, input: { readonly rfq: I
       ],
     });
     return op("rfq.cancel", input);
-  });
-}
+ }),
+ report: "Cancelled the RFQ.",
+});
 
 /** The order that an awarded RFQ became, if the caller may read it. The link is the node's own report. */
 export async function awardedOrder(client: WorkflowClient, id: Id<"rfq">): Promise<Id<"ordr"> | undefined> {

@@ -1,149 +1,34 @@
-/** Order terms as people write them, in a preset, a YAML file or flags. */
+/** Order terms in a preset or a YAML file. */
 
 import { InputError } from "@touchmark/client";
 import { closestMatch } from "@touchmark/core";
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 
-interface TermDefinition {
-  /** Describes the value, as in `--bond <amount>`. */
-  readonly argument: string;
-  readonly help: string;
-  readonly example: string;
-  readonly isList?: true;
-}
+const EXAMPLES: Readonly<Record<string, string>> = {
+  inspector: "ivo", inspectionFee: "5.00", releaseInspection: "true", releaseSeal: "true", activation: "buyer",
+  lotStandards: "[ISO-9001]", unitStandards: "[ISO-9001]", carrier: "none", lateMax: "7d", lateBpsPerDay: "1%", lateCapBps: "10%",
+  window: "3d", lines: "[4.50 to ben on delivery]", paymentPeriod: "60d", bpsPerYear: "8%", capBps: "10%", bond: "10%",
+  arbiter: "arbiter", backupArbiter: "backup", arbiterFee: "5%", jurisdiction: "DE", market: "EU",
+} satisfies Record<keyof OrderTerms, string>;
 
-/** Every key is also the name of a flag. */
-export const TERMS = {
-  inspector: {
-    argument: "participant",
-    help: "Who inspects the units, or none. Default: none",
-    example: "ivo",
-  },
-  "inspection-fee": {
-    argument: "amount",
-    help: "Paid to the inspector once every unit has a verdict. Default: 0",
-    example: "5.00",
-  },
-  "require-inspection": {
-    argument: "true|false",
-    help: "Whether every unit must pass inspection before shipping. Default: true with an inspector",
-    example: "true",
-  },
-  "require-seal": {
-    argument: "true|false",
-    help: "Whether every unit needs a seal, which the buyer scans to release the payment. Default: false",
-    example: "true",
-  },
-  "seal-activation": {
-    argument: "buyer|inspector|maker",
-    help: "Who confirms that a seal is on the right unit. Default: buyer",
-    example: "buyer",
-  },
-  "lot-standards": {
-    argument: "codes",
-    help: "Standards to which the material must be certified",
-    example: "[ISO-9001]",
-    isList: true,
-  },
-  "unit-standards": {
-    argument: "codes",
-    help: "Standards to which every unit must be certified",
-    example: "[ISO-9001]",
-    isList: true,
-  },
-  carrier: {
-    argument: "participant",
-    help: "Who transports the units, or none. Default: none",
-    example: "none",
-  },
-  payments: {
-    argument: "list",
-    help: 'Payments to third parties, each as "AMOUNT to PARTICIPANT on shipping" or "… on delivery"',
-    example: "[4.50 to ben on delivery]",
-    isList: true,
-  },
-  "grace-period": {
-    argument: "duration",
-    help: "How long after the due date the maker may still ship. Default: 7d",
-    example: "7d",
-  },
-  "late-penalty": {
-    argument: "percent",
-    help: "The part of the price refunded for each day of delay. Default: 1%",
-    example: "1%",
-  },
-  "late-penalty-max": {
-    argument: "percent",
-    help: "The limit of the late penalty. Default: 10%",
-    example: "10%",
-  },
-  "review-window": {
-    argument: "duration",
-    help: "How long after delivery the buyer can dispute. Default: 3d",
-    example: "3d",
-  },
-  "payment-terms": {
-    argument: "duration",
-    help: "How long after settlement the buyer pays the maker's share, such as 60d for net 60. Default: none, so it is held in escrow",
-    example: "60d",
-  },
-  "late-interest": {
-    argument: "percent",
-    help: "With payment terms, the yearly interest on an overdue invoice. Default: 8%",
-    example: "8%",
-  },
-  "late-interest-max": {
-    argument: "percent",
-    help: "The limit of that interest. Default: 10% of the overdue amount",
-    example: "10%",
-  },
-  bond: {
-    argument: "amount|percent",
-    help: "The maker's deposit, lost if it does not deliver. Default: 10% of the price",
-    example: "10%",
-  },
-  arbiter: {
-    argument: "participant",
-    help: "Who decides a dispute. Default: the first independent arbiter of the network",
-    example: "arbiter",
-  },
-  "backup-arbiter": {
-    argument: "participant",
-    help: "Who decides if the arbiter does not. Default: the next independent arbiter",
-    example: "backup",
-  },
-  "arbiter-fee": {
-    argument: "amount|percent",
-    help: "Paid only if an arbiter rules. Default: 5% of the price",
-    example: "5%",
-  },
-  jurisdiction: { argument: "text", help: "The law that governs the contract", example: "DE" },
-  market: { argument: "text", help: "The market in which the units may be sold", example: "EU" },
-} as const satisfies Readonly<Record<string, TermDefinition>>;
+const TERMS = Object.entries(TERM_FIELDS).map(([name, { kind, options }]) => ({
+  ...options, name, kind, key: options.flag ?? name, example: EXAMPLES[name],
+}));
 
-export type TermKey = keyof typeof TERMS;
-
-export function isTermKey(key: string): key is TermKey {
-  return Object.hasOwn(TERMS, key);
-}
-
-export function termKeys(): readonly TermKey[] {
-  return Object.keys(TERMS).filter(isTermKey);
-}
+export const TERM_KEYS = TERMS.map((it) => it.key);
 
 export interface WrittenTerm {
   /** One item, unless the term is a list. */
   readonly items: readonly string[];
-  /** Where it was written, for errors. For example `terms.yaml:12: bond` or `--bond`. */
+  /** Where it was written, for errors. For example `terms.yaml:12: bond`. */
   readonly source: string;
 }
 
-/** Combine several with the spread operator. The later one overrides. */
-export type WrittenTerms = Readonly<Partial<Record<TermKey, WrittenTerm>>>;
+export type WrittenTerms = Readonly<Record<string, WrittenTerm>>;
 
 interface Preset {
   readonly summary: string;
-  readonly terms: Readonly<Partial<Record<TermKey, string>>>;
+  readonly terms: Readonly<Record<string, string>>;
 }
 
 export const TERMS_PRESETS = {
@@ -171,43 +56,24 @@ export function isPresetName(name: string): name is PresetName {
 /** A YAML file with the preset's terms. Every other term is a comment with an example. */
 export function termsTemplate(name: PresetName): string {
   const { summary, terms }: Preset = TERMS_PRESETS[name];
-  const entries = termKeys().map((key) => {
-    const { help, example } = TERMS[key];
+  const entries = TERMS.map(({ key, hint, example }) => {
     const value = terms[key];
-    return `# ${help}\n${value === undefined ? `# ${key}: ${example}` : `${key}: ${value}`}\n`;
+    return `# ${hint}\n${value === undefined ? `# ${key}: ${example}` : `${key}: ${value}`}\n`;
   });
-  const heading = `# Order terms, from the preset "${name}".\n# ${summary}.\n# Pass this file with --terms. Amounts are in the order's currency.\n`;
+  const heading = `# Order terms, from the preset "${name}".\n# ${summary}.\n# Amounts are in the order's currency.\n`;
   return [heading, ...entries].join("\n");
 }
 
 export function presetTerms(name: PresetName): WrittenTerms {
   const { terms }: Preset = TERMS_PRESETS[name];
-  return writtenTerms(terms, (key) => `preset ${name}: ${key}`);
+  return Object.fromEntries(
+    Object.entries(terms).map(([key, text]) => [key, { items: [text], source: `preset ${name}: ${key}` }]),
+  );
 }
 
-/** Reads terms from single-line values, such as flags. The items of a list are separated by commas. */
-export function writtenTerms(
-  values: Readonly<Partial<Record<TermKey, string | undefined>>>,
-  sourceOf: (key: TermKey) => string,
-): WrittenTerms {
-  const terms: Partial<Record<TermKey, WrittenTerm>> = {};
-  for (const key of termKeys()) {
-    const text = values[key];
-    if (text !== undefined) terms[key] = { items: itemsOf(key, text), source: sourceOf(key) };
-  }
-  return terms;
+function invalidFile(message: string, advice = "A template explains every key."): InputError {
+  return new InputError(message, advice, "USAGE", { fix: suggest("order.terms") });
 }
-
-function isList(key: TermKey): boolean {
-  return "isList" in TERMS[key];
-}
-
-function itemsOf(key: TermKey, text: string): readonly string[] {
-  if (!isList(key)) return [text];
-  return text === "none" ? [] : text.split(",").map((it) => it.trim());
-}
-
-const TEMPLATE_ADVICE = "Run `touchmark order terms basic` for a file that explains every key.";
 
 /** Checks the syntax and the keys. `readTerms` checks the values. */
 export function parseTermsFile(fileName: string, text: string): WrittenTerms {
@@ -216,34 +82,72 @@ export function parseTermsFile(fileName: string, text: string): WrittenTerms {
   const document = parseDocument(text, { schema: "failsafe", lineCounter, prettyErrors: false });
   const place = (offset = 0) => `${fileName}:${lineCounter.linePos(offset).line}`;
   const [error] = document.errors;
-  if (error !== undefined) throw new InputError(`${place(error.pos[0])}: ${error.message}`, TEMPLATE_ADVICE);
+  if (error !== undefined) throw invalidFile(`${place(error.pos[0])}: ${error.message}`);
   const { contents } = document;
   if (contents === null) return {};
   if (!isMap(contents))
-    throw new InputError(`${place(contents.range[0])}: expected lines such as "bond: 10%"`, TEMPLATE_ADVICE);
-  const terms: Partial<Record<TermKey, WrittenTerm>> = {};
+    throw invalidFile(`${place(contents.range[0])}: expected lines such as "bond: 10%"`);
+  const terms: Record<string, WrittenTerm> = {};
   for (const { key: keyNode, value } of contents.items) {
     const key = isScalar(keyNode) ? String(keyNode.value) : "";
     const source = `${place(isNode(keyNode) ? keyNode.range[0] : 0)}: ${key}`;
-    if (!isTermKey(key)) {
-      const match = closestMatch(key, termKeys());
-      throw new InputError(
-        `${source}: unknown key`,
-        match === undefined ? TEMPLATE_ADVICE : `Did you mean ${match}?`,
-      );
+    const term = TERMS.find((it) => it.key === key);
+    if (term === undefined) {
+      const match = closestMatch(key, TERM_KEYS);
+      throw invalidFile(`${source}: unknown key`, match && `Did you mean ${match}?`);
     }
-    const items = itemsOfNode(key, value);
+    const items = itemsOfNode(value, term.isList === true);
     if (items === undefined)
-      throw new InputError(`${source}: expected a value`, `For example, "${key}: ${TERMS[key].example}".`);
+      throw new InputError(`${source}: expected a value`, `For example, "${key}: ${term.example}".`);
     terms[key] = { items, source };
   }
   return terms;
 }
 
-function itemsOfNode(key: TermKey, node: unknown): readonly string[] | undefined {
+function itemsOfNode(node: unknown, isList: boolean): readonly string[] | undefined {
   if (isScalar(node))
-    return node.source === "" && node.type === "PLAIN" ? undefined : itemsOf(key, String(node.value));
-  if (!isSeq(node) || !isList(key)) return undefined;
+    return node.source === "" && node.type === "PLAIN" ? undefined : [String(node.value)];
+  if (!isSeq(node) || !isList) return undefined;
   const items = node.items.filter(isScalar).map((it) => String(it.value));
   return items.length === node.items.length ? items : undefined;
 }
+
+/** Parses the values, resolves the names and checks the network's limits. An error says where the term was written. */
+async function readTerms(written: WrittenTerms, context: FieldContext): Promise<OrderTerms> {
+  const terms: OrderTerms = {};
+  for (const { name, key, kind } of TERMS) {
+    const term = written[key];
+    if (term === undefined) continue;
+    try {
+      Object.assign(terms, { [name]: await kind.parse(term.items, context) });
+      await checkLimits(context.client, terms);
+    } catch (error) {
+      if (error instanceof InputError) error.message = `${term.source}: ${error.message}`;
+      throw error;
+    }
+  }
+  return terms;
+}
+
+const presets = Object.keys(TERMS_PRESETS);
+const termsFile = field.textFile(
+  "Terms file",
+  `A preset (${presets.join(", ")}) or a YAML file. A term that you set separately overrides it`,
+  (text, name, context) => readTerms(parseTermsFile(name, text), context),
+);
+
+/** The fields that every task with terms has. Read them with `chosenTerms`. */
+export const termsFields = {
+  terms: new Field<OrderTerms>(
+    {
+      control: { kind: "file", accept: ".yaml,.yml", presets },
+      argument: "preset|file",
+      parse(entries, context) {
+        const [it] = entries;
+        return typeof it === "string" && isPresetName(it) ? readTerms(presetTerms(it), context) : termsFile.kind.parse(entries, context);
+      },
+    },
+    termsFile.options,
+  ).optional(),
+  ...TERM_FIELDS,
+};

@@ -55,8 +55,8 @@ export interface OrderPage {
 }
 
 export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = {
-  declined: "The maker declined the order.",
-  withdrawn: "The buyer withdrew the order.",
+  declined: "The maker rejected the order.",
+  withdrawn: "The buyer cancelled the order.",
   unanswered: "The maker did not accept the order in time.",
   agreed: "The buyer and the maker agreed to cancel the order.",
   left: "The maker left the order, because an arbiter ruled that its file was unusable.",
@@ -82,9 +82,9 @@ export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Pro
     readOrderParts(client, { id, record: order }),
   ]);
   const next =
-    partsStep(id, order, parts) ??
-    (await inspectorStep(client, id, order, units)) ??
-    nextOrderStep(id, order);
+    partsStep(order, parts) ??
+    (await inspectorStep(client, order, units)) ??
+    nextOrderStep(order);
   const found = await readAdvanceOf(client, order);
   const advance = found && { ...found, description: await describeAdvance(client, found.record) };
   return {
@@ -119,31 +119,30 @@ async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage[
 }
 
 /** Installing a part resets an inspection, so this step comes first. */
-function partsStep(id: Id<"ordr">, { status }: Order, parts: readonly OrderPart[]): OrderStep | undefined {
+function partsStep({ status }: Order, parts: readonly OrderPart[]): OrderStep | undefined {
   if (status !== "READY" || parts.every((it) => it.installed >= it.needed)) return undefined;
-  return { by: "maker", command: `order assemble ${shortId("ordr", id)}`, otherwise: "the order fails" };
+  return { by: "maker", task: "order.assemble", otherwise: "the order fails" };
 }
 
 /** The order's record does not show that its units wait for the inspector. */
 async function inspectorStep(
   client: WorkflowClient,
-  id: Id<"ordr">,
   { status, terms }: Order,
   units: OrderPage["units"],
 ): Promise<OrderStep | undefined> {
   if (status !== "READY" || terms.inspector === undefined) return undefined;
-  const step = (command: string): OrderStep => ({
+  const step = (task: string): OrderStep => ({
     by: "inspector",
-    command: `${command} --order ${shortId("ordr", id)}`,
+    task,
     otherwise: "the order goes to the arbiter",
   });
-  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("unit inspect");
+  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("unit.inspect");
   if (terms.activation !== "inspector") return undefined;
   const seals = await sealsOnUnits(
     client,
     units.map((it) => it.id),
   );
-  return seals.some(({ record }) => record.status === "BOUND") ? step("unit seal activate") : undefined;
+  return seals.some(({ record }) => record.status === "BOUND") ? step("unit.seal.activate") : undefined;
 }
 
 async function describeOutcome(

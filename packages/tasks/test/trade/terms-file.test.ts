@@ -23,7 +23,7 @@ test.each(Object.keys(TERMS_PRESETS).filter(isPresetName))(
 
 test("every example in a printed file is valid once it is uncommented", () => {
   const text = termsTemplate("basic").replaceAll(/^# (?=[a-z-]+: )/gm, "");
-  expect(Object.keys(parseTermsFile("terms.yaml", text))).toEqual(termKeys());
+  expect(Object.keys(parseTermsFile("terms.yaml", text))).toEqual(TERM_KEYS);
 });
 
 test("values keep their exact text and their line", () => {
@@ -36,11 +36,6 @@ test("values keep their exact text and their line", () => {
   });
 });
 
-test("a flag lists items with commas, and none empties the list", () => {
-  const terms = writtenTerms({ "lot-standards": "A, B", payments: "none", market: "EU, UK" }, (key) => key);
-  expect(itemsOf(terms)).toEqual({ "lot-standards": ["A", "B"], payments: [], market: ["EU, UK"] });
-});
-
 test.each([
   [
     "a mistyped key",
@@ -49,12 +44,12 @@ test.each([
     "Did you mean inspector?",
   ],
   ["an inherited key", "constructor: 1", "t.yaml:1: constructor: unknown key", "inspector"],
-  ["a repeated key", "bond: 1\nbond: 2", "t.yaml:2: ", "order terms"],
+  ["a repeated key", "bond: 1\nbond: 2", "t.yaml:2: ", "A template explains"],
   ["a missing value", "\nbond:", "t.yaml:2: bond: expected a value", "bond: 10%"],
   ["a list for a single value", "bond: [1, 2]", "t.yaml:1: bond: expected a value", "bond: 10%"],
   ["an alias", "market: &a EU\njurisdiction: *a", "t.yaml:2: jurisdiction: expected a value", "DE"],
-  ["a list of terms", "- bond", "t.yaml:1: expected lines", "order terms"],
-  ["a second document", "bond: 1\n---\nbond: 2", "t.yaml:2: ", "order terms"],
+  ["a list of terms", "- bond", "t.yaml:1: expected lines", "A template explains"],
+  ["a second document", "bond: 1\n---\nbond: 2", "t.yaml:2: ", "A template explains"],
 ])("a file with %s is rejected with its line", (_, text, message, advice) => {
   const error = { message: expect.stringContaining(message), advice: expect.stringContaining(advice) };
   expect(() => parseTermsFile("t.yaml", text)).toThrow(expect.objectContaining(error));

@@ -18,7 +18,7 @@ function InvoiceLink({ id }: { readonly id: Id<"inv"> }) {
   return <ButtonLink href={`/invoices/${idToText("inv", id)}`}>See the invoice</ButtonLink>;
 }
 
-export function OrderFinance({ id, page }: { readonly id: Id<"ordr">; readonly page: OrderPage }) {
+export function OrderFinance({ page }: { readonly page: OrderPage }) {
   const { outcome, advance } = page;
   if (outcome?.kind === "settled" && outcome.invoice !== undefined)
     return (
@@ -28,7 +28,7 @@ export function OrderFinance({ id, page }: { readonly id: Id<"ordr">; readonly p
         actions={<InvoiceLink id={outcome.invoice} />}
       />
     );
-  if (advance === undefined) return <RecordTasks tasks={TASKS} entity={orders} id={id} record={page.order} />;
+  if (advance === undefined) return null;
   const { record, description } = advance;
   const actions = (
     <RecordTasks

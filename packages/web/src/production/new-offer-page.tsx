@@ -1,7 +1,7 @@
 /** A maker's standing price for one design. */
 import { designVersions, type Id, idToText, parseMoney } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
-import { ownFabricators, publishOffer } from "@touchmark/tasks/trade";
+import { ownFabricators, createOffer } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { ActionForm } from "../account/action-controls.tsx";
@@ -12,7 +12,6 @@ import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { DEFAULT_TERMS, readTermsForm, TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
 import { Checkbox, Select, TextField } from "../ui/forms/fields.tsx";
@@ -25,16 +24,7 @@ import { machineOption } from "../units/labels.tsx";
 import "./production.css";
 
 const OFFERS_PATH = "/workshop/offers";
-const QTY_MAX = 1_000_000;
-const INITIAL = {
-  price: "",
-  qty: "100",
-  leadTime: inDays("14"),
-  expiresIn: inDays("30"),
-  machine: "",
-  isFirm: false,
-  terms: DEFAULT_TERMS,
-};
+const DEAL = ["unitPrice", "qty", "leadTime", "expiresIn"];
 
 export function NewOfferPage() {
   const { design } = useLocation().query;
@@ -96,75 +86,18 @@ function OfferForDesign({ design }: { readonly design: string }) {
 }
 
 function OfferForm({ id, version: { currency, policy }, machines }: Awaited<ReturnType<typeof readChoices>>) {
-  const { route } = useLocation();
-  const [form, bind] = useForm({ ...INITIAL, machine: machines.map(machineOption)[0]?.value ?? "" });
-  const run = async (client: WorkflowClient) => {
-    const format = await client.currency(currency);
-    return await publishOffer(client, {
-      version: id,
-      currency,
-      unitPrice: parseMoney(form.price.trim(), format),
-      qty: parseCount("Units on offer", form.qty, 1, QTY_MAX),
-      leadTime: parseDuration("Lead time", form.leadTime),
-      expiresIn: parseDuration("Open for", form.expiresIn),
-      isFirm: form.isFirm,
-      machine: machines.find((it) => idToText("mach", it.id) === form.machine)?.id,
-      terms: await readTermsForm(client, form.terms, format),
-    });
-  };
+  const [{ route }, start, options] = [useLocation(), useStartTask(), machines.map(machineOption)];
+  const fields = useTaskFields(createOffer, {
+    fixed: { version: idToText("vers", id), currency, ...(policy === "private" && { isFirm: "" }) },
+    initial: { machine: options[0]?.value },
+    choices: { machine: options },
+  });
   return (
-    <ActionForm
-      title="Publish the offer"
-      submitLabel="Publish the offer"
-      success="You published the offer."
-      run={run}
-      onDone={() => route(OFFERS_PATH)}
-    >
-      <div class="columns">
-        <TextField
-          label="Unit price"
-          hint="Includes the royalty and the network's fee."
-          inputMode="decimal"
-          unit={currency}
-          required
-          {...bind("price")}
-        />
-        <TextField
-          label="Units on offer"
-          hint="Across all orders."
-          inputMode="numeric"
-          required
-          {...bind("qty")}
-        />
-      </div>
-      <div class="columns">
-        <DurationField
-          label="Lead time"
-          hint="From an order to its delivery."
-          required
-          {...bind("leadTime")}
-        />
-        <DurationField
-          label="Open for"
-          hint="You can withdraw the offer earlier."
-          required
-          {...bind("expiresIn")}
-        />
-      </div>
-      <Select
-        label="Machine"
-        hint="Buyers see its model and region."
-        options={machines.map(machineOption)}
-        {...bind("machine")}
-      />
-      <TermsFields currency={currency} {...bind("terms")} />
-      {policy !== "private" && (
-        <Checkbox
-          label="Accept orders automatically"
-          hint="Each order then holds your bond without asking you."
-          {...bind("isFirm")}
-        />
-      )}
-    </ActionForm>
+    <Form onSubmit={() => start(createOffer, fields.entries, { onDone: () => route(OFFERS_PATH) })}>
+      <div class="columns">{fields.render(...DEAL)}</div>
+      {fields.render("machine", "isFirm")}
+      <OrderTermsFields fields={fields} except={[...DEAL, "machine", "isFirm"]} />
+      <div><Button submit variant="primary">Publish the offer</Button></div>
+    </Form>
   );
 }

@@ -46,14 +46,7 @@ const COLUMNS: readonly Column<Row>[] = [
     header: "Actions",
     number: true,
     cell: ({ id: offer }) => (
-      <ActionButton
-        small
-        title="Withdraw the offer"
-        success="You withdrew the offer."
-        run={(it) => withdrawOffer(it, { offer })}
-      >
-        Withdraw
-      </ActionButton>
+      <TaskButton small task={cancelOffer} fixed={{ offer: idToText("offr", offer) }} />
     ),
   },
 ];

@@ -180,7 +180,7 @@ function TakeCustody({ order }: Pick<OrderProps, "order">) {
     <ActionButton
       title="Take custody without releasing the payment"
       success="You have custody of the units."
-      run={(client) => receiveOrder(client, { order, chips: [], isCustodyOnly: true })}
+      run={(client) => receiveOrder(client, { order, isCustodyOnly: true })}
     >
       Take custody only
     </ActionButton>

@@ -1,6 +1,6 @@
 import { type CurrencyFormat, designVersions, formatMoney, type Id, idToText } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
-import { publishRfq } from "@touchmark/tasks/trade";
+import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { ActionForm } from "../account/action-controls.tsx";
@@ -10,25 +10,15 @@ import { DesignImage } from "../records/design-image.tsx";
 import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignLink } from "../records/links.tsx";
-import { TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { DurationField } from "../ui/forms/duration-field.tsx";
 import { Checkbox, RadioGroup, TextField } from "../ui/forms/fields.tsx";
 import { type Bind, useForm } from "../ui/forms/use-form.ts";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { AttachmentField } from "./attachment-field.tsx";
-import { INITIAL_RFQ_FORM, PERIOD_LABELS, type RfqForm, rfqInputOf } from "./rfq-form.ts";
 
-const BIDDING = [
-  { value: "open", label: "Open bids", hint: "Makers see the lowest price, and can lower their own." },
-  {
-    value: "sealed",
-    label: "Sealed bids",
-    hint: "Prices stay secret until bidding closes. Makers then reveal them.",
-  },
-] as const;
-const DOCUMENT_HINT = "Optional. Anyone can read it, unless you invite makers by name.";
+const NEEDS = ["qty", "maxUnitPrice", "dueIn", "configuration"];
+const BIDDING = ["closesIn", "chooseWithin", "isSealed"];
 
 interface RequestedDesign {
   readonly version: Id<"vers">;
@@ -36,78 +26,13 @@ interface RequestedDesign {
   readonly royalty: number;
 }
 
-function BiddingCard({ bind, currency }: { readonly bind: Bind<RfqForm>; readonly currency: string }) {
-  return (
-    <Card title="Bidding">
-      <RadioGroup label="Kind of bids" options={BIDDING} {...bind("bidding")} />
-      <div class="columns">
-        <DurationField label={PERIOD_LABELS.closes} required {...bind("closes")} />
-        {bind("bidding").value === "sealed" && (
-          <DurationField label={PERIOD_LABELS.reveal} required {...bind("reveal")} />
-        )}
-      </div>
-      <Checkbox
-        label="I will choose the winner"
-        hint="Otherwise the lowest price wins."
-        {...bind("isChosenByBuyer")}
-      />
-      {bind("isChosenByBuyer").value && (
-        <DurationField
-          label={PERIOD_LABELS.choose}
-          hint="If you choose no one in time, the bidders share your deposit."
-          required
-          {...bind("choose")}
-        />
-      )}
-      <TextField
-        label="Bonus for an early bid"
-        hint="Optional. Only the winner receives it. It falls to zero as bidding closes."
-        inputMode="decimal"
-        unit={currency}
-        {...bind("bonus")}
-      />
-      <details>
-        <summary>Limit who may bid</summary>
-        <div class="stack disclosed">
-          <div class="columns">
-            <TextField label="Process" example="FDM" {...bind("process")} />
-            <TextField label="Material" example="PLA" {...bind("material")} />
-          </div>
-          <TextField
-            label="Regions"
-            hint="As the makers registered their machines, with commas between them."
-            example="DE, NL"
-            {...bind("regions")}
-          />
-          <TextField label="Standards" hint="Their codes, with commas between them." {...bind("standards")} />
-          <TextField
-            label="Invited makers"
-            hint="Their names, with commas between them."
-            {...bind("invited")}
-          />
-        </div>
-      </details>
-    </Card>
-  );
-}
-
 function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
-  const { route, query } = useLocation();
-  const { parent, qty: quantity = INITIAL_RFQ_FORM.quantity } = query;
-  const [form, bind] = useForm({ ...INITIAL_RFQ_FORM, quantity });
+  const [{ route, query }, start] = [useLocation(), useStartTask()];
+  const { parent, qty = "1" } = query;
+  const fields = useTaskFields(createRfq, { fixed: { version: idToText("vers", version), currency: currency.code, parent }, initial: { qty } });
+  const onDone = (report: TaskReport) => route(`/rfqs/${report.fields?.["rfq"]}`);
   return (
-    <ActionForm
-      submitLabel="Review the request"
-      title="Request quotes"
-      success="Your request is open for bids."
-      run={async (client) =>
-        publishRfq(client, {
-          ...(await rfqInputOf(client, version, currency, form)),
-          parent: parent === undefined ? undefined : parseId("ordr", parent),
-        })
-      }
-      onDone={({ rfq }) => route(`/rfqs/${idToText("rfq", rfq)}`)}
-    >
+    <Form onSubmit={() => start(createRfq, fields.entries, { onDone })}>
       <Card
         title="What you need"
         description={
@@ -122,36 +47,15 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
           <DesignImage version={version} />
           <DesignLink version={version} />
         </div>
-        <div class="columns">
-          <TextField label="Quantity" required inputMode="numeric" {...bind("quantity")} />
-          <TextField
-            label="Highest price per unit"
-            hint={royalty > 0 && `Includes the royalty of ${formatMoney(royalty, currency)}.`}
-            required
-            inputMode="decimal"
-            unit={currency.code}
-            {...bind("maxPrice")}
-          />
-          <DurationField
-            label={PERIOD_LABELS.due}
-            hint="From now, including the bidding."
-            required
-            {...bind("due")}
-          />
-          <AttachmentField
-            label="Instructions for the maker"
-            hint={DOCUMENT_HINT}
-            onChange={bind("configuration").onChange}
-          />
-        </div>
+<div class="columns">{fields.render(...NEEDS)}</div>
+        {royalty > 0 && <p class="muted small">The price includes the royalty of {formatMoney(royalty, currency)}.</p>}
       </Card>
-      <BiddingCard bind={bind} currency={currency.code} />
+      <Card title="Bidding">{fields.render(...BIDDING)}</Card>
       <Card title="Terms of the order">
-        <TermsFields currency={currency.code} {...bind("terms")}>
-          <AttachmentField label="Contract" hint={DOCUMENT_HINT} onChange={bind("contract").onChange} />
-        </TermsFields>
+        <OrderTermsFields fields={fields} except={[...NEEDS, ...BIDDING]} />
       </Card>
-    </ActionForm>
+      <div><Button submit variant="primary">Review the request</Button></div>
+    </Form>
   );
 }
 

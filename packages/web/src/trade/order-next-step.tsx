@@ -1,5 +1,6 @@
-/** Who an order waits for, and the viewer's actions other than those of production. */
+/** Who an order waits for, and until when. */
 
+import type { ComponentChildren } from "preact";
 import { finalDeadline, type Order } from "@touchmark/client";
 import {
   acceptOrder,
@@ -13,69 +14,7 @@ import { ActionButton } from "../account/action-controls.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import { DisputePrompt, RulingPrompt } from "./order-disputes.tsx";
 import type { OrderView } from "./order-view.ts";
-
-function Actions({ view }: { readonly view: OrderView }) {
-  const { id: order, party, next, canLeave } = view;
-  const { status } = view.order;
-  if (status === "PLACED" && party === "maker")
-    return (
-      <div class="row">
-        <ActionButton
-          variant="primary"
-          title="Accept the order"
-          success="You accepted the order."
-          run={(client) => acceptOrder(client, { order })}
-        >
-          Accept the order
-        </ActionButton>
-        <ActionButton
-          title="Decline the order"
-          success="You declined the order."
-          run={(client) => declineOrder(client, { order })}
-        >
-          Decline
-        </ActionButton>
-      </div>
-    );
-  if (status === "PLACED" && party === "buyer")
-    return (
-      <ActionButton
-        title="Withdraw the order"
-        success="You withdrew the order, and were refunded."
-        run={(client) => withdrawOrder(client, { order })}
-      >
-        Withdraw the order
-      </ActionButton>
-    );
-  if (canLeave)
-    return (
-      <ActionButton
-        title="Leave the order"
-        success="You left the order. Your bond was returned."
-        run={(client) => leaveOrder(client, { order })}
-      >
-        Leave without penalty
-      </ActionButton>
-    );
-  if (status === "DELIVERED" && party === "buyer")
-    return (
-      <div class="row">
-        {view.canSkipScans && (
-          <ActionButton
-            title="Pay without scanning the seals"
-            success="You released the payment."
-            run={(client) => confirmOrder(client, { order })}
-          >
-            Pay without scanning
-          </ActionButton>
-        )}
-        <DisputePrompt view={view} />
-      </div>
-    );
-  return status === "DISPUTED" && party === next?.by ? <RulingPrompt view={view} /> : null;
-}
 
 function Ending({ view: { outcome, payoutNotes } }: { readonly view: OrderView }) {
   if (outcome?.kind === "cancelled")
@@ -105,7 +44,7 @@ function Heading({ view: { order, party }, by }: { readonly view: OrderView; rea
   const awaited = order.terms[by];
   const heading = STATUS_HEADINGS[order.status];
   if (heading !== undefined || awaited === undefined) return <h2>{heading}</h2>;
-  const task = order.status === "PLACED" ? "accept or decline the order" : "rule on the dispute";
+  const task = order.status === "PLACED" ? "accept or reject the order" : "rule on the dispute";
   return (
     <h2>
       {party === by ? (
@@ -119,7 +58,7 @@ function Heading({ view: { order, party }, by }: { readonly view: OrderView; rea
   );
 }
 
-export function NextStep({ view }: { readonly view: OrderView }) {
+export function NextStep({ view, children }: { readonly view: OrderView; readonly children: ComponentChildren }) {
   const { order, next, lacksLicence } = view;
   if (next === undefined || order.until === undefined) return <Ending view={view} />;
   return (
@@ -138,7 +77,7 @@ export function NextStep({ view }: { readonly view: OrderView }) {
             is <Time value={order.until} />. After that, {next.otherwise}.
           </p>
         </div>
-        <Actions view={view} />
+        <div class="row">{children}</div>
       </div>
       {lacksLicence && (
         <Notice tone="warning" title="You have no licence for this design">

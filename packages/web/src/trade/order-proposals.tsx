@@ -12,77 +12,7 @@ import { DurationField, inDays, parseOptionalDuration } from "../ui/forms/durati
 import { RadioGroup, TextField } from "../ui/forms/fields.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { capitalize } from "../ui/text.ts";
-import { parseQuantity } from "./form-values.ts";
 import { isBuyerOrMaker, type OrderView } from "./order-view.ts";
-import { PAY_IN_FULL_FORM, rulingOf, SettlementFields } from "./settlement-fields.tsx";
-
-const KINDS = [
-  { value: "amend", label: "Change the quantity, price or due date" },
-  { value: "settle", label: "Settle now", hint: "End the order with an agreed split of the money." },
-  {
-    value: "cancel",
-    label: "Cancel the order",
-    hint: "The buyer is refunded, and the maker gets its bond back.",
-  },
-] as const;
-const DUE_LABEL = "New time until delivery";
-const UNCHANGED = { quantity: "", price: "", due: inDays("") };
-
-async function amendmentOf(
-  client: WorkflowClient,
-  { order }: OrderView,
-  { quantity, price, due }: typeof UNCHANGED,
-): Promise<OrderChange> {
-  const currency = await client.currency(order.terms.currency);
-  return {
-    kind: "amend",
-    qty: quantity.trim() === "" ? undefined : parseQuantity(quantity),
-    unitPrice: price.trim() === "" ? undefined : parseMoney(price.trim(), currency),
-    dueIn: parseOptionalDuration(DUE_LABEL, due),
-  };
-}
-
-export function ProposeChange({ view }: { readonly view: OrderView }) {
-  const { id, order } = view;
-  const [chosen, setChosen] = useState<OrderChange["kind"]>("amend");
-  const [amendment, bind] = useForm(UNCHANGED);
-  const [settlement, bindSettlement] = useForm(PAY_IN_FULL_FORM);
-  const options = KINDS.filter(({ value }) =>
-    ORDER_PROPOSAL_STATUSES[value].some((it) => it === order.status),
-  );
-  const kind = (options.find((it) => it.value === chosen) ?? options[0])?.value;
-  if (kind === undefined || !isBuyerOrMaker(view)) return null;
-  const changeOf = async (client: WorkflowClient): Promise<OrderChange> => {
-    if (kind === "amend") return await amendmentOf(client, view, amendment);
-    return kind === "settle" ? { kind, ruling: rulingOf(view, settlement) } : { kind };
-  };
-  return (
-    <ActionPrompt
-      buttonLabel="Propose a change"
-      title="Propose a change"
-      success="You proposed the change. It takes effect when the other party approves it."
-      run={async (client) => proposeOrderChange(client, { order: id, change: await changeOf(client) })}
-    >
-      <RadioGroup label="Proposal" options={options} value={kind} onChange={setChosen} />
-      {kind === "amend" && (
-        <>
-          <p class="muted small">An empty field keeps the agreed value.</p>
-          <div class="columns">
-            <TextField label="New quantity" inputMode="numeric" {...bind("quantity")} />
-            <TextField
-              label="New price per unit"
-              inputMode="decimal"
-              unit={order.terms.currency}
-              {...bind("price")}
-            />
-          </div>
-          <DurationField label={DUE_LABEL} {...bind("due")} />
-        </>
-      )}
-      {kind === "settle" && <SettlementFields view={view} bind={bindSettlement} />}
-    </ActionPrompt>
-  );
-}
 
 interface DecisionProps {
   readonly summary: Summary;
@@ -110,14 +40,7 @@ function Decision({ summary: { title, lines, notes = [] }, description, children
 export function PendingDecisions({ view }: { readonly view: OrderView }) {
   const { id, order, party, ruling, proposal } = view;
   const approve = (what: "ruling" | "proposal") => (
-    <ActionButton
-      variant="primary"
-      title={`Approve the ${what}`}
-      success={`You approved the ${what}.`}
-      run={(client) => approveOrderChange(client, { order: id, what })}
-    >
-      Approve the {what}
-    </ActionButton>
+    <TaskButton variant="primary" task={approveOrderChange} fixed={{ order: idToText("ordr", id), what }}>Approve the {what}</TaskButton>
   );
   return (
     <>

@@ -28,8 +28,8 @@ function useAfterPause<T>(value: T): T {
   return delayed;
 }
 
-async function readPreview(client: WorkflowClient, choices: OrderChoices, form: OrderForm) {
-  const preview = await previewOrder(client, await orderInputOf(client, choices, form));
+async function readPreview(client: WorkflowClient, entries: Entries) {
+  const preview = await previewOrder(client, entries);
   const { terms } = preview;
   const [notes, lacksLicence, balance] = await Promise.all([
     describeTerms(client, terms),
@@ -99,19 +99,11 @@ function Breakdown({ preview, choices }: { readonly preview: Preview; readonly c
   );
 }
 
-export function OrderSummary({
-  choices,
-  form,
-}: {
-  readonly choices: OrderChoices;
-  readonly form: OrderForm;
-}) {
-  const client = useClient();
+/** `entries` is undefined while the form is incomplete. */
+export function OrderSummary({ choices, entries }: { readonly choices: OrderChoices; readonly entries: Entries | undefined }) {
+  const [client, form] = [useClient(), JSON.stringify(entries)];
   const typed = useAfterPause(form);
-  const load = useLoad(
-    async () => (isComplete(typed) ? await readPreview(client, choices, typed) : undefined),
-    [typed],
-  );
+  const load = useLoad(async () => entries && (await readPreview(client, entries)), [typed]);
   // The previous amounts stay until the new ones arrive, so that the button does not move.
   const latest = useRef<Preview | undefined>(undefined);
   if (load.status !== "loading") latest.current = valueOfLoad(load);

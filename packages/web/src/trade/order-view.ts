@@ -15,8 +15,6 @@ export interface OrderView extends OrderPage {
   readonly title: string;
   /** Undefined if the viewer has no part in the order. */
   readonly party: OrderParty | undefined;
-  /** F-7: the viewer is the maker, and can cancel without a penalty. */
-  readonly canLeave: boolean;
   /** The viewer is the maker, and must get a licence from the design's owner. */
   readonly lacksLicence: boolean;
   /** The viewer is the buyer, has all units, and could pay without scanning their seals. */
@@ -34,10 +32,9 @@ export async function readOrderView(
   const isUnstarted = party === "maker" && (order.status === "PLACED" || order.status === "ACCEPTED");
   const hasAllUnits =
     party === "buyer" && order.status === "DELIVERED" && order.received.length === order.units.length;
-  const [title, seals, challenge, lacksLicence] = await Promise.all([
+  const [title, seals, lacksLicence] = await Promise.all([
     describeGoods(client, order.terms),
     hasAllUnits ? sealsOnUnits(client, order.units) : [],
-    isUnstarted && order.status === "ACCEPTED" ? findUpheldChallenge(client, order) : undefined,
     isUnstarted && order.licence === undefined && needsLicenceGrant(client, order.terms, id),
   ]);
   return {
@@ -45,7 +42,6 @@ export async function readOrderView(
     id,
     title,
     party,
-    canLeave: challenge !== undefined,
     lacksLicence,
     canSkipScans: seals.length > 0,
   };

@@ -1,5 +1,5 @@
 import { durationInWords, formatMoney, idToText } from "@touchmark/client";
-import { placeOrder } from "@touchmark/tasks/trade";
+import { createOrder } from "@touchmark/tasks/trade";
 import { useLocation, useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
@@ -8,7 +8,6 @@ import { useLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
 import { ParticipantField } from "../records/participant-field.tsx";
-import { TermsFields } from "../records/terms-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { DurationField } from "../ui/forms/duration-field.tsx";
 import { Form, RadioGroup, Select, TextField } from "../ui/forms/fields.tsx";
@@ -16,7 +15,6 @@ import { type Bind, useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { AttachmentField } from "./attachment-field.tsx";
 import {
   chosenOffer,
   DUE_LABEL,
@@ -29,6 +27,10 @@ import {
   termsOf,
 } from "./order-form.ts";
 import { OrderSummary } from "./order-summary.tsx";
+
+const OWN_PRICE = { value: "own price", label: "Propose a price", hint: "Choose any maker. The maker can accept or reject." };
+const DEAL = ["maker", "unitPrice", "dueIn"];
+const NEEDS = ["qty", "configuration"];
 
 function offerOption({ id, makerName, record }: OrderChoices["offers"][number]) {
   const { unitPrice, agreement, leadTime, firm, qtyLeft } = record;
@@ -46,113 +48,55 @@ function offerOption({ id, makerName, record }: OrderChoices["offers"][number]) 
   };
 }
 
-function MakerFields({ choices, bind }: { readonly choices: OrderChoices; readonly bind: Bind<OrderForm> }) {
-  const { id, offers, makers, currency, version } = choices;
-  const ownPrice = {
-    value: OWN_PRICE,
-    label: "Propose a price",
-    hint: "Choose any maker. The maker can accept or decline.",
-  };
-  const royalty = version.price > 0 && `Includes the royalty of ${formatMoney(version.price, currency)}.`;
-  return (
-    <>
-      {offers.length > 0 ? (
-        <RadioGroup label="Offers" options={[...offers.map(offerOption), ownPrice]} {...bind("offer")} />
-      ) : (
-        <p class="muted small">
-          No maker offers this design yet. Propose a price to a maker, or{" "}
-          <a href={`/rfqs/new?design=${idToText("vers", id)}`}>ask all makers for quotes</a>.
-        </p>
-      )}
-      {bind("offer").value === OWN_PRICE && (
-        <>
-          {makers.length === 0 ? (
-            <ParticipantField
-              label="Maker"
-              hint="The maker's name."
-              required
-              withRole="maker"
-              {...bind("maker")}
-            />
-          ) : (
-            <Select
-              label="Maker"
-              required
-              options={[{ value: "", label: "Choose a maker" }, ...makers]}
-              {...bind("maker")}
-            />
-          )}
-          <div class="columns">
-            <TextField
-              label="Price per unit"
-              hint={royalty}
-              required
-              inputMode="decimal"
-              unit={currency.code}
-              {...bind("price")}
-            />
-            <DurationField label={DUE_LABEL} required {...bind("due")} />
-          </div>
-        </>
-      )}
-    </>
-  );
-}
-
 function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
-  const { query, route } = useLocation();
-  const start = useAction();
-  const [entered, bind] = useForm(initialOrderForm(choices, query));
-  const offer = chosenOffer(choices, entered);
-  const form = offer === undefined ? { ...entered, offer: OWN_PRICE } : entered;
-  const isGone = (text = OWN_PRICE) =>
-    text !== OWN_PRICE && !choices.offers.some((it) => idToText("offr", it.id) === text);
-  const place = () =>
-    start({
-      title: "Place the order",
-      success: "You placed the order.",
-      run: async (client) => placeOrder(client, await orderInputOf(client, choices, form)),
-      onDone: ({ order }) => route(`/orders/${idToText("ordr", order)}`),
-    });
+  const [{ query, route }, start] = [useLocation(), useStartTask()];
+  const { id, offers, makers, currency, version } = choices;
+  const offerWith = (text: string | undefined) => offers.find((it) => idToText("offr", it.id) === text);
+  // A link can choose the offer or the maker. Otherwise the form starts with the cheapest offer.
+  const linked = query["maker"] ?? "";
+  const maker = makers.length === 0 || makers.some((it) => it.value === linked) ? linked : "";
+  const first = offerWith(query["offer"]) ?? offers.find((it) => maker === "" || idToText("acct", it.record.maker) === maker);
+  const [chosen, setChosen] = useState(first === undefined ? OWN_PRICE.value : idToText("offr", first.id));
+  const offer = offerWith(chosen);
+  const offered = offer && { offer: chosen, maker: idToText("acct", offer.record.maker), unitPrice: "", dueIn: "" };
+  const fields = useTaskFields(createOrder, {
+    fixed: { version: idToText("vers", id), currency: offer?.record.agreement.currency ?? currency.code, offer: "", ...offered },
+    initial: { maker, qty: "1", dueIn: "14d" },
+    choices: makers.length === 0 ? {} : { maker: makers },
+  });
+  const isGone = (text = OWN_PRICE.value) => text !== OWN_PRICE.value && offerWith(text) === undefined;
+  const isFilled = (name: string) => [fields.entries[name] ?? []].flat().some((it) => it !== "");
+  const onDone = (report: TaskReport) => route(`/orders/${report.fields?.["order"]}`);
   return (
-    <Form onSubmit={place}>
+    <Form onSubmit={() => start(createOrder, fields.entries, { onDone })}>
       <div class="with-aside">
         <div class="stack">
           <Card title="Who makes it">
-            {[query["offer"], entered.offer].some(isGone) && (
+            {[query["offer"], chosen].some(isGone) && (
               <Notice tone="warning" title="The offer that you chose is no longer available">
                 If you were interrupted while ordering, check <a href="/orders">your orders</a> before you
                 order again.
               </Notice>
             )}
-            <MakerFields choices={choices} bind={bind} />
+            {offers.length > 0 ? (
+              <RadioGroup label="Offers" options={[...offers.map(offerOption), OWN_PRICE]} value={offer ? chosen : OWN_PRICE.value} onChange={setChosen} />
+            ) : (
+              <p class="muted small">
+                No maker offers this design yet. Propose a price to a maker, or{" "}
+                <a href={`/rfqs/new?design=${idToText("vers", id)}`}>ask all makers for quotes</a>.
+              </p>
+            )}
+            {fields.render(...DEAL)}
+            {version.price > 0 && <p class="muted small">The price includes the royalty of {formatMoney(version.price, currency)}.</p>}
           </Card>
           <Card title="What you need">
-            <div class="columns">
-              <TextField label="Quantity" required inputMode="numeric" {...bind("quantity")} />
-              <AttachmentField
-                label="Instructions for the maker"
-                hint="Optional, such as a colour or a size. Stored encrypted."
-                onChange={bind("configuration").onChange}
-              />
-            </div>
+            <div class="columns">{fields.render(...NEEDS)}</div>
           </Card>
           <Card title="Terms" description="What you pay now stays in escrow until the order is delivered.">
-            <TermsFields
-              {...bind("terms")}
-              value={termsOf(form)}
-              currency={offer?.record.agreement.currency ?? choices.currency.code}
-              hasOffer={offer !== undefined}
-            >
-              <AttachmentField
-                label="Contract"
-                hint="Stored encrypted, for the maker and the arbiters."
-                onChange={bind("contract").onChange}
-              />
-            </TermsFields>
+            <OrderTermsFields fields={fields} except={[...DEAL, ...NEEDS]} hasOffer={offer !== undefined} />
           </Card>
         </div>
-        <OrderSummary choices={choices} form={form} />
+        <OrderSummary choices={choices} entries={offer || ["maker", "unitPrice"].every(isFilled) ? fields.entries : undefined} />
       </div>
     </Form>
   );

@@ -28,15 +28,7 @@ function BidStatus({ view, bid }: { readonly view: RfqView; readonly bid: Bid })
   if (!(view.isBuyer && view.rfq.status === "CHOOSING" && bid.status === "STANDING"))
     return <Badge tone={tone}>{label}</Badge>;
   return (
-    <ActionButton
-      small
-      title="Choose this bid"
-      success="The bid became an order."
-      run={(client) => chooseBid(client, { rfq: view.id, maker: bid.bidder })}
-      onDone={({ order }) => route(`/orders/${idToText("ordr", order)}`)}
-    >
-      Choose
-    </ActionButton>
+    <TaskButton small task={chooseBid} fixed={{ rfq: idToText("rfq", view.id), maker: idToText("acct", bid.bidder) }} onDone={(it) => route(`/orders/${it.fields?.["order"]}`)}>Choose</TaskButton>
   );
 }
 

@@ -1,7 +1,8 @@
 /** What an RFQ waits for, and the viewer's actions. */
 
+import * as trade from "@touchmark/tasks/trade";
 import { idToText, parseMoney } from "@touchmark/client";
-import { cancelRfq, placeBid, revealBid } from "@touchmark/tasks/trade";
+import { cancelRfq, createBid, revealBid } from "@touchmark/tasks/trade";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { Money } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
@@ -13,81 +14,20 @@ import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
 import type { RfqView } from "./rfq-view.ts";
 
-const DUE_LABEL = "Deliver within";
-
-function BidPrompt({ view: { id, rfq, ownBid } }: { readonly view: RfqView }) {
-  const [form, bind] = useForm({ price: "", due: inDays("") });
-  const { currency } = rfq.agreement;
-  const label = ownBid === undefined ? "Place a bid" : "Lower your bid";
-  return (
-    <ActionPrompt
-      variant="primary"
-      buttonLabel={label}
-      title={label}
-      success="Your bid is recorded."
-      run={async (client) =>
-        placeBid(client, {
-          rfq: id,
-          unitPrice: parseMoney(form.price.trim(), await client.currency(currency)),
-          dueIn: parseOptionalDuration(DUE_LABEL, form.due),
-        })
-      }
-    >
-      <TextField
-        label="Price per unit"
-        hint={
-          <>
-            At most <Money amount={rfq.maxUnitPrice} currency={currency} />, including royalties and fees.
-          </>
-        }
-        required
-        inputMode="decimal"
-        unit={currency}
-        {...bind("price")}
-      />
-      <DurationField
-        label={DUE_LABEL}
-        hint={
-          <>
-            Optional. The default is by <Time value={rfq.dueAt} />.
-          </>
-        }
-        {...bind("due")}
-      />
-    </ActionPrompt>
-  );
-}
+/** A bid is chosen in the table of bids, and revealed without a form. */
+const TASKS = tasksIn(trade).filter((it) => it !== trade.chooseBid && it !== trade.revealBid);
 
 function Action({ view }: { readonly view: RfqView }) {
-  const { id, rfq, isBuyer, isBidder, ownBid, order } = view;
+  const { id, rfq, ownBid, order } = view;
   if (order !== undefined)
     return (
       <ButtonLink variant="primary" href={`/orders/${idToText("ordr", order)}`}>
         View the order
       </ButtonLink>
     );
-  if (rfq.status === "OPEN" && isBuyer)
-    return (
-      <ActionButton
-        title="Cancel the request"
-        success="You cancelled the request."
-        run={(client) => cancelRfq(client, { rfq: id })}
-      >
-        Cancel the request
-      </ActionButton>
-    );
   if (rfq.status === "REVEALING" && ownBid?.status === "SEALED")
-    return (
-      <ActionButton
-        variant="primary"
-        title="Reveal your bid"
-        success="You revealed your bid."
-        run={(client) => revealBid(client, { rfq: id })}
-      >
-        Reveal your bid
-      </ActionButton>
-    );
-  return isBidder && ownBid?.status !== "SEALED" ? <BidPrompt view={view} /> : null;
+    return <TaskButton variant="primary" task={trade.revealBid} fixed={{ rfq: idToText("rfq", id), shouldWait: "" }} />;
+  return <RecordTasks tasks={TASKS} entity={rfqs} id={id} record={rfq} primary={[trade.createBid]} />;
 }
 
 /** A heading, and what follows the deadline or what happened. */

@@ -9,8 +9,6 @@ export interface RfqView extends RfqPage {
   readonly title: string;
   readonly isBuyer: boolean;
   readonly ownBid: Bid | undefined;
-  /** The viewer is a maker, and bidding is open. */
-  readonly isBidder: boolean;
   /** These two are not verified. The ledger checks every bid itself. */
   readonly unmetCriteria: readonly string[];
   readonly lowestPrice: number | undefined;
@@ -38,7 +36,6 @@ export async function readRfqView(
     title,
     isBuyer: isMe(rfq.buyer),
     ownBid: page.bids.find(({ record }) => isMe(record.bidder))?.record,
-    isBidder: bidder !== undefined,
     unmetCriteria: (matches?.items[0]?.reasons ?? []).filter((it) => !it.isMet).map((it) => it.detail),
     lowestPrice: best?.unitPrice,
   };

@@ -1,3 +1,6 @@
+import * as finance from "@touchmark/tasks/finance";
+import * as production from "@touchmark/tasks/production";
+import * as trade from "@touchmark/tasks/trade";
 import { finalDeadline, idToText, orderTotal, shortId } from "@touchmark/client";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
 import { useRoute } from "preact-iso";
@@ -26,6 +29,23 @@ import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 
 const BACK = { href: "/orders", label: "Orders" };
+
+/** The production panel and the cards of proposals and documents have their own controls for these. */
+const SHOWN_ELSEWHERE: readonly InboxAction[] = ["order.make", "order.assemble", "order.inspect", "order.ship", "order.deliver", "order.receive", "order.approveProposal", "order.giveEvidence"];
+const TASKS = [trade, finance, production].flatMap(tasksIn).filter((it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)));
+
+function OrderTasks({ view: { id, order, units, canSkipScans } }: { readonly view: OrderView }) {
+  return (
+    <RecordTasks
+      tasks={TASKS.filter((it) => canSkipScans || it !== trade.confirmOrder)}
+      entity={orders}
+      id={id}
+      record={order}
+      primary={[trade.acceptOrder, trade.ruleOnOrder]}
+      choices={{ voidUnits: units.map((it) => ({ value: idToText("unit", it.id), label: it.serial })) }}
+    />
+  );
+}
 
 function Payment({ view }: { readonly view: OrderView }) {
   const { order, outcome, payouts, payoutNotes, ruling } = view;
@@ -112,13 +132,12 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
       badge={<OrderBadge status={order.status} />}
       description={description}
       back={BACK}
-      actions={<ProposeChange view={view} />}
     >
       <div class="with-aside">
         <div class="stack">
           <Card>
             <OrderSteps order={order} />
-            <NextStep view={view} />
+            <NextStep view={view}><OrderTasks view={view} /></NextStep>
           </Card>
           <PendingDecisions view={view} />
           {order.committedAt !== undefined && <ProductionPanel order={id} />}
@@ -132,7 +151,7 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
             </Card>
           )}
           <Payment view={view} />
-          <OrderFinance id={id} page={view} />
+          <OrderFinance page={view} />
           <OrderExport id={id} page={view} />
           <OrderDocuments view={view} />
         </div>

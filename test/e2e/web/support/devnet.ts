@@ -16,7 +16,7 @@ import { must } from "@touchmark/core";
 import { resolve, type WorkflowClient } from "@touchmark/tasks";
 import { type DesignOptions, publishDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
-import { acceptOrder, type OrderTerms, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { acceptOrder, type OrderTerms, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
 let shared: Promise<TestDevnet> | undefined;
@@ -80,7 +80,7 @@ export async function acceptedOrder(
     currency: "EUR",
     unitPrice: Amount.of(2_000),
   };
-  const { order } = await placeOrder(await clientOf("cy"), deal);
+  const { order } = await createOrder(await clientOf("cy"), deal);
   await acceptOrder(client, { order });
   return { order, path: `/orders/${idToText("ordr", order)}` };
 }
@@ -100,5 +100,5 @@ export async function produce(order: Id<"ordr">, serials?: readonly string[]): P
 export async function deliver(order: Id<"ordr">): Promise<void> {
   await produce(order);
   await shipOrder(await clientOf("max"), { order });
-  await receiveOrder(await clientOf("cy"), { order, chips: [], isCustodyOnly: true });
+  await receiveOrder(await clientOf("cy"), { order, isCustodyOnly: true });
 }

@@ -2,7 +2,7 @@
 import { Amount, bids, DAY, Duration, type Id, MILLISECOND, rfqs } from "@touchmark/client";
 import { type PublishedDesign } from "@touchmark/tasks/designs";
 import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
-import { awardedOrder, placeBid, publishRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { awardedOrder, createBid, createRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { COMMUNITY_CURRENCY, communityBalance, formatCommunityMoney as money } from "./community-currency.ts";
 import { type Demo, mismatchError } from "./demo.ts";
@@ -24,8 +24,8 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
   const before = await readBalances();
   const biddingMs = Math.max(BIDDING_MS_MIN, Math.ceil(BIDDING_TIME_FACTOR * (performance.now() - start)));
   const carol = await actors.as("carol");
-  const { rfq } = await publishRfq(carol, {
-    ...{ version, qty: 1, currency: COMMUNITY_CURRENCY.code, bidding: { kind: "open" } },
+  const { rfq } = await createRfq(carol, {
+    ...{ version, qty: 1, currency: COMMUNITY_CURRENCY.code },
     maxUnitPrice: Amount.of(PRICES.max),
     bonus: Amount.of(BONUS),
     dueIn: Duration.of(14n * DAY),
@@ -37,7 +37,7 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
     `Carol asks for quotes, with a bonus that falls from ${money(BONUS)} to zero while bidding is open.`,
   );
   const bid = async (name: keyof typeof PRICES) =>
-    (await placeBid(await actors.as(name), { rfq, unitPrice: Amount.of(PRICES[name]) })).bid;
+    (await createBid(await actors.as(name), { rfq, unitPrice: Amount.of(PRICES[name]) })).bid;
   await bid("max");
   const winner = await bid("mia");
   out.note(
@@ -76,5 +76,5 @@ async function deliver(actors: Actors, order: Id<"ordr">): Promise<void> {
   });
   await finishJob(mia, { job, machineKeys });
   await shipOrder(mia, { order });
-  await receiveOrder(await actors.as("carol"), { order, chips: [] });
+  await receiveOrder(await actors.as("carol"), { order });
 }

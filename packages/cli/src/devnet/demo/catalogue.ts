@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, DAY, Duration, type Id, parseMaterial, parseTolerances } from "@touchmark/client";
 import { publishDesign } from "@touchmark/tasks/designs";
-import { publishOffer } from "@touchmark/tasks/trade";
+import { createOffer } from "@touchmark/tasks/trade";
 import { writeDurably } from "../../terminal/files.ts";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -58,7 +58,7 @@ async function publishWithRemixes(
   const offer = async ({ name: maker, leadTime }: (typeof MAKERS)[number]) => {
     const price = offers[maker];
     if (price === undefined) return;
-    await publishOffer(await actors.once(maker, `${maker} ${name}`), {
+    await createOffer(await actors.once(maker, `${maker} ${name}`), {
       ...{ version, leadTime, currency: CURRENCY, qty: OFFERED_UNITS, expiresIn: OFFER_TERM },
       unitPrice: Amount.of(price),
     });

@@ -23,7 +23,7 @@ import {
   transferReceivable,
 } from "@touchmark/tasks/finance";
 import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
-import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
@@ -85,7 +85,7 @@ async function order(
   paymentPeriod?: Duration,
 ): Promise<Id<"ordr">> {
   const deal = { version, qty, maker: actors.account("otto"), currency: CURRENCY, unitPrice: UNIT_PRICE };
-  const { order: id } = await placeOrder(await actors.as("alice"), { ...deal, terms: { paymentPeriod } });
+  const { order: id } = await createOrder(await actors.as("alice"), { ...deal, terms: { paymentPeriod } });
   await acceptOrder(await actors.as("otto"), { order: id });
   return id;
 }
@@ -106,7 +106,7 @@ async function fulfil(actors: Actors, id: Id<"ordr">): Promise<Id<"inv"> | undef
   });
   await finishJob(otto, { job, machineKeys });
   await shipOrder(otto, { order: id });
-  await receiveOrder(alice, { order: id, chips: [] });
+  await receiveOrder(alice, { order: id });
   const outcome = await alice.get(orderOutcomes, id);
   if (outcome?.kind !== "settled") throw mismatchError("the order did not settle");
   return outcome.invoice;

@@ -28,7 +28,7 @@ import {
   openAndStartJob,
   registerLot,
 } from "@touchmark/tasks/production";
-import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, installUnit, issueSeals } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
@@ -124,7 +124,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
     publishProduct(actors, { title: "Planetary gearbox", designer: "mia" }),
   ]);
   const text = `Confidential supply agreement ${randomBytes(8).toString("hex")}`;
-  const { order } = await placeOrder(mia, {
+  const { order } = await createOrder(mia, {
     ...{
       version,
       maker: actors.account("max"),
@@ -144,7 +144,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
   });
   const [first] = (await finishJob(max, { job, machineKeys })).units;
   await shipOrder(max, { order });
-  await receiveOrder(mia, { order, chips: [] });
+  await receiveOrder(mia, { order });
   if (first === undefined) throw mismatchError("no gearbox was produced");
   return first.unit;
 }

@@ -17,7 +17,7 @@ import {
 import { memoryStore, type WorkflowClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
-import { awardedOrder, publishRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
+import { awardedOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
@@ -129,8 +129,8 @@ async function waitFor<T>(
 async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPaid: () => boolean) {
   const client = await actors.as(BUYER);
   const deadline = performance.now() + BIDDING_PERIODS_MAX * biddingMs;
-  const { rfq } = await publishRfq(client, {
-    ...{ version, qty: QTY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000), bidding: { kind: "open" } },
+  const { rfq } = await createRfq(client, {
+    ...{ version, qty: QTY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000) },
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
   });
@@ -143,7 +143,7 @@ async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPai
   await waitFor(client, { deadline, goal: "ship" }, async () => {
     return (await client.require(orders, order)).status === "SHIPPED";
   });
-  await receiveOrder(client, { order, chips: [] });
+  await receiveOrder(client, { order });
   out.note(`  ${BUYER}  Received the modules, which released the payment`);
   await waitFor(client, { deadline, goal: "see the payment" }, () => Promise.resolve(isPaid()));
   return order;

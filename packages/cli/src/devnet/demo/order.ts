@@ -3,7 +3,7 @@ import { Amount, DAY, Duration, type Id, MILLISECOND, readAllBytes, type SealChi
 import { issueCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
 import { finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
-import { placeBid, publishRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
+import { createBid, createRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -27,13 +27,13 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
   for (const maker of Object.keys(BIDS))
     licences.set(maker, await license(actors, version, maker, { quota: 10 }));
   const biddingMs = Math.max(BIDDING_MS_MIN, Math.ceil(BIDDING_TIME_FACTOR * (performance.now() - start)));
-  const { rfq } = await publishRfq(await actors.as("cy"), {
+  const { rfq } = await createRfq(await actors.as("cy"), {
     ...{
       version,
       qty: UNITS,
       currency: CURRENCY,
       maxUnitPrice: Amount.of(6_000),
-      bidding: { kind: "sealed", revealWithin: DAY },
+      isSealed: true, revealWithin: DAY,
     },
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
@@ -50,7 +50,7 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
     },
   });
   const bid = async (name: Bidder) =>
-    placeBid(await actors.as(name), {
+    createBid(await actors.as(name), {
       rfq,
       unitPrice: Amount.of(BIDS[name]),
       kit,

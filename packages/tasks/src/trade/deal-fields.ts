@@ -1,0 +1,54 @@
+/** The fields that orders, offers, RFQs and bids share. */
+import { field } from "../fields/field.ts";
+import type { FieldContext } from "../runtime/field.ts";
+
+type VersionOf = (context: FieldContext) => Promise<Id<"vers">>;
+
+export const designField = versionField().positional();
+export const quantityField = field.integer("Quantity", "The number of units", 1, ORDER_UNITS_MAX);
+export const currencyField = field.currency("The currency of all amounts. Default: the design's");
+export const OTHER_OPTIONS = "Other options";
+
+export const parentField = orderField(
+  { by: ["maker"], in: IN_PRODUCTION },
+  { label: "Parts for", hint: "Your own order, for which these units are parts" },
+).optional().under(OTHER_OPTIONS);
+
+/** `readers` is a sentence that says who can read the document. */
+export function contractField(readers: string) {
+  return field.file("Contract", `A document that is part of the terms. ${readers}`).optional().under(OTHER_OPTIONS);
+}
+
+export function configurationField(readers: string) {
+  return field.file("Instructions for the maker", `A file with options for the units, such as colour or engraving. ${readers}`).optional();
+}
+
+/** A name is looked up among the records of the task's design. */
+function findForVersion<Kind extends IdKind, V extends { readonly version: Id<"vers"> }>(
+  entity: Entity<Id<Kind>, V>,
+  versionOf: VersionOf,
+): NonNullable<RecordOptions<Kind, V>["find"]> {
+  return async (text, context, fits) => {
+    const version = await versionOf(context);
+    return await resolve(context.client, entity, text, { where: (it, id) => equalBytes(it.version, version) && fits(it, id) });
+  };
+}
+
+export function dealKitField(versionOf: VersionOf) {
+  const hint = "The published machine settings to use";
+  return field.record(kits, { hint, where: (it) => it.status === "LIVE", find: findForVersion(kits, versionOf) }).optional().under(OTHER_OPTIONS);
+}
+
+export function dealLicenceField(hint: string, versionOf: VersionOf) {
+  const where = (it: Licence, { isMe }: Viewer) => it.status === "ACTIVE" && isMe(it.grantee);
+  return field.record(licences, { hint, where, find: findForVersion(licences, versionOf) }).optional().under(OTHER_OPTIONS);
+}
+
+export function fabricatorField(hint: string) {
+  const where = (it: Machine, { isMe }: Viewer) => isMe(it.owner) && it.kind === "fabricator" && it.status === "ACTIVE";
+  return field.record(machines, { hint, where }).optional();
+}
+
+export async function hashOptional(file: FileInput | undefined): Promise<HashedFile | undefined> {
+  return file && (await hashFile(file));
+}
