@@ -134,6 +134,7 @@ export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts
 export { licenceCovers } from "./modules/licences/module.ts";
 export { meterReadingDigest, signedReadingFields } from "./modules/meters/reading-digest.ts";
 export { needsConsent } from "./modules/orders/financing.ts";
+export { withdrawOffer } from "./modules/orders/placement.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals.ts";
 export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";
 export {

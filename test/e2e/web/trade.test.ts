@@ -1,4 +1,5 @@
 import { idToText, orders } from "@touchmark/client";
+import { resolve } from "@touchmark/tasks";
 import { expect, test } from "vitest";
 import { actAs, goTo, visit } from "./support/browser.ts";
 import { amountsIn, button, downloaded, press, submitForm, upload } from "./support/controls.ts";

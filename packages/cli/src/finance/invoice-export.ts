@@ -15,7 +15,7 @@ import type { SessionOf } from "../session/session.ts";
 import { readText, saveOutput } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-import { ORDER_ARGUMENT } from "../trade/order.ts";
+import { ORDER_ARGUMENT } from "../trade/order-show.ts";
 import { INVOICE_ARGUMENT } from "./invoice.ts";
 
 interface ExportFlags {

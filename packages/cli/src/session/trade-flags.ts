@@ -1,39 +1,8 @@
 /** The flags that orders, offers and RFQs share. */
 
-import { existsSync } from "node:fs";
-import {
-  type CurrencyFormat,
-  type Duration,
-  designVersions,
-  equalBytes,
-  type Id,
-  idToText,
-  kits,
-  licences,
-  machines,
-  ORDER_UNITS_MAX,
-} from "@touchmark/client";
-import { resolve } from "@touchmark/tasks";
+import { type Duration, type Id, idToText } from "@touchmark/client";
 import { type HashedFile, hashFile } from "@touchmark/tasks/files";
-import {
-  findOrder,
-  IN_PRODUCTION,
-  isPresetName,
-  type OrderTerms,
-  parseTermsFile,
-  presetTerms,
-  readTerms,
-  TERMS,
-  TERMS_PRESETS,
-  type TermKey,
-  termKeys,
-  type WrittenTerms,
-  writtenTerms,
-} from "@touchmark/tasks/trade";
-import { type Command, Option } from "commander";
-import { usageError } from "../terminal/errors.ts";
-import { fileInput, readText } from "../terminal/files.ts";
-import { parseInteger } from "../terminal/flags.ts";
+import { fileInput } from "../terminal/files.ts";
 import { type Invocation, parsePeriod } from "./invocation.ts";
 
 export async function hashedFile(path: string): Promise<HashedFile> {

@@ -2,12 +2,8 @@
 
 import { type Id, idToText, shortId } from "@touchmark/client";
 import { participantName } from "@touchmark/tasks";
-import { assembleOrder, findOrder, type OrderPart, unorderedParts } from "@touchmark/tasks/trade";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
-import { group } from "../terminal/groups.ts";
+import { type OrderPart, unorderedParts } from "@touchmark/tasks/trade";
+import { type Invocation } from "../session/invocation.ts";
 
 function subOrderId(
   { order, rfq }: OrderPart["subOrders"][number],

@@ -9,11 +9,12 @@ import {
   shortId,
   toJson,
 } from "@touchmark/client";
-import { formatDeadline, moneyLine, participantName, resolve, type Summary } from "@touchmark/tasks";
+import { formatDeadline, moneyLine, participantName, resolve, type Summary, suggest } from "@touchmark/tasks";
 import {
   describeDueDate,
   describeGoods,
   type ListedDocument,
+  type OrderStep,
   partyIn,
   payoutLines,
   payoutTotal,
@@ -22,6 +23,7 @@ import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
+import { suggestedCommand } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { group } from "../terminal/groups.ts";
 import { partsJson, printParts } from "./order-parts.ts";
@@ -126,7 +128,9 @@ async function printOrder(cli: Invocation, id: Id<"ordr">, page: OrderPage) {
     units: made.length === 0 ? undefined : `${made.join(", ")}; ${received.length} received`,
     invoice: outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined,
     advance: advance && `${shortId("advn", advance.id)}: ${advance.description}`,
-    next: party && `${await participantName(client, party)}: ${cli.session.commandLine(await commandOfStep(id, next))}`,
+    next:
+      party &&
+      `${await participantName(client, party)}: ${cli.session.commandLine(await commandOfStep(id, next))}`,
     deadline: until && next && `${formatDeadline(until)}, after which ${next.otherwise}`,
   });
   cli.out.note("");

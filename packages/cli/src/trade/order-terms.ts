@@ -1,5 +1,9 @@
+import { isPresetName, TERMS_PRESETS, termsTemplate } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
+import { defineCommand } from "../session/invocation.ts";
+import { type SessionOf } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
+import { group } from "../terminal/groups.ts";
 
 export function addOrderTermsCommand(program: Command, sessionOf: SessionOf): void {
   const presets = Object.entries(TERMS_PRESETS).map(([name, { summary }]) => `${name}: ${summary}.`);
@@ -14,4 +18,3 @@ export function addOrderTermsCommand(program: Command, sessionOf: SessionOf): vo
       sessionOf(self).out.value("yaml", termsTemplate(name).trimEnd());
     });
 }
-

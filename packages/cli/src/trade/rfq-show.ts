@@ -1,6 +1,6 @@
 import { type Bid, bids, type Id, idToText, type Rfq, rfqs, shortId, toJson } from "@touchmark/client";
-import { formatDeadline, participantName } from "@touchmark/tasks";
-import { describeGoods, findRfq, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
+import { formatDeadline, participantName, preferring, resolve } from "@touchmark/tasks";
+import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
@@ -15,7 +15,10 @@ export function addRfqShowCommands(program: Command, sessionOf: SessionOf): void
   }).argument("<rfq>", "The RFQ's id or id prefix, or the title of its design");
   onRead(withCsv(command, "bids", "documents"), sessionOf, async (cli, name: string, _: object) => {
     const { client } = cli;
-    const found = await preferring(resolve(client, rfqs, name, { where: (it) => it.until !== undefined }), () => resolve(client, rfqs, name));
+    const found = await preferring(
+      resolve(client, rfqs, name, { where: (it) => it.until !== undefined }),
+      () => resolve(client, rfqs, name),
+    );
     const { id } = found;
     const page = await readRfqPage(client, found);
     const { rfq, bids: placed, order, documents } = page;

@@ -9,8 +9,15 @@ import {
   parseMoney,
   storageUnitOf,
 } from "@touchmark/client";
-import { type Amount, type Duration, durationToText, equalBytes, type Id } from "@touchmark/core";
-import { designVersions, machines } from "@touchmark/state";
+import {
+  type Amount,
+  type Duration,
+  durationFromText,
+  durationToText,
+  equalBytes,
+  type Id,
+} from "@touchmark/core";
+import { BPS, designVersions, machines } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
@@ -214,4 +221,3 @@ function durationOf(text: string): Duration {
     "Write a number with a unit, such as 7d or 12h.",
   );
 }
-

@@ -4,6 +4,7 @@ import { type CurrencyFormat, InputError } from "@touchmark/client";
 import { assert, equalBytes, type Id } from "@touchmark/core";
 import type { WorkflowClient } from "./client.ts";
 import type { AnyField, Entry, Field, FieldContext, Fields, Viewer } from "./field.ts";
+import { type Values } from "./field.ts";
 import { getIfReadable } from "./ledger-reads.ts";
 
 /** What a user entered, by field name. Empty text counts as left out. */
@@ -159,7 +160,11 @@ export class TaskInput implements FieldContext {
 }
 
 /** The values that a task would receive for these entries, for a preview. */
-export function readEntries<F extends Fields>(client: WorkflowClient, fields: F, entries: Entries): Promise<Values<F>>;
+export function readEntries<F extends Fields>(
+  client: WorkflowClient,
+  fields: F,
+  entries: Entries,
+): Promise<Values<F>>;
 export function readEntries(client: WorkflowClient, fields: Fields, entries: Entries): Promise<Untyped> {
   return new TaskInput(client, fields, { given: {}, entries }).all();
 }

@@ -1,12 +1,11 @@
 /** R-2, R-3: a maker's side of a request for quotes. */
 
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op, type Suggestion, shortId } from "@touchmark/client";
 import {
   Amount,
   binary,
   bytesToHex,
   type Digest,
-  type Duration,
   decode,
   encode,
   equalBytes,
@@ -22,8 +21,10 @@ import {
   bids,
   certificateStatus,
   certificates,
+  hasRole,
   kits,
   orderTotal,
+  participants,
   programmes,
   type Quote,
   quoteFields,
@@ -31,13 +32,19 @@ import {
   rfqs,
   standards,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import type { Found } from "../records/names.ts";
+import { preferring, resolve } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type FieldContext, type Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { rfqBonusNotes } from "./bid-bonus.ts";
+import { dealKitField, dealLicenceField, fabricatorField, OTHER_OPTIONS } from "./deal-fields.ts";
 import { ownFabricators } from "./offers.ts";
 import {
   describeCredit,
@@ -48,7 +55,7 @@ import {
 } from "./order-summary.ts";
 import { checkPrice, requireSameDues } from "./order-terms.ts";
 import { licenceNotes } from "./orders.ts";
-import { readBids, requireRfqStatus } from "./rfqs.ts";
+import { readBids, requireRfqStatus, showRfq } from "./rfqs.ts";
 
 const SALT_BYTES = 32;
 /** Limits on the time between two reads of an RFQ whose bidding has not closed. */
@@ -77,12 +84,17 @@ async function canBid(rfq: Rfq, { client, isMe, now }: Viewer): Promise<boolean>
 
 /** If no RFQ with a title fits, an undecided one gives the more useful error. */
 function rfqField(where: (rfq: Rfq, viewer: Viewer) => Promise<boolean>) {
-  return field.record(rfqs, {
-    label: "RFQ",
-    where,
-    find: (text, { client }, fits) =>
-      preferring(resolve(client, rfqs, text, { where: (it, id) => it.until !== undefined && fits(it, id) }), () => resolve(client, rfqs, text, { where: fits })),
-  }).positional();
+  return field
+    .record(rfqs, {
+      label: "RFQ",
+      where,
+      find: (text, { client }, fits) =>
+        preferring(
+          resolve(client, rfqs, text, { where: (it, id) => it.until !== undefined && fits(it, id) }),
+          () => resolve(client, rfqs, text, { where: fits }),
+        ),
+    })
+    .positional();
 }
 
 const openRfq = rfqField(canBid);
@@ -92,50 +104,65 @@ async function requestedVersion(context: FieldContext): Promise<Id<"vers">> {
 }
 
 export const createBid = task({
- name: "trade.bid.create",
- title: "Place a bid",
- summary: "Bid on an RFQ, or lower your open bid",
- details: "A sealed bid must be revealed after bidding closes. Its secret is saved in your home directory or your browser.",
- examples: ["\"Wheel hub\" --price 11.50 --as mia", "\"Wheel hub\" --price 11.50 --wait --as max"],
- inbox: ["rfq.bid"],
- input: {
+  name: "trade.bid.create",
+  title: "Place a bid",
+  summary: "Bid on an RFQ, or lower your open bid",
+  details:
+    "A sealed bid must be revealed after bidding closes. Its secret is saved in your home directory or your browser.",
+  examples: ['"Wheel hub" --price 11.50 --as mia', '"Wheel hub" --price 11.50 --wait --as max'],
+  inbox: ["rfq.bid"],
+  input: {
     rfq: openRfq,
-    unitPrice: field.money("Price per unit", "Your price per unit, including royalties and fees", { mayBeZero: true }).flag("price"),
-    dueIn: field.duration("Deliver within", "The time until you deliver. Default: the RFQ's due date").flag("due").optional(),
-    shouldWait: field.flag("Wait and reveal", "For a sealed bid, keep running until bidding closes, and then reveal it").flag("wait").under(OTHER_OPTIONS),
+    unitPrice: field
+      .money("Price per unit", "Your price per unit, including royalties and fees", { mayBeZero: true })
+      .flag("price"),
+    dueIn: field
+      .duration("Deliver within", "The time until you deliver. Default: the RFQ's due date")
+      .flag("due")
+      .optional(),
+    shouldWait: field
+      .flag("Wait and reveal", "For a sealed bid, keep running until bidding closes, and then reveal it")
+      .flag("wait")
+      .under(OTHER_OPTIONS),
     machine: fabricatorField("Your machine. Default: one that meets the criteria").under(OTHER_OPTIONS),
     kit: dealKitField(requestedVersion),
     licence: dealLicenceField("The licence on which the order reserves its units", requestedVersion),
   },
   async execute(client, input, run) {
-  const { rfq: id } = input;
-  const receipt = await run.submitOnly(async () => {
-    const rfq = await client.require(rfqs, id);
-    requireRfqStatus(id, rfq, "OPEN");
-    const quote = {
-      unitPrice: input.unitPrice,
-      dueAt: input.dueIn === undefined ? rfq.dueAt : client.after(input.dueIn),
+    const { rfq: id } = input;
+    const receipt = await run.submitOnly(async () => {
+      const rfq = await client.require(rfqs, id);
+      requireRfqStatus(id, rfq, "OPEN");
+      const quote = {
+        unitPrice: input.unitPrice,
+        dueAt: input.dueIn === undefined ? rfq.dueAt : client.after(input.dueIn),
+      };
+      const earlier = (await ownBid(client, rfq))?.record;
+      await checkQuote(client, id, rfq, quote, earlier);
+      const { kit = earlier?.resources.kit, licence = earlier?.resources.licence } = input;
+      const resources = { kit, licence, ...(await qualify(client, rfq, input.machine)) };
+      await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
+      if (rfq.bidding.kind === "open") return op("rfq.bid", { rfq: id, ...quote, ...resources });
+      const sealed = { ...quote, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
+      const commitment = client.proofs.bid({ rfq: id, bidder: await client.me(), ...sealed });
+      // A commitment whose salt is lost forfeits the deposit, so the salt is durable before anything is signed.
+      await client.keepSecret(secretName(commitment), () => encode(sealedBidSchema(), sealed));
+      return op("rfq.commit", { rfq: id, commitment, ...resources });
+    });
+    const [sealed] = receipt.ids("bid", "rfq.committed", "bid");
+    const revealed = sealed !== undefined && input.shouldWait ? await reveal(client, input, run) : undefined;
+    return {
+      bid: sealed ?? receipt.id("bid", "rfq.quoted", "bid"),
+      isSealed: sealed !== undefined,
+      revealed,
     };
-    const earlier = (await ownBid(client, rfq))?.record;
-    await checkQuote(client, id, rfq, quote, earlier);
-    const { kit = earlier?.resources.kit, licence = earlier?.resources.licence } = input;
-    const resources = { kit, licence, ...(await qualify(client, rfq, input.machine)) };
-    await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
-    if (rfq.bidding.kind === "open") return op("rfq.bid", { rfq: id, ...quote, ...resources });
-    const sealed = { ...quote, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
-    const commitment = client.proofs.bid({ rfq: id, bidder: await client.me(), ...sealed });
-    // A commitment whose salt is lost forfeits the deposit, so the salt is durable before anything is signed.
-    await client.keepSecret(secretName(commitment), () => encode(sealedBidSchema(), sealed));
-    return op("rfq.commit", { rfq: id, commitment, ...resources });
-  });
-  const [sealed] = receipt.ids("bid", "rfq.committed", "bid");
-  const revealed = sealed !== undefined && input.shouldWait ? await reveal(client, input, run) : undefined;
-  return { bid: sealed ?? receipt.id("bid", "rfq.quoted", "bid"), isSealed: sealed !== undefined, revealed };
   },
   report({ input: { rfq }, result: { bid, isSealed, revealed } }) {
     if (revealed !== undefined) return revealReport(rfq, revealed);
     return {
-      message: isSealed ? "Placed the sealed bid. It must be revealed after bidding closes." : "Placed the bid.",
+      message: isSealed
+        ? "Placed the sealed bid. It must be revealed after bidding closes."
+        : "Placed the bid.",
       fields: { bid: idToText("bid", bid) },
       next: [isSealed ? revealWhenClosed(rfq) : showRfq(rfq)],
     };
@@ -157,10 +184,9 @@ async function checkQuote(
   const { bidding, maxUnitPrice, decidedBy, dueAt, agreement } = rfq;
   const money = (amount: number) => client.money(amount, agreement.currency);
   if (earlier !== undefined && bidding.kind === "sealed")
-    throw new InputError(
-      "you have already placed a sealed bid, and it cannot be changed",
-      "", "DUPLICATE", { fix: revealWhenClosed(id) },
-    );
+    throw new InputError("you have already placed a sealed bid, and it cannot be changed", "", "DUPLICATE", {
+      fix: revealWhenClosed(id),
+    });
   if (quote.unitPrice > maxUnitPrice)
     throw new InputError(
       "the price is above the buyer's maximum",
@@ -297,14 +323,18 @@ export interface RevealedBid {
 }
 
 export const revealBid = task({
- name: "trade.bid.reveal",
- title: "Reveal your bid",
- summary: "Reveal your sealed bid after bidding closes",
- details: "Use the same home directory or browser as for the bid. A bid that is not revealed in time loses its deposit.",
- examples: ["\"Wheel hub\" --wait --as mia"],
- inbox: ["rfq.reveal"],
- input: {
-    rfq: rfqField(async (it, { client }) => it.until !== undefined && (await ownBid(client, it))?.record.status === "SEALED"),
+  name: "trade.bid.reveal",
+  title: "Reveal your bid",
+  summary: "Reveal your sealed bid after bidding closes",
+  details:
+    "Use the same home directory or browser as for the bid. A bid that is not revealed in time loses its deposit.",
+  examples: ['"Wheel hub" --wait --as mia'],
+  inbox: ["rfq.reveal"],
+  input: {
+    rfq: rfqField(
+      async (it, { client }) =>
+        it.until !== undefined && (await ownBid(client, it))?.record.status === "SEALED",
+    ),
     shouldWait: field.flag("Wait", "If bidding is still open, wait until it closes").flag("wait"),
   },
   execute: reveal,
@@ -312,7 +342,10 @@ export const revealBid = task({
 });
 
 function revealReport(rfq: Id<"rfq">, { bid, status, order }: RevealedBid): TaskReport {
-  const results: Partial<Record<Bid["status"], string>> = { AWARDED: " It won.", RETURNED: " It did not win." };
+  const results: Partial<Record<Bid["status"], string>> = {
+    AWARDED: " It won.",
+    RETURNED: " It did not win.",
+  };
   return {
     message: `Revealed the bid.${results[status] ?? ""}`,
     fields: { bid: idToText("bid", bid), status, order: order && idToText("ordr", order) },
@@ -320,7 +353,11 @@ function revealReport(rfq: Id<"rfq">, { bid, status, order }: RevealedBid): Task
   };
 }
 
-async function reveal(client: WorkflowClient, { rfq: id, shouldWait }: { readonly rfq: Id<"rfq">; readonly shouldWait: boolean }, run: Run): Promise<RevealedBid> {
+async function reveal(
+  client: WorkflowClient,
+  { rfq: id, shouldWait }: { readonly rfq: Id<"rfq">; readonly shouldWait: boolean },
+  run: Run,
+): Promise<RevealedBid> {
   const bid = await ownBid(client, await client.require(rfqs, id));
   if (bid?.record.commitment === undefined)
     throw new InputError(
@@ -339,10 +376,7 @@ async function reveal(client: WorkflowClient, { rfq: id, shouldWait }: { readonl
   const receipt = await run.submit("reveal", async () => {
     requireRfqStatus(id, await afterBidding(client, id, shouldWait), "REVEALING");
     if (bid.record.status !== "SEALED")
-      throw new InputError(
-        "your bid is already revealed",
-        "", "WRONG_STATUS", { fix: showRfq(id) },
-      );
+      throw new InputError("your bid is already revealed", "", "WRONG_STATUS", { fix: showRfq(id) });
     return op("rfq.reveal", { bid: bid.id, ...sealed });
   });
   const { status } = await client.require(bids, bid.id);
@@ -363,7 +397,9 @@ async function afterBidding(client: WorkflowClient, id: Id<"rfq">, shouldWait: b
     if (leftMs > 0 && !shouldWait)
       throw new InputError(
         `bidding is open until ${closes}`,
-        "Reveal the bid then, or let the task wait.", "TOO_EARLY", { fix: revealWhenClosed(id) },
+        "Reveal the bid then, or let the task wait.",
+        "TOO_EARLY",
+        { fix: revealWhenClosed(id) },
       );
     client.progress({ message: `Bidding closes at ${closes}` });
     await client.sleep(Math.min(POLL_MS_MAX, Math.max(POLL_MS_MIN, leftMs)));

@@ -19,6 +19,7 @@ import {
   type Unit,
   units,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
@@ -26,7 +27,8 @@ import { findMine } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { requireOrderFor } from "./order-checks.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, showOrder } from "./order-checks.ts";
 
 export interface BillPart {
   readonly version: Id<"vers">;
@@ -208,7 +210,8 @@ export async function checkSubOrder(
     throw new InputError(
       `order ${name} needs ${part.needed} × ${part.title}, and open sub-orders cover ${open}`,
       `Order at most ${Math.max(0, part.needed - open)}.`,
-      "PARTS_ALREADY_ORDERED", { fix: showOrder(parent) },
+      "PARTS_ALREADY_ORDERED",
+      { fix: showOrder(parent) },
     );
 }
 
@@ -219,7 +222,12 @@ export function isUsablePart(unit: Unit, owner: Id<"acct">): boolean {
   return unit.status === "LIVE" && unit.quality !== "FAIL" && isHeld && isFree;
 }
 
-async function availableParts(client: WorkflowClient, order: Id<"ordr">, parts: readonly Id<"unit">[] | undefined, lines: BillLines) {
+async function availableParts(
+  client: WorkflowClient,
+  order: Id<"ordr">,
+  parts: readonly Id<"unit">[] | undefined,
+  lines: BillLines,
+) {
   const me = await client.me();
   const fits = (it: Unit) =>
     isUsablePart(it, me) && lines.some((line) => equalBytes(line.version, it.version));
@@ -241,15 +249,22 @@ function freeSlots({ children }: PublicUnit, line: number, count: number): reado
 }
 
 export const assembleOrder = task({
- name: "order.assemble",
- title: "Install the parts",
- summary: "Install the parts that an order's units need, as its maker",
- details: "Repeat this when more parts arrive.",
- examples: ["\"Wheel module\" --as mia"],
- inbox: ["order.assemble"],
- input: {
+  name: "order.assemble",
+  title: "Install the parts",
+  summary: "Install the parts that an order's units need, as its maker",
+  details: "Repeat this when more parts arrive.",
+  examples: ['"Wheel module" --as mia'],
+  inbox: ["order.assemble"],
+  input: {
     order: orderField(ORDER_ACTIONS.assemble, { where: (it) => it.hasBill === true }).positional(),
-    parts: field.record(units, { label: "Parts", hint: "A unit to install. Default: those from the order's sub-orders, and then your stock" }).list().flag("part").optional(),
+    parts: field
+      .record(units, {
+        label: "Parts",
+        hint: "A unit to install. Default: those from the order's sub-orders, and then your stock",
+      })
+      .list()
+      .flag("part")
+      .optional(),
   },
   async execute(client, input, run) {
     const order = await requireOrderFor(client, input.order, ORDER_ACTIONS.assemble);
@@ -257,7 +272,9 @@ export const assembleOrder = task({
     if (!lines)
       throw new InputError(
         "the order's design has no bill of materials",
-        "You can still install a single part.", "NOT_FOUND", { fix: suggest("unit.install") },
+        "You can still install a single part.",
+        "NOT_FOUND",
+        { fix: suggest("unit.install") },
       );
     const assemblies = await readAssemblies(client, lines, order.units);
     const available = await availableParts(client, input.order, input.parts, lines);
@@ -294,7 +311,9 @@ export const assembleOrder = task({
     return {
       message: `${message} Order or make the missing parts.`,
       fields: { installed, missing: missing.map((it) => `${it.qty} × ${it.title}`) },
-      next: missing.map((it) => suggest("trade.rfq.create", idToText("vers", it.version), { qty: `${it.qty}`, parent })),
+      next: missing.map((it) =>
+        suggest("trade.rfq.create", idToText("vers", it.version), { qty: `${it.qty}`, parent }),
+      ),
     };
   },
 });
@@ -312,5 +331,8 @@ export async function requireAssembled(client: WorkflowClient, id: Id<"ordr">, o
   );
   throw new InputError(
     `the parts of ${incomplete.record.serial} do not match the bill of materials: it has ${counts.join(", ")}`,
-    "Remove extra or failed parts, and install the missing ones.", "RELEASE_UNMET", { fix: suggest("order.assemble", idToText("ordr", id)) });
+    "Remove extra or failed parts, and install the missing ones.",
+    "RELEASE_UNMET",
+    { fix: suggest("order.assemble", idToText("ordr", id)) },
+  );
 }

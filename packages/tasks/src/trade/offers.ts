@@ -1,7 +1,7 @@
 /** A-1: a maker's standing price for a design. */
 
 import { InputError, op, shortId } from "@touchmark/client";
-import { type Amount, type Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
+import { durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   designVersions,
   kits,
@@ -11,35 +11,60 @@ import {
   offers,
   orderTotal,
 } from "@touchmark/state";
-import { type HashedFile, storeDocuments } from "../files/order-documents.ts";
+import { field } from "../fields/field.ts";
+import { storeDocuments } from "../files/order-documents.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
+import {
+  contractField,
+  currencyField,
+  dealKitField,
+  dealLicenceField,
+  designField,
+  fabricatorField,
+  hashOptional,
+} from "./deal-fields.ts";
+import { storedFiles } from "./order-checks.ts";
 import { describeTerms, plannedLines } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
+import { chosenTerms } from "./term-fields.ts";
+import { termsFields } from "./terms-file.ts";
 
 const QTY_MAX = 1_000_000;
 
 export const createOffer = task({
- name: "trade.offer.create",
- title: "Publish the offer",
- summary: "Publish your price for making a design",
- details: "A buyer's order then uses this price and these terms. The offer ends if the design's royalty changes. A percentage in the terms refers to the price of one unit.",
- examples: ["\"Wheel hub\" --price 12.00 --lead-time 7d --terms sealed --as mia"],
- input: {
+  name: "trade.offer.create",
+  title: "Publish the offer",
+  summary: "Publish your price for making a design",
+  details:
+    "A buyer's order then uses this price and these terms. The offer ends if the design's royalty changes. A percentage in the terms refers to the price of one unit.",
+  examples: ['"Wheel hub" --price 12.00 --lead-time 7d --terms sealed --as mia'],
+  input: {
     version: designField,
-    unitPrice: field.money("Unit price", "The price per unit, including royalties and the network's fee", { mayBeZero: true }).flag("price"),
+    unitPrice: field
+      .money("Unit price", "The price per unit, including royalties and the network's fee", {
+        mayBeZero: true,
+      })
+      .flag("price"),
     currency: currencyField,
-    qty: field.integer("Units on offer", "The most units that you offer, across all orders", 1, QTY_MAX).default("100"),
+    qty: field
+      .integer("Units on offer", "The most units that you offer, across all orders", 1, QTY_MAX)
+      .default("100"),
     leadTime: field.duration("Lead time", "The time from an order to its delivery").default("14d"),
     expiresIn: field.duration("Open for", "How long the offer stays open").flag("expires").default("30d"),
     machine: fabricatorField("The machine whose model and region buyers see, if you have several kinds"),
-    isFirm: field.flag("Accept orders automatically", "Accept every order automatically. Each one holds your bond").flag("firm"),
+    isFirm: field
+      .flag("Accept orders automatically", "Accept every order automatically. Each one holds your bond")
+      .flag("firm"),
     ...termsFields,
     kit: dealKitField((context) => context.valueOf(designField)),
-    licence: dealLicenceField("The licence on which a firm offer's orders reserve their units", (context) => context.valueOf(designField)),
+    licence: dealLicenceField("The licence on which a firm offer's orders reserve their units", (context) =>
+      context.valueOf(designField),
+    ),
     contract: contractField("It is a public file, because any member may take the offer"),
   },
   async execute(client, input, run) {
@@ -50,7 +75,11 @@ export const createOffer = task({
       const dues = await currentDues(client, { version, currency, kit });
       await checkPrice(client, { ...dues, unitPrice, currency });
       const deal = { version, currency, unitPrice, qty: 1, maker };
-      const agreement = await completeTerms(client, { ...deal, contract: contract?.digest }, chosenTerms(input));
+      const agreement = await completeTerms(
+        client,
+        { ...deal, contract: contract?.digest },
+        chosenTerms(input),
+      );
       const { model: machineModel, region } = await advertisedMachine(client, input.machine, kit);
       const [until, dueAt] = [client.after(input.expiresIn), client.after(leadTime)];
       const sample = {
@@ -97,7 +126,10 @@ export const createOffer = task({
     return {
       message: "Published the offer.",
       fields: { offer, ...storedFiles(result) },
-      next: [{ ...suggest("order.create", idToText("vers", input.version), { maker }), by: "a buyer" }, suggest("trade.offer.show", offer)],
+      next: [
+        { ...suggest("order.create", idToText("vers", input.version), { maker }), by: "a buyer" },
+        suggest("trade.offer.show", offer),
+      ],
     };
   },
 });
@@ -110,7 +142,11 @@ export async function ownFabricators(client: WorkflowClient): Promise<readonly F
   return await findRelated(client, machines, idToText("acct", me), where);
 }
 
-async function advertisedMachine(client: WorkflowClient, machine: Id<"mach"> | undefined, kit: Id<"kit"> | undefined): Promise<Machine> {
+async function advertisedMachine(
+  client: WorkflowClient,
+  machine: Id<"mach"> | undefined,
+  kit: Id<"kit"> | undefined,
+): Promise<Machine> {
   if (machine !== undefined) return await client.require(machines, machine);
   const model = kit && (await client.require(kits, kit)).machineModel;
   const own = (await ownFabricators(client)).map((it) => it.record);
@@ -119,7 +155,9 @@ async function advertisedMachine(client: WorkflowClient, machine: Id<"mach"> | u
   if (first === undefined)
     throw new InputError(
       `you have no active fabricator${model === undefined ? "" : ` of the kit's model, ${model}`}`,
-      "", "NOT_FOUND", { fix: suggest("production.machine.create") },
+      "",
+      "NOT_FOUND",
+      { fix: suggest("production.machine.create") },
     );
   if (fitting.every((it) => it.model === first.model && it.region === first.region)) return first;
   const choices = fitting.map((it) => `  ${it.serial}  ${it.model}  ${it.region}`).join("\n");
@@ -131,12 +169,16 @@ async function advertisedMachine(client: WorkflowClient, machine: Id<"mach"> | u
 }
 
 export const cancelOffer = task({
- name: "trade.offer.cancel",
- title: "Cancel the offer",
- summary: "Cancel your offer",
- details: "Existing orders are not affected.",
- examples: ["\"Wheel hub\" --as mia"],
- input: { offer: field.record(offers, { where: (it, { isMe }) => it.status === "OPEN" && isMe(it.maker) }).positional() },
+  name: "trade.offer.cancel",
+  title: "Cancel the offer",
+  summary: "Cancel your offer",
+  details: "Existing orders are not affected.",
+  examples: ['"Wheel hub" --as mia'],
+  input: {
+    offer: field
+      .record(offers, { where: (it, { isMe }) => it.status === "OPEN" && isMe(it.maker) })
+      .positional(),
+  },
   execute: (_, input, run) => run.submitOnly(() => op("offer.withdraw", input)),
   report: "Cancelled the offer.",
 });

@@ -1,13 +1,14 @@
 /** Finds an order by name, and explains why an action does not apply to it. */
 
-import { InputError, shortId } from "@touchmark/client";
-import { equalBytes, type Id } from "@touchmark/core";
-import { type Order, orders, type Terms } from "@touchmark/state";
-import { type Found, participantName, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { InputError, type Suggestion, shortId } from "@touchmark/client";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Order, orderOutcomes, orders, type Terms } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
+import { participantName, preferring, resolve } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
+import { suggest, type TaskReport } from "../runtime/task.ts";
 
 export type OrderParty = keyof Pick<
   Terms,
@@ -84,7 +85,12 @@ export async function requireOrderFor(
     `order ${shortId("ordr", id)} is ${order.status}, not ${action.in.join(" or ")}`,
     "",
     "WRONG_STATUS",
-    { fix: step === undefined ? showOrder(id) : await suggestForOrder(client, step.task, id, order.terms[step.by]) },
+    {
+      fix:
+        step === undefined
+          ? showOrder(id)
+          : await suggestForOrder(client, step.task, id, order.terms[step.by]),
+    },
   );
 }
 
@@ -93,17 +99,31 @@ export function showOrder(id: Id<"ordr">): Suggestion {
 }
 
 /** Suggests a task on an order, and names the participant that must run it unless that is the caller. */
-export async function suggestForOrder(client: WorkflowClient, name: string, id: Id<"ordr">, party: Id<"acct"> | undefined): Promise<Suggestion> {
+export async function suggestForOrder(
+  client: WorkflowClient,
+  name: string,
+  id: Id<"ordr">,
+  party: Id<"acct"> | undefined,
+): Promise<Suggestion> {
   const isOther = party !== undefined && !equalBytes(party, await client.me());
-  return { ...suggest(name, idToText("ordr", id)), by: isOther ? await participantName(client, party) : undefined };
+  return {
+    ...suggest(name, idToText("ordr", id)),
+    by: isOther ? await participantName(client, party) : undefined,
+  };
 }
 
 /** Reports an order's id and status, and suggests its next step. */
-export async function orderReport(client: WorkflowClient, id: Id<"ordr">, message: string, fields: TaskReport["fields"] = {}): Promise<TaskReport> {
+export async function orderReport(
+  client: WorkflowClient,
+  id: Id<"ordr">,
+  message: string,
+  fields: TaskReport["fields"] = {},
+): Promise<TaskReport> {
   const order = await client.require(orders, id);
   const step = nextOrderStep(order);
   const outcome = order.terms.paymentTerms && (await client.get(orderOutcomes, id));
-  const invoice = outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined;
+  const invoice =
+    outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined;
   return {
     message: invoice === undefined ? message : `${message} The maker's share is now owed under an invoice.`,
     fields: { order: idToText("ordr", id), status: order.status, invoice, ...fields },
@@ -177,8 +197,11 @@ export function orderField(
       const where = async (order: Order, id: Id<"ordr">) =>
         isParty(order, await client.me(), action.by) && (await fits(order, id));
       const that = `with you as its ${action.by.length === ORDER_PARTIES.length ? "party" : partyText(action.by)}`;
-      const isOpen = async (order: Order, id: Id<"ordr">) => order.until !== undefined && (await where(order, id));
-      return preferring(resolve(client, orders, text, { where: isOpen }), () => resolve(client, orders, text, { where, that }));
+      const isOpen = async (order: Order, id: Id<"ordr">) =>
+        order.until !== undefined && (await where(order, id));
+      return preferring(resolve(client, orders, text, { where: isOpen }), () =>
+        resolve(client, orders, text, { where, that }),
+      );
     },
   });
 }

@@ -1,8 +1,7 @@
 /** A-5, A-6: shipping, delivery and receipt. */
 
-import type { SealChip } from "@touchmark/client";
-import { InputError, op, shortId } from "@touchmark/client";
-import { addNanos, bytesToHex, equalBytes, type Id } from "@touchmark/core";
+import { InputError, op } from "@touchmark/client";
+import { addNanos, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Op,
   type Order,
@@ -14,13 +13,22 @@ import {
   units,
 } from "@touchmark/state";
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
+import { field } from "../fields/field.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { requireAssembled } from "./bills.ts";
-import { ORDER_ACTIONS, requireOrderFor, requireOwnOrder } from "./order-checks.ts";
+import {
+  ORDER_ACTIONS,
+  orderField,
+  orderReport,
+  requireOrderFor,
+  requireOwnOrder,
+  suggestForOrder,
+} from "./order-checks.ts";
 import { describeSettlement } from "./order-disputes.ts";
 import { describeGoods, describePaymentTerms, payoutLines, settlesOnCustody } from "./order-summary.ts";
 import { linePayout } from "./payouts.ts";
@@ -31,21 +39,22 @@ async function outcomeOf(client: WorkflowClient, id: Id<"ordr">): Promise<Pick<O
 
 /** Offers custody of the units to the carrier or, without one, to the buyer. */
 export const shipOrder = task({
- name: "order.ship",
- title: "Ship the order",
- summary: "Ship a finished order, as its maker",
- details: "The inspections, certificates and seals that the terms require must be in place.",
- examples: ["\"Wheel hub\" --as mia"],
- inbox: ["order.ship"],
- input: { order: orderField(ORDER_ACTIONS.ship).positional() },
- execute: (client, { order: id }, run) => run.submitOnly(async () => {
-    const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
-    await requireAssembled(client, id, order);
-    for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
-    await confirmLines(client, "Ship", order.terms, "shipped");
-    return op("order.ship", { order: id });
- }),
- report: ({ client, input }) => orderReport(client, input.order, "Shipped the order."),
+  name: "order.ship",
+  title: "Ship the order",
+  summary: "Ship a finished order, as its maker",
+  details: "The inspections, certificates and seals that the terms require must be in place.",
+  examples: ['"Wheel hub" --as mia'],
+  inbox: ["order.ship"],
+  input: { order: orderField(ORDER_ACTIONS.ship).positional() },
+  execute: (client, { order: id }, run) =>
+    run.submitOnly(async () => {
+      const order = await requireOrderFor(client, id, ORDER_ACTIONS.ship);
+      await requireAssembled(client, id, order);
+      for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
+      await confirmLines(client, "Ship", order.terms, "shipped");
+      return op("order.ship", { order: id });
+    }),
+  report: ({ client, input }) => orderReport(client, input.order, "Shipped the order."),
 });
 
 /** The ledger checks the same, and the certificates, but names neither the unit nor the fix. */
@@ -58,11 +67,20 @@ async function checkShippable(
   const { serial, quality } = (await client.get(publicUnits, unit)) ?? {};
   const found = await sealsOnUnits(client, [unit]);
   const unmet = async (problem: string, name: string, party: Id<"acct"> | undefined, advice = "") =>
-    new InputError(`${serial} ${problem}`, advice, "RELEASE_UNMET", { fix: await suggestForOrder(client, name, id, party) });
-  if (terms.releaseInspection && quality === "NONE") throw await unmet("has not been inspected", "unit.inspect", terms.inspector);
+    new InputError(`${serial} ${problem}`, advice, "RELEASE_UNMET", {
+      fix: await suggestForOrder(client, name, id, party),
+    });
+  if (terms.releaseInspection && quality === "NONE")
+    throw await unmet("has not been inspected", "unit.inspect", terms.inspector);
   if (terms.releaseInspection && quality === "FAIL")
-    throw await unmet("failed inspection", "production.job.start", terms.maker, "Scrap it, and then make another.");
-  if (terms.releaseSeal && found.length === 0) throw await unmet("has no seal", "unit.seal.attach", terms.maker);
+    throw await unmet(
+      "failed inspection",
+      "production.job.start",
+      terms.maker,
+      "Scrap it, and then make another.",
+    );
+  if (terms.releaseSeal && found.length === 0)
+    throw await unmet("has no seal", "unit.seal.attach", terms.maker);
   if (terms.activation !== "buyer" && found.some(({ record }) => record.status === "BOUND"))
     throw await unmet("has a seal that is not activated", "unit.seal.activate", terms[terms.activation]);
 }
@@ -118,14 +136,14 @@ function isOfferedTo({ offer }: Unit, party: Id<"acct">): boolean {
 
 /** The carrier takes the units if it has not yet, offers them to the buyer and reports the delivery. */
 export const deliverOrder = task({
- name: "order.deliver",
- title: "Mark as delivered",
- summary: "Hand an order to its buyer, as its carrier",
- details: "This starts the buyer's review window.",
- examples: ["\"Wheel hub\" --as carl"],
- inbox: ["order.deliver"],
- input: { order: orderField(ORDER_ACTIONS.deliver).positional() },
- async execute(client, { order: id }, run) {
+  name: "order.deliver",
+  title: "Mark as delivered",
+  summary: "Hand an order to its buyer, as its carrier",
+  details: "This starts the buyer's review window.",
+  examples: ['"Wheel hub" --as carl'],
+  inbox: ["order.deliver"],
+  input: { order: orderField(ORDER_ACTIONS.deliver).positional() },
+  async execute(client, { order: id }, run) {
     if (!(await run.isSigned("deliver"))) {
       const order = await requireOrderFor(client, id, ORDER_ACTIONS.deliver);
       const { terms } = order;
@@ -150,20 +168,26 @@ export const deliverOrder = task({
       );
     }
     await run.submit("deliver", () => op("order.deliver", { order: id }));
- },
- report: ({ client, input }) => orderReport(client, input.order, "Delivered the order."),
+  },
+  report: ({ client, input }) => orderReport(client, input.order, "Delivered the order."),
 });
 
 export const receiveOrder = task({
- name: "order.receive",
- title: "Receive the order",
- summary: "Accept the units of your order and release the payment",
- details: "Every seal is scanned first. A cloned or tampered seal stops the payment.",
- examples: ["\"Wheel hub\" --as cy", "\"Wheel hub\" --custody-only --as cy"],
- inbox: ["order.receive", "order.confirm"],
- input: {
+  name: "order.receive",
+  usesChips: true,
+  title: "Receive the order",
+  summary: "Accept the units of your order and release the payment",
+  details: "Every seal is scanned first. A cloned or tampered seal stops the payment.",
+  examples: ['"Wheel hub" --as cy', '"Wheel hub" --custody-only --as cy'],
+  inbox: ["order.receive", "order.confirm"],
+  input: {
     order: orderField(ORDER_ACTIONS.receive).positional(),
-    isCustodyOnly: field.flag("Take custody only", "Accept the units but keep the payment in escrow, so that you can still dispute").flag("custody-only"),
+    isCustodyOnly: field
+      .flag(
+        "Take custody only",
+        "Accept the units but keep the payment in escrow, so that you can still dispute",
+      )
+      .flag("custody-only"),
   },
   async execute(client, { order: id, isCustodyOnly }, run) {
     const { status } = await requireOwnOrder(client, id, ["buyer"]);
@@ -205,7 +229,13 @@ export const receiveOrder = task({
     return await outcomeOf(client, id);
   },
   report: ({ client, input, result }) =>
-    orderReport(client, input.order, result.status === "SETTLED" ? "Received the units and released the payment." : "Received the units. The payment is still in escrow."),
+    orderReport(
+      client,
+      input.order,
+      result.status === "SETTLED"
+        ? "Received the units and released the payment."
+        : "Received the units. The payment is still in escrow.",
+    ),
 });
 
 async function arrivingUnits(
@@ -218,7 +248,9 @@ async function arrivingUnits(
   const missing = found.find(({ record }) => !isOfferedTo(record, buyer));
   if (missing === undefined) return found.map((it) => it.id);
   const isUndelivered = order.status === "SHIPPED" && carrier !== undefined;
-  const fix = isUndelivered ? suggest("order.deliver", idToText("ordr", id)) : suggest("unit.transfer", idToText("unit", missing.id));
+  const fix = isUndelivered
+    ? suggest("order.deliver", idToText("ordr", id))
+    : suggest("unit.transfer", idToText("unit", missing.id));
   throw new InputError(`${missing.record.serial} has not been handed to you`, "", "NOT_RECEIVED", {
     fix: { ...fix, by: await participantName(client, carrier ?? maker) },
   });
@@ -229,7 +261,9 @@ function checkCustodyOnly(id: Id<"ordr">, { terms, status }: Order): void {
   throw new InputError(
     "under this order's terms, accepting the units releases the payment",
     "Examine them before you accept. If they are wrong, leave them. Then wait until the order goes to the arbiter, or propose a settlement.",
-    "RELEASES_PAYMENT", { fix: suggest("order.propose", idToText("ordr", id)) });
+    "RELEASES_PAYMENT",
+    { fix: suggest("order.propose", idToText("ordr", id)) },
+  );
 }
 
 export async function confirmRelease(
@@ -254,16 +288,20 @@ export async function confirmRelease(
 }
 
 export const confirmOrder = task({
- name: "order.confirm",
- title: "Pay without scanning",
- summary: "Release the payment for a delivered order without scanning its seals",
- details: "Receiving an order usually releases the payment.",
- examples: ["\"Wheel hub\" --as cy"],
- input: { order: orderField(ORDER_ACTIONS.confirm, { where: (it) => it.received.length === it.units.length }).positional() },
- execute: (client, { order: id }, run) => run.submitOnly(async () => {
-    await confirmRelease(client, await requireOrderFor(client, id, ORDER_ACTIONS.confirm));
-    return op("order.confirm", { order: id });
-  }),
- report: ({ client, input }) => orderReport(client, input.order, "Released the payment."),
+  name: "order.confirm",
+  title: "Pay without scanning",
+  summary: "Release the payment for a delivered order without scanning its seals",
+  details: "Receiving an order usually releases the payment.",
+  examples: ['"Wheel hub" --as cy'],
+  input: {
+    order: orderField(ORDER_ACTIONS.confirm, {
+      where: (it) => it.received.length === it.units.length,
+    }).positional(),
+  },
+  execute: (client, { order: id }, run) =>
+    run.submitOnly(async () => {
+      await confirmRelease(client, await requireOrderFor(client, id, ORDER_ACTIONS.confirm));
+      return op("order.confirm", { order: id });
+    }),
+  report: ({ client, input }) => orderReport(client, input.order, "Released the payment."),
 });
-

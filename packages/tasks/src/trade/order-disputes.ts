@@ -1,13 +1,14 @@
 /** A-7, A-8: disputes, rulings, and changes that buyer and maker agree on. */
 
-import { durationInWords, InputError, op, shortId } from "@touchmark/client";
-import { type Amount, type Duration, equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
+import { durationInWords, type FileInput, InputError, op } from "@touchmark/client";
+import { equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import {
   BPS,
   bpsOf,
   escrowTotal,
   type Op,
   ORDER_PROPOSAL_STATUSES,
+  ORDER_UNITS_MAX,
   type Order,
   type OrderProposal,
   orderProposals,
@@ -18,20 +19,39 @@ import {
   publicUnits,
   type Ruling,
 } from "@touchmark/state";
-import { type HashedFile, storeDocuments, textFile } from "../files/order-documents.ts";
+import { field } from "../fields/field.ts";
+import { lookUpId } from "../fields/records.ts";
+import { type HashedFile, hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { participantName } from "../records/names.ts";
 import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import { Field, type Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { ORDER_ACTIONS, requireOrderFor, requireOwnOrder } from "./order-checks.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { OTHER_OPTIONS } from "./deal-fields.ts";
+import {
+  ORDER_ACTIONS,
+  orderField,
+  orderReport,
+  requireOrderFor,
+  requireOwnOrder,
+  showOrder,
+  storedFiles,
+} from "./order-checks.ts";
 import { describeDueDate, describeGoods, payoutLines, plannedLines } from "./order-summary.ts";
 import { checkPrice } from "./order-terms.ts";
 import { documentReaders } from "./orders.ts";
 import { type OrderPayout, paidFees, payoutTotal, settlementPayouts } from "./payouts.ts";
 
-const PRIVACY = "The text and the files are stored encrypted. The buyer, the maker and the arbiters can read them.";
-const evidenceField = field.file("Files", `Up to ${PARTY_DOCUMENTS_MAX - 1} photos, reports or other files`).list().optional().flag("evidence");
+const PRIVACY =
+  "The text and the files are stored encrypted. The buyer, the maker and the arbiters can read them.";
+const evidenceField = field
+  .file("Files", `Up to ${PARTY_DOCUMENTS_MAX - 1} photos, reports or other files`)
+  .list()
+  .optional()
+  .flag("evidence");
 
 function statementField(label: string) {
   return field.text(label, "Stored encrypted, for the buyer, the maker and the arbiters", { isLong: true });
@@ -46,97 +66,133 @@ interface Statement {
 type FirstOperation = (digest: HashedFile["digest"]) => Promise<Op>;
 
 /** Records the digests in one transaction, so that a deadline is met even if an upload is slow. */
-async function submitStatement(client: WorkflowClient, run: Run, { order, text, documents = [] }: Statement, buildFirst: FirstOperation) {
-    const all = [...(text === undefined ? [] : [await textFile(run, text)]), ...(await Promise.all(documents.map(hashFile)))];
-    const [first, ...others] = all;
-    if (first === undefined) throw new InputError("there is nothing to record", "Give a message or a file.");
-    if (all.length > PARTY_DOCUMENTS_MAX)
-      throw new InputError(
-        "too many files",
-        `Give at most ${PARTY_DOCUMENTS_MAX - 1}, or put them in one archive.`,
-      );
-    await run.submitOnly(async () => [
-      await buildFirst(first.digest),
-      ...others.map(({ digest }) => op("order.note", { order, digest })),
-    ]);
-    const { terms } = await client.require(orders, order);
-    return { files: await storeDocuments(client, run, all, documentReaders(terms)) };
+async function submitStatement(
+  client: WorkflowClient,
+  run: Run,
+  { order, text, documents = [] }: Statement,
+  buildFirst: FirstOperation,
+) {
+  const all = [
+    ...(text === undefined ? [] : [await textFile(run, text)]),
+    ...(await Promise.all(documents.map(hashFile))),
+  ];
+  const [first, ...others] = all;
+  if (first === undefined) throw new InputError("there is nothing to record", "Give a message or a file.");
+  if (all.length > PARTY_DOCUMENTS_MAX)
+    throw new InputError(
+      "too many files",
+      `Give at most ${PARTY_DOCUMENTS_MAX - 1}, or put them in one archive.`,
+    );
+  await run.submitOnly(async () => [
+    await buildFirst(first.digest),
+    ...others.map(({ digest }) => op("order.note", { order, digest })),
+  ]);
+  const { terms } = await client.require(orders, order);
+  return { files: await storeDocuments(client, run, all, documentReaders(terms)) };
 }
 
 export const noteOrder = task({
- name: "order.note",
- title: "Add a note",
- summary: "Add a message or evidence to an order",
- details: PRIVACY,
- examples: ["\"Wheel hub\" --message \"They were intact when packed\" --evidence packing.png --as mia"],
- inbox: ["order.giveEvidence"],
- input: { order: orderField(ORDER_ACTIONS.note).positional(), text: statementField("Message").flag("message").optional(), documents: evidenceField },
- execute: (client, input, run) => submitStatement(client, run, input, async (digest) => {
-    await requireOwnOrder(client, input.order, ORDER_ACTIONS.note.by);
-    return op("order.note", { order: input.order, digest });
-  }),
- report: ({ client, input, result }) => orderReport(client, input.order, "Added the note.", storedFiles(result)),
+  name: "order.note",
+  title: "Add a note",
+  summary: "Add a message or evidence to an order",
+  details: PRIVACY,
+  examples: ['"Wheel hub" --message "They were intact when packed" --evidence packing.png --as mia'],
+  inbox: ["order.giveEvidence"],
+  input: {
+    order: orderField(ORDER_ACTIONS.note).positional(),
+    text: statementField("Message").flag("message").optional(),
+    documents: evidenceField,
+  },
+  execute: (client, input, run) =>
+    submitStatement(client, run, input, async (digest) => {
+      await requireOwnOrder(client, input.order, ORDER_ACTIONS.note.by);
+      return op("order.note", { order: input.order, digest });
+    }),
+  report: ({ client, input, result }) =>
+    orderReport(client, input.order, "Added the note.", storedFiles(result)),
 });
 
 export const disputeOrder = task({
- name: "order.dispute",
- title: "Open a dispute",
- summary: "Ask the arbiter to decide on a delivered order, as its buyer",
- details: `First take custody of the units without releasing the payment. ${PRIVACY}`,
- examples: ["\"Wheel hub\" --reason \"Two hubs are cracked\" --evidence photo.png --as cy"],
- inbox: ["order.confirm"],
- input: { order: orderField(ORDER_ACTIONS.dispute).positional(), text: statementField("What is wrong?").flag("reason"), documents: evidenceField },
- execute: (client, input, run) => submitStatement(client, run, input, async (digest) => {
-    const { order: id } = input;
-    const { status, until } = await requireOwnOrder(client, id, ["buyer"]);
-    if (status === "SHIPPED" && until !== undefined)
-      throw new InputError(
-        "the order has not been delivered yet",
-        `If the units never arrive, the order goes to the arbiter at ${formatDeadline(until)}. If they have arrived, first take custody of them.`,
-        "WRONG_STATUS", { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) });
-    const { terms } = await requireOrderFor(client, id, ORDER_ACTIONS.dispute);
-    const term = durationInWords(await client.parameter("rulingTerm"));
-    await client.confirm({
-      title: `Dispute the order for ${await describeGoods(client, terms)}`,
-      lines: [
-        await moneyLine(
-          client,
-          "The arbiter's fee, which the ruling may charge to you",
-          terms.arbiterFee,
-          terms.currency,
-        ),
-      ],
-      notes: [
-        `${await participantName(client, terms.arbiter)} has ${term} to rule. Your payment stays in escrow.`,
-      ],
-    });
-    return op("order.dispute", { order: id, digest });
- }),
- report: ({ client, input, result }) => orderReport(client, input.order, "Opened a dispute.", storedFiles(result)),
+  name: "order.dispute",
+  title: "Open a dispute",
+  summary: "Ask the arbiter to decide on a delivered order, as its buyer",
+  details: `First take custody of the units without releasing the payment. ${PRIVACY}`,
+  examples: ['"Wheel hub" --reason "Two hubs are cracked" --evidence photo.png --as cy'],
+  inbox: ["order.confirm"],
+  input: {
+    order: orderField(ORDER_ACTIONS.dispute).positional(),
+    text: statementField("What is wrong?").flag("reason"),
+    documents: evidenceField,
+  },
+  execute: (client, input, run) =>
+    submitStatement(client, run, input, async (digest) => {
+      const { order: id } = input;
+      const { status, until } = await requireOwnOrder(client, id, ["buyer"]);
+      if (status === "SHIPPED" && until !== undefined)
+        throw new InputError(
+          "the order has not been delivered yet",
+          `If the units never arrive, the order goes to the arbiter at ${formatDeadline(until)}. If they have arrived, first take custody of them.`,
+          "WRONG_STATUS",
+          { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
+        );
+      const { terms } = await requireOrderFor(client, id, ORDER_ACTIONS.dispute);
+      const term = durationInWords(await client.parameter("rulingTerm"));
+      await client.confirm({
+        title: `Dispute the order for ${await describeGoods(client, terms)}`,
+        lines: [
+          await moneyLine(
+            client,
+            "The arbiter's fee, which the ruling may charge to you",
+            terms.arbiterFee,
+            terms.currency,
+          ),
+        ],
+        notes: [
+          `${await participantName(client, terms.arbiter)} has ${term} to rule. Your payment stays in escrow.`,
+        ],
+      });
+      return op("order.dispute", { order: id, digest });
+    }),
+  report: ({ client, input, result }) =>
+    orderReport(client, input.order, "Opened a dispute.", storedFiles(result)),
 });
 
 /** Matches serial numbers and id prefixes among the order's own units, so it needs no index. */
 async function findOrderedUnit(client: WorkflowClient, order: Id<"ordr">, name: string): Promise<Id<"unit">> {
   const known: { readonly id: Id<"unit">; readonly serial: string | undefined }[] = [];
-  for (const id of (await client.require(orders, order)).units) known.push({ id, serial: (await client.get(publicUnits, id))?.serial });
+  for (const id of (await client.require(orders, order)).units)
+    known.push({ id, serial: (await client.get(publicUnits, id))?.serial });
   const isPrefix = name.startsWith("unit1");
-  const [only, other] = known.filter(({ id, serial }) => serial === name || (isPrefix && idToText("unit", id).startsWith(name)));
+  const [only, other] = known.filter(
+    ({ id, serial }) => serial === name || (isPrefix && idToText("unit", id).startsWith(name)),
+  );
   if (only !== undefined && other === undefined) return only.id;
-  throw new InputError(`${name} is not one unit of this order`, `Its units are: ${known.map((it) => it.serial).join(", ")}.`);
+  throw new InputError(
+    `${name} is not one unit of this order`,
+    `Its units are: ${known.map((it) => it.serial).join(", ")}.`,
+  );
 }
 
 /** A-9: how a ruling or a settlement divides the order's money. */
 function outcomeFields(order: Field<Id<"ordr">>, section: string) {
-  const percent = (label: string, hint: string, flag: string) => field.percent(label, hint).flag(flag).optional().under(section);
+  const percent = (label: string, hint: string, flag: string) =>
+    field.percent(label, hint).flag(flag).optional().under(section);
   const unit = field.parsed("Unpaid units", "The serial number of a unit that the buyer does not pay for", {
     argument: "unit",
-    parse: (text, context) => lookUpId(context, "unit", text, async () => findOrderedUnit(context.client, await context.valueOf(order), text)),
+    parse: (text, context) =>
+      lookUpId(context, "unit", text, async () =>
+        findOrderedUnit(context.client, await context.valueOf(order), text),
+      ),
   });
   return {
     voidUnits: unit.list().flag("void").optional().under(section),
     buyerBps: percent("Refund", "The percentage of the maker's earnings that goes to the buyer", "refund"),
     bondBps: percent("Compensation", "The percentage of the maker's bond that goes to the buyer", "forfeit"),
-    feeOnBuyerBps: percent("Buyer's part of the fee", "The percentage of the arbiter's fee that the buyer pays", "fee-on-buyer"),
+    feeOnBuyerBps: percent(
+      "Buyer's part of the fee",
+      "The percentage of the arbiter's fee that the buyer pays",
+      "fee-on-buyer",
+    ),
   };
 }
 
@@ -148,54 +204,74 @@ function hasOutcome({ voidUnits, buyerBps, bondBps, feeOnBuyerBps }: Outcome): b
 
 function rulingOf(outcome: Outcome, usual: Partial<Ruling>): Ruling {
   const base = { ...PAY_IN_FULL, ...usual };
-  const { voidUnits = base.voidUnits, buyerBps = base.buyerBps, bondBps = base.bondBps, feeOnBuyerBps = base.feeOnBuyerBps } = outcome;
+  const {
+    voidUnits = base.voidUnits,
+    buyerBps = base.buyerBps,
+    bondBps = base.bondBps,
+    feeOnBuyerBps = base.feeOnBuyerBps,
+  } = outcome;
   const distinct = voidUnits.filter((it, at) => voidUnits.findIndex((other) => equalBytes(it, other)) === at);
   return { ...base, voidUnits: distinct, buyerBps, bondBps, feeOnBuyerBps };
 }
 
 const disputedOrder = orderField(ORDER_ACTIONS.rule, {
-  where: ({ terms, dispute }, { isMe }) => isMe(dispute?.isBackup === true ? terms.backupArbiter : terms.arbiter),
+  where: ({ terms, dispute }, { isMe }) =>
+    isMe(dispute?.isBackup === true ? terms.backupArbiter : terms.arbiter),
 }).positional();
 
 export const ruleOnOrder = task({
- name: "order.rule",
- title: "Rule on the dispute",
- summary: "Decide a dispute, as its arbiter",
- details: `Without a winner, both sides share your fee. ${PRIVACY}`,
- examples: ["\"Wheel hub\" --winner buyer --void WHEEL-HUB-1 --reason \"One hub is cracked\" --as arbiter", "\"Wheel hub\" --refund 25% --reason \"The finish is poor\" --as arbiter"],
- inbox: ["order.rule"],
- input: {
+  name: "order.rule",
+  title: "Rule on the dispute",
+  summary: "Decide a dispute, as its arbiter",
+  details: `Without a winner, both sides share your fee. ${PRIVACY}`,
+  examples: [
+    '"Wheel hub" --winner buyer --void WHEEL-HUB-1 --reason "One hub is cracked" --as arbiter',
+    '"Wheel hub" --refund 25% --reason "The finish is poor" --as arbiter',
+  ],
+  inbox: ["order.rule"],
+  input: {
     order: disputedOrder,
-    winner: field.choice("Winner", "The loser pays your fee. If the buyer wins, it pays for no unit, unless you list the unpaid ones", ["buyer", "maker"]).optional(),
+    winner: field
+      .choice(
+        "Winner",
+        "The loser pays your fee. If the buyer wins, it pays for no unit, unless you list the unpaid ones",
+        ["buyer", "maker"],
+      )
+      .optional(),
     text: statementField("Reasons").flag("reason"),
     documents: evidenceField,
     ...outcomeFields(disputedOrder, "Split the money"),
   },
- execute: (client, input, run) => submitStatement(client, run, input, async (digest) => {
-    const { order: id, winner } = input;
-    if (winner === undefined && !hasOutcome(input))
-      throw new InputError("the ruling has no outcome", "Give a winner, the unpaid units or a refund, which can be 0%.");
-    const { dispute } = await requireOrderFor(client, id, ORDER_ACTIONS.rule);
-    const order = await requireOwnOrder(client, id, [
-      dispute?.isBackup === true ? "backupArbiter" : "arbiter",
-    ]);
-    const voidUnits = winner === "buyer" ? order.units : [];
-    const feeOnBuyerBps = winner === undefined ? BPS / 2 : { buyer: 0, maker: BPS }[winner];
-    const ruling = rulingOf(input, { voidUnits, feeOnBuyerBps });
-    const ruled = { ...order, ruling: { by: await client.me(), at: client.now(), ruling } };
-    const { lines, notes = [] } = await describeSettlement(client, ruled, ruling);
-    const delay = durationInWords(await client.parameter("settlementDelay"));
-    await client.confirm({
-      title: `Rule on the order for ${await describeGoods(client, order.terms)}`,
-      lines,
-      notes: [
-        ...notes,
-        `A ruling cannot be changed. It takes effect in ${delay}, or when a party approves it.`,
-      ],
-    });
-    return op("order.rule", { order: id, ruling, digest });
- }),
- report: ({ client, input, result }) => orderReport(client, input.order, "Recorded the ruling.", storedFiles(result)),
+  execute: (client, input, run) =>
+    submitStatement(client, run, input, async (digest) => {
+      const { order: id, winner } = input;
+      if (winner === undefined && !hasOutcome(input))
+        throw new InputError(
+          "the ruling has no outcome",
+          "Give a winner, the unpaid units or a refund, which can be 0%.",
+        );
+      const { dispute } = await requireOrderFor(client, id, ORDER_ACTIONS.rule);
+      const order = await requireOwnOrder(client, id, [
+        dispute?.isBackup === true ? "backupArbiter" : "arbiter",
+      ]);
+      const voidUnits = winner === "buyer" ? order.units : [];
+      const feeOnBuyerBps = winner === undefined ? BPS / 2 : { buyer: 0, maker: BPS }[winner];
+      const ruling = rulingOf(input, { voidUnits, feeOnBuyerBps });
+      const ruled = { ...order, ruling: { by: await client.me(), at: client.now(), ruling } };
+      const { lines, notes = [] } = await describeSettlement(client, ruled, ruling);
+      const delay = durationInWords(await client.parameter("settlementDelay"));
+      await client.confirm({
+        title: `Rule on the order for ${await describeGoods(client, order.terms)}`,
+        lines,
+        notes: [
+          ...notes,
+          `A ruling cannot be changed. It takes effect in ${delay}, or when a party approves it.`,
+        ],
+      });
+      return op("order.rule", { order: id, ruling, digest });
+    }),
+  report: ({ client, input, result }) =>
+    orderReport(client, input.order, "Recorded the ruling.", storedFiles(result)),
 });
 
 /** Who receives what if the order settles now with this outcome. */
@@ -255,20 +331,44 @@ const SETTLE = "Settle now";
 const proposalFields = {
   order: runningOrder,
   qty: field.integer("New quantity", "The new number of units", 1, ORDER_UNITS_MAX).optional(),
-  unitPrice: field.money("New price per unit", "The new price per unit", { mayBeZero: true }).flag("price").optional(),
-  dueIn: field.duration("New time until delivery", "The new time until delivery, from now").flag("due").optional(),
+  unitPrice: field
+    .money("New price per unit", "The new price per unit", { mayBeZero: true })
+    .flag("price")
+    .optional(),
+  dueIn: field
+    .duration("New time until delivery", "The new time until delivery, from now")
+    .flag("due")
+    .optional(),
   isCancellation: field.flag("Cancel the order", "Cancel the order and return all money").flag("cancel"),
-  isSettlement: field.flag("Settle the order", "End the order with full payment, less what the following values give the buyer").flag("settle").under(SETTLE),
+  isSettlement: field
+    .flag(
+      "Settle the order",
+      "End the order with full payment, less what the following values give the buyer",
+    )
+    .flag("settle")
+    .under(SETTLE),
   ...outcomeFields(runningOrder, SETTLE),
-  lateMax: field.duration("New grace period", "How long after the due date the maker may still ship", { min: 0n }).flag("grace-period").optional().under(OTHER_OPTIONS),
-  inspectionFee: field.money("New inspection fee", "The inspector's new fee", { mayBeZero: true }).optional().under(OTHER_OPTIONS),
+  lateMax: field
+    .duration("New grace period", "How long after the due date the maker may still ship", { min: 0n })
+    .flag("grace-period")
+    .optional()
+    .under(OTHER_OPTIONS),
+  inspectionFee: field
+    .money("New inspection fee", "The inspector's new fee", { mayBeZero: true })
+    .optional()
+    .under(OTHER_OPTIONS),
 };
 
 type OrderChange = Values<typeof proposalFields>;
 
 function kindOfChange(change: OrderChange): OrderProposal["kind"] {
-  const isAmendment = (change.qty ?? change.unitPrice ?? change.dueIn ?? change.lateMax ?? change.inspectionFee) !== undefined;
-  const isChosen = { cancel: change.isCancellation, settle: change.isSettlement || hasOutcome(change), amend: isAmendment };
+  const isAmendment =
+    (change.qty ?? change.unitPrice ?? change.dueIn ?? change.lateMax ?? change.inspectionFee) !== undefined;
+  const isChosen = {
+    cancel: change.isCancellation,
+    settle: change.isSettlement || hasOutcome(change),
+    amend: isAmendment,
+  };
   const kinds = (["cancel", "settle", "amend"] as const).filter((it) => isChosen[it]);
   const [only] = kinds;
   if (only !== undefined && kinds.length === 1) return only;
@@ -279,18 +379,27 @@ function kindOfChange(change: OrderChange): OrderProposal["kind"] {
 }
 
 export const proposeOrderChange = task({
- name: "order.propose",
- title: "Propose a change",
- summary: "Propose to amend, cancel or settle an order",
- details: "It takes effect when the other side approves it. An order can be amended until its units are made, cancelled until it ships, and settled once its units are made.",
- examples: ["\"Wheel hub\" --qty 5 --due 21d --as cy", "\"Wheel hub\" --refund 20% --as mia", "\"Wheel hub\" --cancel --as mia"],
- input: proposalFields,
-  execute: (client, change, run) => run.submitOnly(async () => {
-    const order = await requireOrderFor(client, change.order, { by: ["buyer", "maker"], in: ORDER_PROPOSAL_STATUSES[kindOfChange(change)] });
-    const proposal = proposalOf(client, order, change);
-    await confirmProposal(client, "Propose", order, proposal);
-    return op("order.propose", { order: change.order, proposal });
-  }),
+  name: "order.propose",
+  title: "Propose a change",
+  summary: "Propose to amend, cancel or settle an order",
+  details:
+    "It takes effect when the other side approves it. An order can be amended until its units are made, cancelled until it ships, and settled once its units are made.",
+  examples: [
+    '"Wheel hub" --qty 5 --due 21d --as cy',
+    '"Wheel hub" --refund 20% --as mia',
+    '"Wheel hub" --cancel --as mia',
+  ],
+  input: proposalFields,
+  execute: (client, change, run) =>
+    run.submitOnly(async () => {
+      const order = await requireOrderFor(client, change.order, {
+        by: ["buyer", "maker"],
+        in: ORDER_PROPOSAL_STATUSES[kindOfChange(change)],
+      });
+      const proposal = proposalOf(client, order, change);
+      await confirmProposal(client, "Propose", order, proposal);
+      return op("order.propose", { order: change.order, proposal });
+    }),
   report: ({ input }) => ({
     message: `Proposed to ${kindOfChange(input)} the order.`,
     next: [{ ...suggest("order.approve", idToText("ordr", input.order)), by: "the other side" }],
@@ -301,7 +410,8 @@ export const proposeOrderChange = task({
 function proposalOf(client: WorkflowClient, { terms, ruling }: Order, change: OrderChange): OrderProposal {
   const kind = kindOfChange(change);
   if (kind === "cancel") return { kind };
-  if (kind === "settle") return { kind, ruling: rulingOf(change, { feeOnBuyerBps: ruling?.ruling.feeOnBuyerBps ?? BPS / 2 }) };
+  if (kind === "settle")
+    return { kind, ruling: rulingOf(change, { feeOnBuyerBps: ruling?.ruling.feeOnBuyerBps ?? BPS / 2 }) };
   const {
     qty = terms.qty,
     unitPrice = terms.unitPrice,
@@ -363,34 +473,43 @@ export async function describeProposal(
 }
 
 export const approveOrderChange = task({
- name: "order.approve",
- title: "Approve",
- summary: "Agree to the other side's proposal, or apply the arbiter's ruling now",
- examples: ["\"Wheel hub\" --as mia"],
- inbox: ["order.approveProposal", "order.approveRuling"],
- input: {
-    order: orderField(ORDER_ACTIONS.approve, { where: ({ ruling, proposal }, { isMe }) => ruling !== undefined || (proposal !== undefined && !isMe(proposal.by)) }).positional(),
-    what: field.choice("Approve", "Needed only if the order has both", ["ruling", "proposal"], { isFlags: true }).optional(),
+  name: "order.approve",
+  title: "Approve",
+  summary: "Agree to the other side's proposal, or apply the arbiter's ruling now",
+  examples: ['"Wheel hub" --as mia'],
+  inbox: ["order.approveProposal", "order.approveRuling"],
+  input: {
+    order: orderField(ORDER_ACTIONS.approve, {
+      where: ({ ruling, proposal }, { isMe }) =>
+        ruling !== undefined || (proposal !== undefined && !isMe(proposal.by)),
+    }).positional(),
+    what: field
+      .choice("Approve", "Needed only if the order has both", ["ruling", "proposal"], { isFlags: true })
+      .optional(),
   },
-  execute: (client, { order: id, what }, run) => run.submitOnly(async () => {
-    const order = await requireOrderFor(client, id, ORDER_ACTIONS.approve);
-    const isTheirs = order.proposal !== undefined && !equalBytes(order.proposal.by, await client.me());
-    const proposed = isTheirs && what !== "ruling" ? await client.get(orderProposals, id) : undefined;
-    const ruling = what === "proposal" ? undefined : order.ruling?.ruling;
-    if (proposed !== undefined && ruling !== undefined)
-      throw new InputError(
-        "the order has both a ruling and a proposal",
-        "Compare them, then choose the ruling or the proposal.", "AMBIGUOUS", { fix: showOrder(id) },
-      );
-    const proposal = ruling === undefined ? proposed : ({ kind: "settle", ruling } as const);
-    if (proposal === undefined)
-      throw new InputError(
-        "nothing waits for your approval",
-        "Only the other party can approve your own proposal.", "WRONG_STATUS", { fix: showOrder(id) },
-      );
-    await confirmProposal(client, "Agree", order, proposal);
-    return op("order.approve", { order: id, proposal });
- }),
- report: ({ client, input }) => orderReport(client, input.order, "Approved. The change has taken effect."),
+  execute: (client, { order: id, what }, run) =>
+    run.submitOnly(async () => {
+      const order = await requireOrderFor(client, id, ORDER_ACTIONS.approve);
+      const isTheirs = order.proposal !== undefined && !equalBytes(order.proposal.by, await client.me());
+      const proposed = isTheirs && what !== "ruling" ? await client.get(orderProposals, id) : undefined;
+      const ruling = what === "proposal" ? undefined : order.ruling?.ruling;
+      if (proposed !== undefined && ruling !== undefined)
+        throw new InputError(
+          "the order has both a ruling and a proposal",
+          "Compare them, then choose the ruling or the proposal.",
+          "AMBIGUOUS",
+          { fix: showOrder(id) },
+        );
+      const proposal = ruling === undefined ? proposed : ({ kind: "settle", ruling } as const);
+      if (proposal === undefined)
+        throw new InputError(
+          "nothing waits for your approval",
+          "Only the other party can approve your own proposal.",
+          "WRONG_STATUS",
+          { fix: showOrder(id) },
+        );
+      await confirmProposal(client, "Agree", order, proposal);
+      return op("order.approve", { order: id, proposal });
+    }),
+  report: ({ client, input }) => orderReport(client, input.order, "Approved. The change has taken effect."),
 });
-

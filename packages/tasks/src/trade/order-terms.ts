@@ -1,16 +1,14 @@
 /** Turns written terms into the complete terms of an order, offer or RFQ. */
 
-import { type CurrencyFormat, InputError, parseMoney } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
 import {
   Amount,
   DAY,
   type Digest,
   Duration,
-  durationFromText,
   durationToText,
   equalBytes,
   type Id,
-  utf8Length,
   ZERO_DIGEST,
 } from "@touchmark/core";
 import {
@@ -29,13 +27,13 @@ import {
   priceCoversDues,
   royaltyPerUnit,
   SINGLETON_KEY,
-  standards,
   type Terms,
 } from "@touchmark/state";
-import { participantName, resolve, resolveParticipant } from "../records/names.ts";
+import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { type TermKey, termKeys, type WrittenTerms } from "./terms-file.ts";
+import { ORDER_PARTIES, type OrderParty, partyText } from "./order-checks.ts";
+import { type Charge, type OrderTerms } from "./term-fields.ts";
 
 type Agreement = Offer["agreement"];
 
@@ -199,7 +197,9 @@ async function defaultTerms(client: WorkflowClient) {
   } as const;
 }
 
-function impliedByInspector({ inspector }: OrderTerms): Partial<Pick<Agreement, "releaseInspection" | "inspectionFee" | "activation">> {
+function impliedByInspector({
+  inspector,
+}: OrderTerms): Partial<Pick<Agreement, "releaseInspection" | "inspectionFee" | "activation">> {
   if (inspector === undefined) return {};
   if (inspector !== "none") return { releaseInspection: true };
   return { releaseInspection: false, inspectionFee: Amount.of(0), activation: "buyer" };
@@ -273,7 +273,11 @@ async function checkParties(client: WorkflowClient, parties: Parties): Promise<v
     const id = parties[role];
     if (id === undefined || hasRole(await client.require(participants, id), role, now)) continue;
     const message = `${await participantName(client, id)} does not have the role ${role}`;
-    throw new InputError(message, `Choose another ${role}, or ask a registrar to grant the role.`, "ROLE_MISSING");
+    throw new InputError(
+      message,
+      `Choose another ${role}, or ask a registrar to grant the role.`,
+      "ROLE_MISSING",
+    );
   }
   const named = ORDER_PARTIES.flatMap((name) =>
     parties[name] ? [{ id: parties[name], label: partyText([name]) }] : [],
@@ -304,11 +308,7 @@ export async function currentDues(
 ): Promise<Dues> {
   const version = await client.require(designVersions, id);
   if (version.status === "RETIRED")
-    throw new InputError(
-      "this version is retired",
-      "Search for a newer version.",
-      "WRONG_STATUS",
-    );
+    throw new InputError("this version is retired", "Search for a newer version.", "WRONG_STATUS");
   if (version.price > 0 && version.currency !== currency)
     throw new InputError(
       `the design's royalty is in ${version.currency}, not ${currency}`,

@@ -21,18 +21,41 @@ import {
   orderTotal,
   type Terms,
 } from "@touchmark/state";
-import { type HashedFile, storeDocuments } from "../files/order-documents.ts";
+import { field } from "../fields/field.ts";
+import { storeDocuments } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values } from "../runtime/field.ts";
+import { type Entries, readEntries } from "../runtime/input.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { checkSubOrder } from "./bills.ts";
+import {
+  configurationField,
+  contractField,
+  currencyField,
+  dealKitField,
+  dealLicenceField,
+  designField,
+  hashOptional,
+  OTHER_OPTIONS,
+  parentField,
+  quantityField,
+} from "./deal-fields.ts";
 import { findOffers, listOffers } from "./offers.ts";
-import { ORDER_ACTIONS, requireOrderFor } from "./order-checks.ts";
+import {
+  ORDER_ACTIONS,
+  type OrderAction,
+  orderField,
+  orderReport,
+  requireOrderFor,
+  storedFiles,
+} from "./order-checks.ts";
 import {
   buyerLines,
   describeCredit,
@@ -41,8 +64,10 @@ import {
   describeTerms,
   plannedLines,
 } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues, type OrderTerms, requireSameDues } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues, requireSameDues } from "./order-terms.ts";
 import { type OrderPayout, plannedPayouts } from "./payouts.ts";
+import { chosenTerms } from "./term-fields.ts";
+import { termsFields } from "./terms-file.ts";
 
 const DEFAULT_DUE_DAYS = 14n;
 const DEFAULT_ACCEPT_DAYS = 3n;
@@ -55,13 +80,27 @@ const orderFields = {
   version: designField,
   maker: field.participant("Maker", "Who makes the units", "maker"),
   qty: quantityField.default("1"),
-  unitPrice: field.money("Price per unit", "The price per unit, including royalties. Default: that of the maker's offer", { mayBeZero: true }).flag("price").optional(),
+  unitPrice: field
+    .money("Price per unit", "The price per unit, including royalties. Default: that of the maker's offer", {
+      mayBeZero: true,
+    })
+    .flag("price")
+    .optional(),
   currency: currencyField,
-  dueIn: field.duration("Deliver within", "The time until delivery. Default: the offer's lead time, or 14d").flag("due").optional(),
+  dueIn: field
+    .duration("Deliver within", "The time until delivery. Default: the offer's lead time, or 14d")
+    .flag("due")
+    .optional(),
   configuration: configurationField(READERS),
   ...termsFields,
-  offer: field.record(offers, { hint: "The id of the maker's offer, if it has several" }).optional().under(OTHER_OPTIONS),
-  acceptWithin: field.duration("Time to accept", "How long the maker has to accept. Default: up to 3d").optional().under(OTHER_OPTIONS),
+  offer: field
+    .record(offers, { hint: "The id of the maker's offer, if it has several" })
+    .optional()
+    .under(OTHER_OPTIONS),
+  acceptWithin: field
+    .duration("Time to accept", "How long the maker has to accept. Default: up to 3d")
+    .optional()
+    .under(OTHER_OPTIONS),
   kit: dealKitField((context) => context.valueOf(designField)),
   parent: parentField,
   contract: contractField(READERS),
@@ -70,12 +109,16 @@ const orderFields = {
 type OrderInput = Values<typeof orderFields>;
 
 export const createOrder = task({
- name: "order.create",
- title: "Place the order",
- summary: "Order units of a design from a maker",
- details: "Your payment is held in escrow until you receive the units. Without a price, the price and the terms come from the maker's offer. To compare prices, create a request for quotes.",
- examples: ["\"Wheel hub\" --maker mia --qty 3 --due 14d --price 12.00 --as cy", "\"Wheel hub\" --maker mia --price 12.00 --terms inspected --inspector ivo --as cy"],
- input: orderFields,
+  name: "order.create",
+  title: "Place the order",
+  summary: "Order units of a design from a maker",
+  details:
+    "Your payment is held in escrow until you receive the units. Without a price, the price and the terms come from the maker's offer. To compare prices, create a request for quotes.",
+  examples: [
+    '"Wheel hub" --maker mia --qty 3 --due 14d --price 12.00 --as cy',
+    '"Wheel hub" --maker mia --price 12.00 --terms inspected --inspector ivo --as cy',
+  ],
+  input: orderFields,
   async execute(client, input, run) {
     const documents = [await hashOptional(input.contract), await hashOptional(input.configuration)];
     const receipt = await run.submitOnly(async () => {
@@ -110,7 +153,7 @@ async function draftOrder(client: WorkflowClient, input: OrderInput) {
   const agreement = { ...agreed, qty, configDigest };
   const isTaken = offer !== undefined && takesAsOffered(input, offer);
   if (isTaken && qty > offer.qtyLeft)
- throw new InputError("the offer has too few units left", `Order at most ${offer.qtyLeft}.`);
+    throw new InputError("the offer has too few units left", `Order at most ${offer.qtyLeft}.`);
   const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
   const dueAt = client.after(dueIn);
   const answerBy = client.after(acceptancePeriod(input, dueIn));
@@ -147,11 +190,11 @@ export async function needsLicenceGrant(
 }
 
 /** Any change makes the order a new request, which the maker may reject even if its offer is firm. */
-function takesAsOffered(
-  input: OrderInput, offer: Offer): boolean {
- const { unitPrice, kit, contract, acceptWithin, dueIn } = input;
+function takesAsOffered(input: OrderInput, offer: Offer): boolean {
+  const { unitPrice, kit, contract, acceptWithin, dueIn } = input;
   const isChanged =
-    Object.keys(chosenTerms(input)).length > 0 || [unitPrice, kit, contract, acceptWithin].some((it) => it !== undefined);
+    Object.keys(chosenTerms(input)).length > 0 ||
+    [unitPrice, kit, contract, acceptWithin].some((it) => it !== undefined);
   return !isChanged && (dueIn === undefined || (offer.firm && offer.leadTime <= dueIn));
 }
 
@@ -184,7 +227,9 @@ async function priceOf(client: WorkflowClient, input: OrderInput): Promise<Price
   )
     throw new InputError(
       `offer ${shortId("offr", id)} is for another maker, design or currency`,
-      "", "USAGE", { fix: suggest("trade.offer.show", idToText("offr", id)) },
+      "",
+      "USAGE",
+      { fix: suggest("trade.offer.show", idToText("offr", id)) },
     );
   return { unitPrice: unitPrice ?? offer.unitPrice, id, offer };
 }
@@ -206,7 +251,7 @@ async function onlyOffer(client: WorkflowClient, { version, maker, qty }: OrderI
     `${name} has no open offer for ${await describeGoods(client, { qty, version })}, so the price is unknown`,
     `Propose a unit price, or ask makers for quotes.${others}`,
     "PRICE_UNKNOWN",
- { fix: suggest("trade.rfq.create", idToText("vers", version)) },
+    { fix: suggest("trade.rfq.create", idToText("vers", version)) },
   );
 }
 
@@ -235,16 +280,20 @@ async function confirmPlacement(client: WorkflowClient, terms: Terms, isFirm: bo
 const placedOrder = orderField(ORDER_ACTIONS.accept).positional();
 
 export const acceptOrder = task({
- name: "order.accept",
- title: "Accept the order",
- summary: "Accept an order, as its maker",
- details: "Your bond is held until the order ends. If the design needs a licence, one of yours is used or a new one is taken. For an order that is already accepted, this only attaches the licence.",
- examples: ["\"Wheel hub\" --as mia"],
- inbox: ["order.accept"],
- input: {
+  name: "order.accept",
+  title: "Accept the order",
+  summary: "Accept an order, as its maker",
+  details:
+    "Your bond is held until the order ends. If the design needs a licence, one of yours is used or a new one is taken. For an order that is already accepted, this only attaches the licence.",
+  examples: ['"Wheel hub" --as mia'],
+  inbox: ["order.accept"],
+  input: {
     order: placedOrder,
-    licence: dealLicenceField("The licence to use. Default: one of yours or, if the design allows it, a new one",
-      async (context) => (await context.client.require(orders, await context.valueOf(placedOrder))).terms.version),
+    licence: dealLicenceField(
+      "The licence to use. Default: one of yours or, if the design allows it, a new one",
+      async (context) =>
+        (await context.client.require(orders, await context.valueOf(placedOrder))).terms.version,
+    ),
   },
   async execute(client, input, run) {
     const { order: id } = input;
@@ -259,7 +308,9 @@ export const acceptOrder = task({
     return { licence: await licenseOrder(client, run, id, input.licence) };
   },
   report: ({ client, input, result: { licence } }) =>
-    orderReport(client, input.order, "Accepted the order.", { licence: licence && idToText("licn", licence) }),
+    orderReport(client, input.order, "Accepted the order.", {
+      licence: licence && idToText("licn", licence),
+    }),
 });
 
 async function confirmAcceptance(client: WorkflowClient, terms: Terms, hasLicence: boolean): Promise<void> {
@@ -366,67 +417,79 @@ async function findUpheldChallenge(
 
 /** F-7: the maker cancels without penalty, because an arbiter upheld its challenge of the design's or kit's file. */
 export const leaveOrder = task({
- name: "order.leave",
- title: "Leave without penalty",
- summary: "Cancel an accepted order whose design file is unusable, as its maker",
- details: "An arbiter must have upheld your challenge of the file. You get your bond back.",
- examples: ["\"Wheel hub\" --as mia"],
- inbox: ["order.leave"],
- input: { order: orderField(ORDER_ACTIONS.leave, { where: async (it, { client }) => (await findUpheldChallenge(client, it)) !== undefined }).positional() },
- execute: (client, { order: id }, run) => run.submitOnly(async () => {
-    const order = await requireOrderFor(client, id, ORDER_ACTIONS.leave);
-    const { terms } = order;
-    const request = await findUpheldChallenge(client, order);
-    if (request === undefined)
-      throw new InputError(
-        "no arbiter has upheld a challenge of this order's files since you accepted it",
-        "If a file is missing or wrong, challenge it. Otherwise propose to cancel the order.",
-        "NO_RULING",
- { fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }) },
-      );
-    await client.confirm({
-      title: `Leave the order for ${await describeGoods(client, terms)}`,
-      lines: [
-        await moneyLine(client, "Refund to the buyer", escrowTotal(terms) + terms.arbiterFee, terms.currency),
-        await moneyLine(client, "Your bond, returned", terms.bond, terms.currency),
-      ],
-    });
-    return op("order.leave", { order: id, request });
- }),
- report: ({ client, input }) => orderReport(client, input.order, "Left the order. The buyer was refunded, and your bond was returned."),
+  name: "order.leave",
+  title: "Leave without penalty",
+  summary: "Cancel an accepted order whose design file is unusable, as its maker",
+  details: "An arbiter must have upheld your challenge of the file. You get your bond back.",
+  examples: ['"Wheel hub" --as mia'],
+  inbox: ["order.leave"],
+  input: {
+    order: orderField(ORDER_ACTIONS.leave, {
+      where: async (it, { client }) => (await findUpheldChallenge(client, it)) !== undefined,
+    }).positional(),
+  },
+  execute: (client, { order: id }, run) =>
+    run.submitOnly(async () => {
+      const order = await requireOrderFor(client, id, ORDER_ACTIONS.leave);
+      const { terms } = order;
+      const request = await findUpheldChallenge(client, order);
+      if (request === undefined)
+        throw new InputError(
+          "no arbiter has upheld a challenge of this order's files since you accepted it",
+          "If a file is missing or wrong, challenge it. Otherwise propose to cancel the order.",
+          "NO_RULING",
+          { fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }) },
+        );
+      await client.confirm({
+        title: `Leave the order for ${await describeGoods(client, terms)}`,
+        lines: [
+          await moneyLine(
+            client,
+            "Refund to the buyer",
+            escrowTotal(terms) + terms.arbiterFee,
+            terms.currency,
+          ),
+          await moneyLine(client, "Your bond, returned", terms.bond, terms.currency),
+        ],
+      });
+      return op("order.leave", { order: id, request });
+    }),
+  report: ({ client, input }) =>
+    orderReport(client, input.order, "Left the order. The buyer was refunded, and your bond was returned."),
 });
 
 function endPlacedOrder(action: OrderAction, operation: "order.decline" | "order.withdraw") {
-  return (client: WorkflowClient, { order: id }: { readonly order: Id<"ordr"> }, run: Run) => run.submitOnly(async () => {
-    const { terms } = await requireOrderFor(client, id, action);
-    const label = `Refund to ${await participantName(client, terms.buyer)}`;
-    await client.confirm({
-      title: `Cancel the order for ${await describeGoods(client, terms)}`,
-      lines: [await moneyLine(client, label, escrowTotal(terms) + terms.arbiterFee, terms.currency)],
+  return (client: WorkflowClient, { order: id }: { readonly order: Id<"ordr"> }, run: Run) =>
+    run.submitOnly(async () => {
+      const { terms } = await requireOrderFor(client, id, action);
+      const label = `Refund to ${await participantName(client, terms.buyer)}`;
+      await client.confirm({
+        title: `Cancel the order for ${await describeGoods(client, terms)}`,
+        lines: [await moneyLine(client, label, escrowTotal(terms) + terms.arbiterFee, terms.currency)],
+      });
+      return op(operation, { order: id });
     });
-    return op(operation, { order: id });
-  });
 }
 
 export const rejectOrder = task({
- name: "order.reject",
- title: "Reject the order",
- summary: "Reject an order, as its maker",
- examples: ["\"Wheel hub\" --as mia"],
- inbox: ["order.accept"],
- input: { order: orderField(ORDER_ACTIONS.reject).positional() },
- execute: endPlacedOrder(ORDER_ACTIONS.reject, "order.decline"),
- report: ({ client, input }) => orderReport(client, input.order, "Rejected the order. The buyer was refunded."),
+  name: "order.reject",
+  title: "Reject the order",
+  summary: "Reject an order, as its maker",
+  examples: ['"Wheel hub" --as mia'],
+  inbox: ["order.accept"],
+  input: { order: orderField(ORDER_ACTIONS.reject).positional() },
+  execute: endPlacedOrder(ORDER_ACTIONS.reject, "order.decline"),
+  report: ({ client, input }) =>
+    orderReport(client, input.order, "Rejected the order. The buyer was refunded."),
 });
 
 export const cancelOrder = task({
- name: "order.cancel",
- title: "Cancel the order",
- summary: "Cancel your order before the maker accepts it",
- details: "After that, you can only propose to cancel it, and the maker must agree.",
- examples: ["\"Wheel hub\" --as cy"],
- input: { order: orderField(ORDER_ACTIONS.cancel).positional() },
- execute: endPlacedOrder(ORDER_ACTIONS.cancel, "order.withdraw"),
- report: ({ client, input }) => orderReport(client, input.order, "Cancelled the order. You were refunded."),
+  name: "order.cancel",
+  title: "Cancel the order",
+  summary: "Cancel your order before the maker accepts it",
+  details: "After that, you can only propose to cancel it, and the maker must agree.",
+  examples: ['"Wheel hub" --as cy'],
+  input: { order: orderField(ORDER_ACTIONS.cancel).positional() },
+  execute: endPlacedOrder(ORDER_ACTIONS.cancel, "order.withdraw"),
+  report: ({ client, input }) => orderReport(client, input.order, "Cancelled the order. You were refunded."),
 });
-

@@ -1,28 +1,42 @@
 /** R-1 to R-5: the buyer's side of a request for quotes. */
 
-import { durationInWords, InputError, op, shortId } from "@touchmark/client";
+import { durationInWords, InputError, op, type Suggestion, shortId } from "@touchmark/client";
 import { Amount, addNanos, DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Bid,
-  BPS,
   bids,
-  type Eligibility,
   earlyBidBonus,
   orders,
   orderTotal,
   type Rfq,
   rfqs,
+  standards,
   termsOfBid,
 } from "@touchmark/state";
-import { type HashedFile, storeDocuments } from "../files/order-documents.ts";
+import { field } from "../fields/field.ts";
+import { storeDocuments } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
-import { type Found, participantName, resolve } from "../records/names.ts";
+import { type Found, participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { checkSubOrder } from "./bills.ts";
+import {
+  configurationField,
+  contractField,
+  currencyField,
+  designField,
+  hashOptional,
+  parentField,
+  quantityField,
+} from "./deal-fields.ts";
+import { orderReport, storedFiles } from "./order-checks.ts";
 import { buyerLines, describeDueDate, describeGoods, describeTerms, plannedLines } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues, type OrderTerms } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
+import { chosenTerms } from "./term-fields.ts";
+import { termsFields } from "./terms-file.ts";
 
 const DEFAULT_BIDDING_DAYS = 3n;
 const DEFAULT_REVEAL_DAYS = 1n;
@@ -35,24 +49,80 @@ const READERS = "Anyone can read it, unless you invite makers by name";
 const rfqFields = {
   version: designField,
   qty: quantityField.default("1"),
-  maxUnitPrice: field.money("Highest price per unit", "The most that you pay per unit, including royalties").flag("max-price"),
+  maxUnitPrice: field
+    .money("Highest price per unit", "The most that you pay per unit, including royalties")
+    .flag("max-price"),
   currency: currencyField,
-  dueIn: field.duration("Deliver within", "The longest time until delivery, including the bidding").flag("due").default("14d"),
+  dueIn: field
+    .duration("Deliver within", "The longest time until delivery, including the bidding")
+    .flag("due")
+    .default("14d"),
   configuration: configurationField(READERS),
-  closesIn: field.duration("Time to bid", "How long makers can bid. Default: up to 3d").flag("closes").optional(),
+  closesIn: field
+    .duration("Time to bid", "How long makers can bid. Default: up to 3d")
+    .flag("closes")
+    .optional(),
   isSealed: field.flag("Sealed bids", "Keep the prices secret until bidding closes").flag("sealed"),
-  chooseWithin: field.duration("Time to choose", "Choose the winner yourself in this time, or the bidders share your deposit. Default: the lowest price wins").optional(),
-  revealWithin: field.duration("Time to reveal bids", "How long makers have to reveal sealed bids. Default: up to 1d").optional().under(BIDDING),
-  tick: field.money("Smallest step", "The smallest step by which a maker lowers an open bid").optional().under(BIDDING),
-  bonus: field.money("Bonus for an early bid", "A bonus for the winner, which falls to zero the later its last bid was", { mayBeZero: true }).optional().under(BIDDING),
-  invited: field.participant("Invited makers", "Only these makers may bid", "maker").list().flag("invite").optional().under(BIDDERS),
+  chooseWithin: field
+    .duration(
+      "Time to choose",
+      "Choose the winner yourself in this time, or the bidders share your deposit. Default: the lowest price wins",
+    )
+    .optional(),
+  revealWithin: field
+    .duration("Time to reveal bids", "How long makers have to reveal sealed bids. Default: up to 1d")
+    .optional()
+    .under(BIDDING),
+  tick: field
+    .money("Smallest step", "The smallest step by which a maker lowers an open bid")
+    .optional()
+    .under(BIDDING),
+  bonus: field
+    .money(
+      "Bonus for an early bid",
+      "A bonus for the winner, which falls to zero the later its last bid was",
+      { mayBeZero: true },
+    )
+    .optional()
+    .under(BIDDING),
+  invited: field
+    .participant("Invited makers", "Only these makers may bid", "maker")
+    .list()
+    .flag("invite")
+    .optional()
+    .under(BIDDERS),
   process: field.text("Process", "The process of the maker's machine, such as fdm").optional().under(BIDDERS),
-  material: field.text("Material", "A material that the machine handles, such as PLA").optional().under(BIDDERS),
+  material: field
+    .text("Material", "A material that the machine handles, such as PLA")
+    .optional()
+    .under(BIDDERS),
   model: field.text("Model", "The model of the machine").optional().under(BIDDERS),
-  regions: field.text("Regions", "The machine's region, exactly as registered").list().flag("region").optional().under(BIDDERS),
-  standards: field.record(standards, { label: "Standards", hint: "A standard that the maker or its machine meets" }).list().flag("certified").optional().under(BIDDERS),
-  minCompleted: field.integer("Past buyers", "The fewest buyers for which the maker has completed orders", 0, Number.MAX_SAFE_INTEGER).default("0").under(BIDDERS),
-  maxDisputedBps: field.percent("Dispute rate", "The maker's highest dispute rate").flag("max-disputed").default("100%").under(BIDDERS),
+  regions: field
+    .text("Regions", "The machine's region, exactly as registered")
+    .list()
+    .flag("region")
+    .optional()
+    .under(BIDDERS),
+  standards: field
+    .record(standards, { label: "Standards", hint: "A standard that the maker or its machine meets" })
+    .list()
+    .flag("certified")
+    .optional()
+    .under(BIDDERS),
+  minCompleted: field
+    .integer(
+      "Past buyers",
+      "The fewest buyers for which the maker has completed orders",
+      0,
+      Number.MAX_SAFE_INTEGER,
+    )
+    .default("0")
+    .under(BIDDERS),
+  maxDisputedBps: field
+    .percent("Dispute rate", "The maker's highest dispute rate")
+    .flag("max-disputed")
+    .default("100%")
+    .under(BIDDERS),
   ...termsFields,
   parent: parentField,
   contract: contractField(READERS),
@@ -68,13 +138,14 @@ function machineTagsFor(process: string | undefined, material: string | undefine
 }
 
 export const createRfq = task({
- name: "trade.rfq.create",
- title: "Request quotes",
- summary: "Ask makers to bid for an order",
- details: "The winning bid becomes an accepted order. Until then, your money for the highest price is held, with a deposit that you lose if you cancel. A percentage in the terms refers to the highest total price.",
- examples: ["\"Wheel hub\" --qty 3 --max-price 15.00 --sealed --closes 5m --as cy"],
- inbox: ["order.sourceParts"],
- input: rfqFields,
+  name: "trade.rfq.create",
+  title: "Request quotes",
+  summary: "Ask makers to bid for an order",
+  details:
+    "The winning bid becomes an accepted order. Until then, your money for the highest price is held, with a deposit that you lose if you cancel. A percentage in the terms refers to the highest total price.",
+  examples: ['"Wheel hub" --qty 3 --max-price 15.00 --sealed --closes 5m --as cy'],
+  inbox: ["order.sourceParts"],
+  input: rfqFields,
   async execute(client, input, run) {
     const documents = [await hashOptional(input.contract), await hashOptional(input.configuration)];
     const receipt = await run.submitOnly(() => buildRfq(client, input));
@@ -101,9 +172,13 @@ export function showRfq(id: Id<"rfq">): Suggestion {
 
 async function buildRfq(client: WorkflowClient, input: RfqInput) {
   const { version, currency, qty, maxUnitPrice, isSealed, contract, configuration, invited = [] } = input;
-  if (isSealed && input.tick !== undefined) throw new InputError("a sealed bid cannot be lowered", "Leave out the smallest step.");
+  if (isSealed && input.tick !== undefined)
+    throw new InputError("a sealed bid cannot be lowered", "Leave out the smallest step.");
   if (!isSealed && input.revealWithin !== undefined)
-    throw new InputError("open bids are not revealed", "Ask for sealed bids, or leave out the time to reveal them.");
+    throw new InputError(
+      "open bids are not revealed",
+      "Ask for sealed bids, or leave out the time to reveal them.",
+    );
   await checkSubOrder(client, input);
   const buyer = await client.me();
   const deal = { version, currency, qty, buyer, unitPrice: maxUnitPrice };
@@ -117,8 +192,7 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
   const { arbiterFee, bond } = agreement;
   const { bonus } = input;
   const total = orderTotal(dearest) + arbiterFee + bond + (bonus ?? 0);
-  const isPublic =
-    (contract ?? configuration) !== undefined && invited.length === 0;
+  const isPublic = (contract ?? configuration) !== undefined && invited.length === 0;
   await requireFunds(client, total, currency);
   await client.confirm({
     title: `Request ${isSealed ? "sealed" : "open"} bids for ${await describeGoods(client, deal)} at up to ${await client.money(maxUnitPrice, currency)} each`,
@@ -150,11 +224,19 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
     parent: input.parent,
     chooseBy: input.chooseWithin && addNanos(revealsBy, input.chooseWithin),
     ...(bonus ? { bonus } : {}),
-    eligibility: { role: undefined, standards: input.standards ?? [], tags, model, regions, invited, minCompleted, maxDisputedBps },
-    bidding:
-      isSealed
-        ? { kind: "sealed", revealsBy }
-        : { kind: "open", tick: input.tick ?? Amount.of(1), softClose: undefined },
+    eligibility: {
+      role: undefined,
+      standards: input.standards ?? [],
+      tags,
+      model,
+      regions,
+      invited,
+      minCompleted,
+      maxDisputedBps,
+    },
+    bidding: isSealed
+      ? { kind: "sealed", revealsBy }
+      : { kind: "open", tick: input.tick ?? Amount.of(1), softClose: undefined },
   });
 }
 
@@ -197,7 +279,9 @@ export function requireRfqStatus(id: Id<"rfq">, { status, until }: Rfq, wanted: 
   if (status === wanted) return;
   throw new InputError(
     `RFQ ${shortId("rfq", id)} is ${status}${until === undefined ? "" : ` until ${formatDeadline(until)}`}, not ${wanted}`,
-    "", "WRONG_STATUS", { fix: showRfq(id) },
+    "",
+    "WRONG_STATUS",
+    { fix: showRfq(id) },
   );
 }
 
@@ -209,76 +293,85 @@ async function requireOwnRfq(client: WorkflowClient, id: Id<"rfq">): Promise<Rfq
 }
 
 function ownRfqField(status: Rfq["status"]) {
-  return field.record(rfqs, { label: "RFQ", where: (it, { isMe }) => it.status === status && isMe(it.buyer) }).positional();
+  return field
+    .record(rfqs, { label: "RFQ", where: (it, { isMe }) => it.status === status && isMe(it.buyer) })
+    .positional();
 }
 
 export const chooseBid = task({
- name: "trade.rfq.choose",
- title: "Choose a bid",
- summary: "Choose the winner of an RFQ that gives you time to choose",
- examples: ["\"Wheel hub\" --maker mia --as cy"],
- inbox: ["rfq.choose"],
- input: { rfq: ownRfqField("CHOOSING"), maker: field.participant("Maker", "Whose bid wins. Default: the lowest price", "maker").optional() },
+  name: "trade.rfq.choose",
+  title: "Choose a bid",
+  summary: "Choose the winner of an RFQ that gives you time to choose",
+  examples: ['"Wheel hub" --maker mia --as cy'],
+  inbox: ["rfq.choose"],
+  input: {
+    rfq: ownRfqField("CHOOSING"),
+    maker: field.participant("Maker", "Whose bid wins. Default: the lowest price", "maker").optional(),
+  },
   async execute(client, { rfq: id, maker }, run) {
-  const show = { fix: showRfq(id) };
-  const receipt = await run.submitOnly(async () => {
-    const rfq = await requireOwnRfq(client, id);
-    if (rfq.chooseBy === undefined)
-      throw new InputError("the lowest price wins this RFQ automatically", "", "WRONG_STATUS", show);
-    requireRfqStatus(id, rfq, "CHOOSING");
-    // Unlike `readBids`, this fails if the node hides a bid, which could be the best one.
-    for (const bid of rfq.bids) await client.require(bids, bid);
-    const bid = (await readBids(client, rfq)).find(
-      ({ record }) =>
-        record.status === "STANDING" && (maker === undefined || equalBytes(record.bidder, maker)),
-    );
-    if (bid?.record.quote === undefined)
-      throw new InputError("that maker has no standing bid", "", "NOT_FOUND", show);
-    const terms = termsOfBid(rfq, bid.record, bid.record.quote);
-    const bonus = rfq.bonus === undefined ? 0 : earlyBidBonus(rfq.bonus, bid.record.priorityAt);
-    await client.confirm({
-      title: `Order ${await describeGoods(client, terms)} from ${await participantName(client, terms.maker)}`,
-      lines: [
-        ...(await buyerLines(client, terms)),
-        ...(bonus > 0 ? [await moneyLine(client, "Bonus for the early bid", bonus, terms.currency)] : []),
-      ],
-      notes: [describeDueDate(terms), "Your deposit and the rest of your budget return to you."],
+    const show = { fix: showRfq(id) };
+    const receipt = await run.submitOnly(async () => {
+      const rfq = await requireOwnRfq(client, id);
+      if (rfq.chooseBy === undefined)
+        throw new InputError("the lowest price wins this RFQ automatically", "", "WRONG_STATUS", show);
+      requireRfqStatus(id, rfq, "CHOOSING");
+      // Unlike `readBids`, this fails if the node hides a bid, which could be the best one.
+      for (const bid of rfq.bids) await client.require(bids, bid);
+      const bid = (await readBids(client, rfq)).find(
+        ({ record }) =>
+          record.status === "STANDING" && (maker === undefined || equalBytes(record.bidder, maker)),
+      );
+      if (bid?.record.quote === undefined)
+        throw new InputError("that maker has no standing bid", "", "NOT_FOUND", show);
+      const terms = termsOfBid(rfq, bid.record, bid.record.quote);
+      const bonus = rfq.bonus === undefined ? 0 : earlyBidBonus(rfq.bonus, bid.record.priorityAt);
+      await client.confirm({
+        title: `Order ${await describeGoods(client, terms)} from ${await participantName(client, terms.maker)}`,
+        lines: [
+          ...(await buyerLines(client, terms)),
+          ...(bonus > 0 ? [await moneyLine(client, "Bonus for the early bid", bonus, terms.currency)] : []),
+        ],
+        notes: [describeDueDate(terms), "Your deposit and the rest of your budget return to you."],
+      });
+      return op("rfq.choose", { bid: bid.id });
     });
-    return op("rfq.choose", { bid: bid.id });
-  });
-  const [order] = receipt.ids("ordr", "order.placed", "order");
-  if (order !== undefined) return { order };
-  throw new InputError(
-    "the bid was dropped, because its maker can no longer take the order",
-    "Choose another.", "BID_DROPPED", show);
+    const [order] = receipt.ids("ordr", "order.placed", "order");
+    if (order !== undefined) return { order };
+    throw new InputError(
+      "the bid was dropped, because its maker can no longer take the order",
+      "Choose another.",
+      "BID_DROPPED",
+      show,
+    );
   },
   report: ({ client, result }) => orderReport(client, result.order, "Chose the bid, which is now an order."),
 });
 
 export const cancelRfq = task({
- name: "trade.rfq.cancel",
- title: "Cancel the request",
- summary: "Cancel your RFQ before bidding closes",
- details: "If there are bids, the bidders share your deposit.",
- examples: ["\"Wheel hub\" --as cy"],
- input: { rfq: ownRfqField("OPEN") },
- execute: (client, input, run) => run.submitOnly(async () => {
-    const rfq = await requireOwnRfq(client, input.rfq);
-    requireRfqStatus(input.rfq, rfq, "OPEN");
-    const { agreement, maxUnitPrice: unitPrice } = rfq;
-    const { currency, bond, arbiterFee } = agreement;
-    const lost = rfq.bids.length === 0 ? 0 : bond;
-    const held = orderTotal({ ...agreement, unitPrice }) + arbiterFee + bond + (rfq.bonus?.amount ?? 0);
-    await client.confirm({
-      title: `Cancel the RFQ for ${await describeGoods(client, agreement)}`,
-      lines: [
-        await moneyLine(client, "Back to you", held - lost, currency),
-        await moneyLine(client, `Divided among the bidders (${rfq.bids.length} so far)`, lost, currency),
-      ],
-    });
-    return op("rfq.cancel", input);
- }),
- report: "Cancelled the RFQ.",
+  name: "trade.rfq.cancel",
+  title: "Cancel the request",
+  summary: "Cancel your RFQ before bidding closes",
+  details: "If there are bids, the bidders share your deposit.",
+  examples: ['"Wheel hub" --as cy'],
+  input: { rfq: ownRfqField("OPEN") },
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const rfq = await requireOwnRfq(client, input.rfq);
+      requireRfqStatus(input.rfq, rfq, "OPEN");
+      const { agreement, maxUnitPrice: unitPrice } = rfq;
+      const { currency, bond, arbiterFee } = agreement;
+      const lost = rfq.bids.length === 0 ? 0 : bond;
+      const held = orderTotal({ ...agreement, unitPrice }) + arbiterFee + bond + (rfq.bonus?.amount ?? 0);
+      await client.confirm({
+        title: `Cancel the RFQ for ${await describeGoods(client, agreement)}`,
+        lines: [
+          await moneyLine(client, "Back to you", held - lost, currency),
+          await moneyLine(client, `Divided among the bidders (${rfq.bids.length} so far)`, lost, currency),
+        ],
+      });
+      return op("rfq.cancel", input);
+    }),
+  report: "Cancelled the RFQ.",
 });
 
 /** The order that an awarded RFQ became, if the caller may read it. The link is the node's own report. */

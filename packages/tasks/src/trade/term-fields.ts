@@ -1,7 +1,11 @@
 /** One field for each term of an order, offer or RFQ. Its flag is also its key in a terms file. */
-import { InputError } from "@touchmark/client";
+
+import { InputError, parseShare } from "@touchmark/client";
+import { Amount } from "@touchmark/core";
+import { standards, type Terms } from "@touchmark/state";
 import { field, parseAmount } from "../fields/field.ts";
-import { Field, type FieldContext, type Input } from "../runtime/field.ts";
+import { lookUpParticipant } from "../fields/records.ts";
+import { type Entry, Field, type FieldContext, type Input } from "../runtime/field.ts";
 
 /** A fixed amount, or basis points of the price of the units. */
 export type Charge = Amount | { readonly bps: number };
@@ -31,7 +35,8 @@ function trueOrFalse(label: string, hint: string): Field<boolean> {
 function charge(label: string, hint: string): Field<Charge> {
   return field.parsed<Charge>(label, hint, {
     argument: "amount|percent",
-    parse: async (text, context) => (text.endsWith("%") ? { bps: parseShare(text) } : parseAmount(text, context)),
+    parse: async (text, context) =>
+      text.endsWith("%") ? { bps: parseShare(text) } : parseAmount(text, context),
   });
 }
 
@@ -43,14 +48,20 @@ function listItems(text: string): readonly string[] {
 function commaSeparated<V>(item: Field<V>): Field<readonly NonNullable<V>[]> {
   const { kind, options } = item.list();
   const parse: typeof kind.parse = (entries, context) =>
-    kind.parse(entries.flatMap((it): readonly Entry[] => (typeof it === "string" ? listItems(it) : [it])), context);
+    kind.parse(
+      entries.flatMap((it): readonly Entry[] => (typeof it === "string" ? listItems(it) : [it])),
+      context,
+    );
   return new Field<readonly NonNullable<V>[]>({ ...kind, parse }, options);
 }
 
 async function parsePayment(text: string, context: FieldContext): Promise<Terms["lines"][number]> {
   const [, amount = "", payee, event] = /^(\S+) to (.+) on (shipping|delivery)$/.exec(text) ?? [];
   if (payee === undefined)
-    throw new InputError(`invalid payment ${JSON.stringify(text)}`, 'Write it like "4.50 to ben on delivery".');
+    throw new InputError(
+      `invalid payment ${JSON.stringify(text)}`,
+      'Write it like "4.50 to ben on delivery".',
+    );
   return {
     payee: await lookUpParticipant(context, payee),
     amount: await parseAmount(amount, context),
@@ -62,31 +73,182 @@ function term<V>(section: string, flag: string, value: Field<V>): Field<V | unde
   return value.flag(flag).under(section).optional();
 }
 
-const [CHECKS, DELIVERY, PAYMENT, DISPUTES] = ["Inspection and seals", "Delivery", "Payment", "Arbiters and law"];
+const [CHECKS, DELIVERY, PAYMENT, DISPUTES] = [
+  "Inspection and seals",
+  "Delivery",
+  "Payment",
+  "Arbiters and law",
+];
 
 export const TERM_FIELDS = {
-  inspector: term(CHECKS, "inspector", orNone(field.participant("Inspector", "Who inspects the units. Default: none"))),
-  inspectionFee: term(CHECKS, "inspection-fee", field.money("Inspection fee", "Paid to the inspector once every unit has a verdict. Default: 0", { mayBeZero: true })),
-  releaseInspection: term(CHECKS, "require-inspection", trueOrFalse("Require inspection", "Whether every unit must pass inspection before shipping. Default: true with an inspector")),
-  releaseSeal: term(CHECKS, "require-seal", trueOrFalse("Require a seal", "Whether every unit needs a seal, which the buyer scans to release the payment. Default: false")),
-  activation: term(CHECKS, "seal-activation", field.choice("Seal activation", "Who confirms that a seal is on the right unit. Default: buyer", ["buyer", "inspector", "maker"])),
-  lotStandards: term(CHECKS, "lot-standards", commaSeparated(field.record(standards, { label: "Material standards", hint: "Standards to which the material must be certified" }))),
-  unitStandards: term(CHECKS, "unit-standards", commaSeparated(field.record(standards, { label: "Unit standards", hint: "Standards to which every unit must be certified" }))),
-  carrier: term(DELIVERY, "carrier", orNone(field.participant("Carrier", "Who transports the units. Default: none, so the maker delivers", "carrier"))),
-  lateMax: term(DELIVERY, "grace-period", field.duration("Grace period", "How long after the due date the maker may still ship. Default: 7d", { min: 0n })),
-  lateBpsPerDay: term(DELIVERY, "late-penalty", field.percent("Late penalty", "The part of the price refunded for each day of delay. Default: 1%")),
-  lateCapBps: term(DELIVERY, "late-penalty-max", field.percent("Highest late penalty", "The limit of the late penalty. Default: 10%")),
-  window: term(DELIVERY, "review-window", field.duration("Review window", "How long after delivery the buyer can dispute. Default: 3d")),
-  lines: term(PAYMENT, "payments", commaSeparated(field.parsed("Payments to others", 'Payments to third parties, each as "AMOUNT to PARTICIPANT on shipping" or "… on delivery"', { argument: "list", parse: parsePayment }))),
-  paymentPeriod: term(PAYMENT, "payment-terms", orNone(field.duration("Payment terms", "How long after settlement the buyer pays the maker's share, such as 60d for net 60. Default: none, so it is held in escrow"))),
-  bpsPerYear: term(PAYMENT, "late-interest", field.percent("Late interest", "With payment terms, the yearly interest on an overdue invoice. Default: 8%")),
-  capBps: term(PAYMENT, "late-interest-max", field.percent("Highest late interest", "The limit of that interest. Default: 10% of the overdue amount")),
-  bond: term(PAYMENT, "bond", charge("Maker's bond", "The maker's deposit, lost if it does not deliver. An amount or a percentage. Default: 10% of the price")),
-  arbiter: term(DISPUTES, "arbiter", field.participant("Arbiter", "Who decides a dispute. Default: the first independent arbiter of the network", "arbiter")),
-  backupArbiter: term(DISPUTES, "backup-arbiter", field.participant("Backup arbiter", "Who decides if the arbiter does not. Default: the next independent arbiter", "arbiter")),
-  arbiterFee: term(DISPUTES, "arbiter-fee", charge("Arbiter's fee", "Paid only if an arbiter rules. An amount or a percentage. Default: 5% of the price")),
-  jurisdiction: term(DISPUTES, "jurisdiction", field.text("Jurisdiction", "The law that governs the contract", { bytesMax: LABEL_BYTES_MAX })),
-  market: term(DISPUTES, "market", field.text("Market", "The market in which the units may be sold", { bytesMax: LABEL_BYTES_MAX })),
+  inspector: term(
+    CHECKS,
+    "inspector",
+    orNone(field.participant("Inspector", "Who inspects the units. Default: none")),
+  ),
+  inspectionFee: term(
+    CHECKS,
+    "inspection-fee",
+    field.money("Inspection fee", "Paid to the inspector once every unit has a verdict. Default: 0", {
+      mayBeZero: true,
+    }),
+  ),
+  releaseInspection: term(
+    CHECKS,
+    "require-inspection",
+    trueOrFalse(
+      "Require inspection",
+      "Whether every unit must pass inspection before shipping. Default: true with an inspector",
+    ),
+  ),
+  releaseSeal: term(
+    CHECKS,
+    "require-seal",
+    trueOrFalse(
+      "Require a seal",
+      "Whether every unit needs a seal, which the buyer scans to release the payment. Default: false",
+    ),
+  ),
+  activation: term(
+    CHECKS,
+    "seal-activation",
+    field.choice("Seal activation", "Who confirms that a seal is on the right unit. Default: buyer", [
+      "buyer",
+      "inspector",
+      "maker",
+    ]),
+  ),
+  lotStandards: term(
+    CHECKS,
+    "lot-standards",
+    commaSeparated(
+      field.record(standards, {
+        label: "Material standards",
+        hint: "Standards to which the material must be certified",
+      }),
+    ),
+  ),
+  unitStandards: term(
+    CHECKS,
+    "unit-standards",
+    commaSeparated(
+      field.record(standards, {
+        label: "Unit standards",
+        hint: "Standards to which every unit must be certified",
+      }),
+    ),
+  ),
+  carrier: term(
+    DELIVERY,
+    "carrier",
+    orNone(
+      field.participant(
+        "Carrier",
+        "Who transports the units. Default: none, so the maker delivers",
+        "carrier",
+      ),
+    ),
+  ),
+  lateMax: term(
+    DELIVERY,
+    "grace-period",
+    field.duration("Grace period", "How long after the due date the maker may still ship. Default: 7d", {
+      min: 0n,
+    }),
+  ),
+  lateBpsPerDay: term(
+    DELIVERY,
+    "late-penalty",
+    field.percent("Late penalty", "The part of the price refunded for each day of delay. Default: 1%"),
+  ),
+  lateCapBps: term(
+    DELIVERY,
+    "late-penalty-max",
+    field.percent("Highest late penalty", "The limit of the late penalty. Default: 10%"),
+  ),
+  window: term(
+    DELIVERY,
+    "review-window",
+    field.duration("Review window", "How long after delivery the buyer can dispute. Default: 3d"),
+  ),
+  lines: term(
+    PAYMENT,
+    "payments",
+    commaSeparated(
+      field.parsed(
+        "Payments to others",
+        'Payments to third parties, each as "AMOUNT to PARTICIPANT on shipping" or "… on delivery"',
+        { argument: "list", parse: parsePayment },
+      ),
+    ),
+  ),
+  paymentPeriod: term(
+    PAYMENT,
+    "payment-terms",
+    orNone(
+      field.duration(
+        "Payment terms",
+        "How long after settlement the buyer pays the maker's share, such as 60d for net 60. Default: none, so it is held in escrow",
+      ),
+    ),
+  ),
+  bpsPerYear: term(
+    PAYMENT,
+    "late-interest",
+    field.percent(
+      "Late interest",
+      "With payment terms, the yearly interest on an overdue invoice. Default: 8%",
+    ),
+  ),
+  capBps: term(
+    PAYMENT,
+    "late-interest-max",
+    field.percent("Highest late interest", "The limit of that interest. Default: 10% of the overdue amount"),
+  ),
+  bond: term(
+    PAYMENT,
+    "bond",
+    charge(
+      "Maker's bond",
+      "The maker's deposit, lost if it does not deliver. An amount or a percentage. Default: 10% of the price",
+    ),
+  ),
+  arbiter: term(
+    DISPUTES,
+    "arbiter",
+    field.participant(
+      "Arbiter",
+      "Who decides a dispute. Default: the first independent arbiter of the network",
+      "arbiter",
+    ),
+  ),
+  backupArbiter: term(
+    DISPUTES,
+    "backup-arbiter",
+    field.participant(
+      "Backup arbiter",
+      "Who decides if the arbiter does not. Default: the next independent arbiter",
+      "arbiter",
+    ),
+  ),
+  arbiterFee: term(
+    DISPUTES,
+    "arbiter-fee",
+    charge(
+      "Arbiter's fee",
+      "Paid only if an arbiter rules. An amount or a percentage. Default: 5% of the price",
+    ),
+  ),
+  jurisdiction: term(
+    DISPUTES,
+    "jurisdiction",
+    field.text("Jurisdiction", "The law that governs the contract", { bytesMax: LABEL_BYTES_MAX }),
+  ),
+  market: term(
+    DISPUTES,
+    "market",
+    field.text("Market", "The market in which the units may be sold", { bytesMax: LABEL_BYTES_MAX }),
+  ),
 };
 
 /** An absent term keeps the value of the offer, or has its default. */

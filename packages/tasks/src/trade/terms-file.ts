@@ -3,16 +3,43 @@
 import { InputError } from "@touchmark/client";
 import { closestMatch } from "@touchmark/core";
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
+import { field } from "../fields/field.ts";
+import { Field, type FieldContext } from "../runtime/field.ts";
+import { suggest } from "../runtime/task.ts";
+import { checkLimits } from "./order-terms.ts";
+import { type OrderTerms, TERM_FIELDS } from "./term-fields.ts";
 
 const EXAMPLES: Readonly<Record<string, string>> = {
-  inspector: "ivo", inspectionFee: "5.00", releaseInspection: "true", releaseSeal: "true", activation: "buyer",
-  lotStandards: "[ISO-9001]", unitStandards: "[ISO-9001]", carrier: "none", lateMax: "7d", lateBpsPerDay: "1%", lateCapBps: "10%",
-  window: "3d", lines: "[4.50 to ben on delivery]", paymentPeriod: "60d", bpsPerYear: "8%", capBps: "10%", bond: "10%",
-  arbiter: "arbiter", backupArbiter: "backup", arbiterFee: "5%", jurisdiction: "DE", market: "EU",
+  inspector: "ivo",
+  inspectionFee: "5.00",
+  releaseInspection: "true",
+  releaseSeal: "true",
+  activation: "buyer",
+  lotStandards: "[ISO-9001]",
+  unitStandards: "[ISO-9001]",
+  carrier: "none",
+  lateMax: "7d",
+  lateBpsPerDay: "1%",
+  lateCapBps: "10%",
+  window: "3d",
+  lines: "[4.50 to ben on delivery]",
+  paymentPeriod: "60d",
+  bpsPerYear: "8%",
+  capBps: "10%",
+  bond: "10%",
+  arbiter: "arbiter",
+  backupArbiter: "backup",
+  arbiterFee: "5%",
+  jurisdiction: "DE",
+  market: "EU",
 } satisfies Record<keyof OrderTerms, string>;
 
 const TERMS = Object.entries(TERM_FIELDS).map(([name, { kind, options }]) => ({
-  ...options, name, kind, key: options.flag ?? name, example: EXAMPLES[name],
+  ...options,
+  name,
+  kind,
+  key: options.flag ?? name,
+  example: EXAMPLES[name],
 }));
 
 export const TERM_KEYS = TERMS.map((it) => it.key);
@@ -85,8 +112,7 @@ export function parseTermsFile(fileName: string, text: string): WrittenTerms {
   if (error !== undefined) throw invalidFile(`${place(error.pos[0])}: ${error.message}`);
   const { contents } = document;
   if (contents === null) return {};
-  if (!isMap(contents))
-    throw invalidFile(`${place(contents.range[0])}: expected lines such as "bond: 10%"`);
+  if (!isMap(contents)) throw invalidFile(`${place(contents.range[0])}: expected lines such as "bond: 10%"`);
   const terms: Record<string, WrittenTerm> = {};
   for (const { key: keyNode, value } of contents.items) {
     const key = isScalar(keyNode) ? String(keyNode.value) : "";
@@ -105,8 +131,7 @@ export function parseTermsFile(fileName: string, text: string): WrittenTerms {
 }
 
 function itemsOfNode(node: unknown, isList: boolean): readonly string[] | undefined {
-  if (isScalar(node))
-    return node.source === "" && node.type === "PLAIN" ? undefined : [String(node.value)];
+  if (isScalar(node)) return node.source === "" && node.type === "PLAIN" ? undefined : [String(node.value)];
   if (!isSeq(node) || !isList) return undefined;
   const items = node.items.filter(isScalar).map((it) => String(it.value));
   return items.length === node.items.length ? items : undefined;
@@ -144,7 +169,9 @@ export const termsFields = {
       argument: "preset|file",
       parse(entries, context) {
         const [it] = entries;
-        return typeof it === "string" && isPresetName(it) ? readTerms(presetTerms(it), context) : termsFile.kind.parse(entries, context);
+        return typeof it === "string" && isPresetName(it)
+          ? readTerms(presetTerms(it), context)
+          : termsFile.kind.parse(entries, context);
       },
     },
     termsFile.options,

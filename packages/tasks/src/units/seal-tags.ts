@@ -1,5 +1,6 @@
 /** N-614: seals whose chip is an NFC tag. The tag cannot sign, so its verifiers attest each tap (SE-5). */
 
+import type { Order } from "@touchmark/state";
 import { InputError, newTapSalt, op, shortId, tapDigest } from "@touchmark/client";
 import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import {
@@ -15,7 +16,7 @@ import { submitTap } from "../chips/submit-tap.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";
-import { confirmRelease, type OrderProgress } from "../trade/order-delivery.ts";
+import { confirmRelease } from "../trade/order-delivery.ts";
 
 export interface RegisterTagInput {
   readonly uid: Uint8Array;
@@ -121,7 +122,7 @@ async function serialOf(client: WorkflowClient, unit: Id<"unit">): Promise<strin
 }
 
 /** The buyer's proof of receipt. The order settles once every seal of its units has one. */
-export async function receiveByTap(client: WorkflowClient, tap: SealTap): Promise<OrderProgress> {
+export async function receiveByTap(client: WorkflowClient, tap: SealTap): Promise<Pick<Order, "status">> {
   const unit = await unitOfSeal(client, tap.seal, "ACTIVE");
   const { order: id, serial } = await client.require(units, unit);
   if (id === undefined)

@@ -1,6 +1,5 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
 
-import { shortId } from "@touchmark/client";
 import { type Id, type Nanos } from "@touchmark/core";
 import {
   type Advance,
@@ -81,10 +80,7 @@ export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Pro
     documentsOf(client, id, order),
     readOrderParts(client, { id, record: order }),
   ]);
-  const next =
-    partsStep(order, parts) ??
-    (await inspectorStep(client, order, units)) ??
-    nextOrderStep(order);
+  const next = partsStep(order, parts) ?? (await inspectorStep(client, order, units)) ?? nextOrderStep(order);
   const found = await readAdvanceOf(client, order);
   const advance = found && { ...found, description: await describeAdvance(client, found.record) };
   return {

@@ -3,11 +3,10 @@ import {
   isPresetName,
   parseTermsFile,
   presetTerms,
+  TERM_KEYS,
   TERMS_PRESETS,
-  termKeys,
   termsTemplate,
   type WrittenTerms,
-  writtenTerms,
 } from "../../src/trade/terms-file.ts";
 
 function itemsOf(terms: WrittenTerms) {

@@ -2,7 +2,7 @@
 
 import { type Id, idToText } from "@touchmark/client";
 import { readOrderCharge } from "@touchmark/standards";
-import { advances, orders } from "@touchmark/state";
+import { advances } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
 import { type OrderPage } from "@touchmark/tasks/views";

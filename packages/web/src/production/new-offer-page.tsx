@@ -1,10 +1,10 @@
 /** A maker's standing price for one design. */
-import { designVersions, type Id, idToText, parseMoney } from "@touchmark/client";
+
+import { designVersions, type Id, idToText } from "@touchmark/client";
 import { type WorkflowClient } from "@touchmark/tasks";
-import { ownFabricators, createOffer } from "@touchmark/tasks/trade";
+import { createOffer, ownFabricators } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
-import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
@@ -12,11 +12,12 @@ import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { useTaskFields } from "../tasks/task-fields.tsx";
+import { OrderTermsFields } from "../trade/terms-fields.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
-import { Checkbox, Select, TextField } from "../ui/forms/fields.tsx";
-import { parseCount } from "../ui/forms/form-input.ts";
-import { useForm } from "../ui/forms/use-form.ts";
+import { Form } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -97,7 +98,11 @@ function OfferForm({ id, version: { currency, policy }, machines }: Awaited<Retu
       <div class="columns">{fields.render(...DEAL)}</div>
       {fields.render("machine", "isFirm")}
       <OrderTermsFields fields={fields} except={[...DEAL, "machine", "isFirm"]} />
-      <div><Button submit variant="primary">Publish the offer</Button></div>
+      <div>
+        <Button submit variant="primary">
+          Publish the offer
+        </Button>
+      </div>
     </Form>
   );
 }

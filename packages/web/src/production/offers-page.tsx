@@ -1,13 +1,13 @@
 import { designVersions, durationInWords, idToText, type Offer, offers } from "@touchmark/client";
 import { type Found } from "@touchmark/tasks";
-import { withdrawOffer } from "@touchmark/tasks/trade";
+import { cancelOffer } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe, ListingNote, useLinked } from "../records/own-records.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";

@@ -1,7 +1,6 @@
 /** The controls for one production step of the viewer. */
 
-import { type Id, InputError, idToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { type Id, idToText } from "@touchmark/client";
 import { textDocument } from "@touchmark/tasks/files";
 import { type OrderProduction, type ProductionStep, type SealedUnit } from "@touchmark/tasks/production";
 import {
@@ -15,6 +14,7 @@ import { activateSeals, disposeOfUnit, reworkUnit } from "@touchmark/tasks/units
 import { useState } from "preact/hooks";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { chipsInReach } from "../account/chips.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { TextArea } from "../ui/forms/fields.tsx";
 import { AttachSeals, WithChips } from "../units/seal-actions.tsx";
 import { InspectUnits } from "./inspect-units.tsx";
@@ -35,7 +35,13 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
     case "finishJob":
       return <JobActions job={step.job} />;
     case "assemble":
-      return <Assemble order={order} />;
+      return (
+        <TaskButton
+          variant="primary"
+          task={assembleOrder}
+          fixed={{ order: idToText("ordr", order), parts: [] }}
+        />
+      );
     case "inspect":
       return <InspectUnits variant={variant} units={step.units} version={production.version} />;
     case "replace":
@@ -52,55 +58,14 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
     case "activateSeals":
       return <ActivateSeals units={step.units} />;
     case "ship":
-      return (
-        <ActionButton
-          variant="primary"
-          title="Ship the order"
-          success="You shipped the order."
-          run={(it) => shipOrder(it, { order })}
-        >
-          Ship the order
-        </ActionButton>
-      );
+      return <TaskButton variant="primary" task={shipOrder} fixed={{ order: idToText("ordr", order) }} />;
     case "deliver":
-      return (
-        <ActionButton
-          variant={variant}
-          title="Mark as delivered"
-          success="You reported the delivery."
-          run={(it) => deliverOrder(it, { order })}
-        >
-          Mark as delivered
-        </ActionButton>
-      );
+      return <TaskButton variant={variant} task={deliverOrder} fixed={{ order: idToText("ordr", order) }} />;
     case "receive":
       return <Receive order={order} production={production} />;
     case "takeCustody":
       return <TakeCustody order={order} />;
   }
-}
-
-function Assemble({ order }: Pick<OrderProps, "order">) {
-  const run = async (client: WorkflowClient): Promise<void> => {
-    const { installed, missing } = await assembleOrder(client, { order });
-    if (installed > 0) return;
-    throw new InputError(
-      "you have no further parts to install",
-      missing.length === 0
-        ? "Remove the parts that have failed, or that the bill does not list."
-        : `Order or make ${missing.map((it) => `${it.qty} × ${it.title}`).join(", ")}.`,
-    );
-  };
-  return (
-    <ActionButton
-      variant="primary"
-      title="Install the parts"
-      success="You installed the available parts."
-      run={run}
-    >
-      Install the parts
-    </ActionButton>
-  );
 }
 
 function ReplaceUnit({ unit: { id: unit, record } }: { readonly unit: SealedUnit }) {
@@ -161,14 +126,13 @@ function Receive({ order, production }: OrderProps) {
   return (
     <div class="row">
       <WithChips seals={seals}>
-        <ActionButton
+        <TaskButton
           variant="primary"
-          title="Receive the order"
-          success="You received the order."
-          run={async (client) => receiveOrder(client, { order, chips: await chipsInReach() })}
+          task={receiveOrder}
+          fixed={{ order: idToText("ordr", order), isCustodyOnly: "" }}
         >
           {seals.length === 0 ? "Receive and pay" : "Scan, receive and pay"}
-        </ActionButton>
+        </TaskButton>
       </WithChips>
       {received.length < units.length && !settlesOnCustody(terms) && <TakeCustody order={order} />}
     </div>
@@ -177,12 +141,8 @@ function Receive({ order, production }: OrderProps) {
 
 function TakeCustody({ order }: Pick<OrderProps, "order">) {
   return (
-    <ActionButton
-      title="Take custody without releasing the payment"
-      success="You have custody of the units."
-      run={(client) => receiveOrder(client, { order, isCustodyOnly: true })}
-    >
+    <TaskButton task={receiveOrder} fixed={{ order: idToText("ordr", order), isCustodyOnly: "true" }}>
       Take custody only
-    </ActionButton>
+    </TaskButton>
   );
 }

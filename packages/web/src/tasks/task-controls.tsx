@@ -105,7 +105,7 @@ export function TaskButton({ task: offered, children, ...props }: TaskButtonProp
   );
 }
 
-interface RecordTasksProps<K, V> extends StartOptions {
+interface RecordTasksProps<K, V> extends StartOptions, Pick<TaskFieldsOptions, "choices"> {
   /** The candidates, usually `tasksIn(DOMAIN)` of one or more domains. */
   readonly tasks: readonly AnyTask[];
   readonly entity: Entity<K, V>;

@@ -11,37 +11,43 @@ import { Checkbox, FileField, Select, TextArea, TextField } from "../ui/forms/fi
 import { capitalize } from "../ui/text.ts";
 import { RecordField } from "./record-field.tsx";
 
+interface Choice {
+  readonly value: string;
+  readonly label: string;
+}
+
 interface ControlProps {
   readonly field: AnyField;
   readonly entries: readonly Entry[];
   readonly onChange: (entries: readonly Entry[]) => void;
   /** The currency of the amounts, if the page knows it. */
   readonly currency: string | undefined;
+  readonly choices: readonly Choice[] | undefined;
 }
 
-function hintOf({ kind: { control }, options: { hint, isList } }: AnyField): string {
+function hintOf({ kind: { control }, options: { hint, isList } }: AnyField, isChosen = false): string {
   const notes = [
     hint,
-    isList && control.kind !== "file" && control.kind !== "choice" && "Write one on each line",
+    isList && control.kind !== "file" && !isChosen && "Write one on each line",
     control.kind === "duration" && "For example 14d, 12h or 30m",
   ];
   return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");
 }
 
-function ChoiceList({ field, entries, onChange, choices }: ControlProps & { readonly choices: readonly string[] }) {
+function ChoiceList({ field, entries, onChange, choices }: ControlProps & { readonly choices: readonly Choice[] }) {
   const id = useId();
   return (
     <fieldset class="stack-tight" aria-describedby={id}>
       <legend>{field.options.label}</legend>
-      {choices.map((it) => (
+      {choices.map(({ value: it, label }) => (
         <Checkbox
-          label={capitalize(it)}
+          label={label}
           value={entries.includes(it)}
-          onChange={(isSet) => onChange(choices.filter((other) => (other === it ? isSet : entries.includes(other))))}
+          onChange={(isSet) => onChange(choices.map((choice) => choice.value).filter((other) => (other === it ? isSet : entries.includes(other))))}
         />
       ))}
       <p id={id} class="muted small">
-        {hintOf(field)}
+        {hintOf(field, true)}
       </p>
     </fieldset>
   );
@@ -55,8 +61,9 @@ function FieldControl(props: ControlProps) {
   const shared = { label, hint: hintOf(field), required };
   const value = entries.filter((it) => typeof it === "string").join("\n");
   const text = { ...shared, value, onChange: (it: string) => onChange(isList ? it.split("\n") : [it]) };
-  const select = (words: readonly string[], empty: string) => {
-    const options = words.map((it) => ({ value: it, label: capitalize(it) }));
+  const choicesOf = (words: readonly string[]) => words.map((it) => ({ value: it, label: capitalize(it) }));
+  const choices = props.choices ?? (control.kind === "choice" ? choicesOf(control.choices) : undefined);
+  const select = (options: readonly Choice[], empty: string) => {
     const all = defaultText === "" ? [{ value: "", label: empty }, ...options] : options;
     return <Select {...text} value={value || defaultText} options={all} />;
   };
@@ -67,9 +74,9 @@ function FieldControl(props: ControlProps) {
   }
   if (control.kind === "flag")
     return <Checkbox {...shared} value={value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />;
-  if (control.kind === "choice")
-    return isList ? <ChoiceList {...props} choices={control.choices} /> : select(control.choices, required ? "Choose one" : "Not set");
-  if (control.kind === "currency") return codes.length > 1 ? select(codes, "Automatic") : null;
+  if (choices !== undefined)
+    return isList ? <ChoiceList {...props} choices={choices} /> : select(choices, required ? "Choose one" : "Not set");
+  if (control.kind === "currency") return codes.length > 1 ? select(choicesOf(codes), "Automatic") : null;
   if (isList || control.kind === "paragraph") return <TextArea {...text} />;
   if (control.kind === "participant") return <ParticipantField {...text} {...(control.role && { withRole: control.role })} />;
   if (control.kind === "record") return <RecordField {...text} control={control} />;
@@ -85,6 +92,8 @@ export interface TaskFieldsOptions {
   /** The entries that the form starts with. */
   readonly initial?: Entries | undefined;
   readonly currency?: string | undefined;
+  /** By field name, the values that the page offers instead of a text input. */
+  readonly choices?: Readonly<Record<string, readonly Choice[]>> | undefined;
 }
 
 export interface TaskFields {
@@ -103,7 +112,7 @@ export function isShown(task: AnyTask, name: string, fixed: Entries): boolean {
 }
 
 /** Holds the entries of a task's form. */
-export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currency }: TaskFieldsOptions = {}): TaskFields {
+export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currency, choices }: TaskFieldsOptions = {}): TaskFields {
   const [entered, setEntered] = useState(initial);
   const all = { ...entered, ...fixed };
   const names = Object.keys(task.input).filter((it) => applies(task.input, it, all));
@@ -115,7 +124,7 @@ export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currenc
     shown.map((name) => {
       const field = task.input[name];
       if (field === undefined || !names.includes(name) || !isShown(task, name, fixed)) return null;
-      return <FieldControl key={name} field={field} entries={listOf(name)} currency={unit} onChange={(it) => set(name, it)} />;
+      return <FieldControl key={name} field={field} entries={listOf(name)} currency={unit} choices={choices?.[name]} onChange={(it) => set(name, it)} />;
     });
   const renderRest = (...except: readonly string[]) => {
     const rest = names.filter((it) => !except.includes(it) && isShown(task, it, fixed));

@@ -1,21 +1,22 @@
 import { type CurrencyFormat, designVersions, formatMoney, type Id, idToText } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { type TaskReport, type WorkflowClient } from "@touchmark/tasks";
 import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
-import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignLink } from "../records/links.tsx";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { useTaskFields } from "../tasks/task-fields.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField } from "../ui/forms/duration-field.tsx";
-import { Checkbox, RadioGroup, TextField } from "../ui/forms/fields.tsx";
-import { type Bind, useForm } from "../ui/forms/use-form.ts";
+import { Form } from "../ui/forms/fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
+import { OrderTermsFields } from "./terms-fields.tsx";
 
 const NEEDS = ["qty", "maxUnitPrice", "dueIn", "configuration"];
 const BIDDING = ["closesIn", "chooseWithin", "isSealed"];
@@ -29,7 +30,10 @@ interface RequestedDesign {
 function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
   const [{ route, query }, start] = [useLocation(), useStartTask()];
   const { parent, qty = "1" } = query;
-  const fields = useTaskFields(createRfq, { fixed: { version: idToText("vers", version), currency: currency.code, parent }, initial: { qty } });
+  const fields = useTaskFields(createRfq, {
+    fixed: { version: idToText("vers", version), currency: currency.code, parent },
+    initial: { qty },
+  });
   const onDone = (report: TaskReport) => route(`/rfqs/${report.fields?.["rfq"]}`);
   return (
     <Form onSubmit={() => start(createRfq, fields.entries, { onDone })}>
@@ -47,14 +51,20 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
           <DesignImage version={version} />
           <DesignLink version={version} />
         </div>
-<div class="columns">{fields.render(...NEEDS)}</div>
-        {royalty > 0 && <p class="muted small">The price includes the royalty of {formatMoney(royalty, currency)}.</p>}
+        <div class="columns">{fields.render(...NEEDS)}</div>
+        {royalty > 0 && (
+          <p class="muted small">The price includes the royalty of {formatMoney(royalty, currency)}.</p>
+        )}
       </Card>
       <Card title="Bidding">{fields.render(...BIDDING)}</Card>
       <Card title="Terms of the order">
         <OrderTermsFields fields={fields} except={[...NEEDS, ...BIDDING]} />
       </Card>
-      <div><Button submit variant="primary">Review the request</Button></div>
+      <div>
+        <Button submit variant="primary">
+          Review the request
+        </Button>
+      </div>
     </Form>
   );
 }

@@ -1,11 +1,11 @@
 import { equalBytes } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { documentReaders, type ListedDocument, noteOrder } from "@touchmark/tasks/trade";
 import { Plus } from "lucide-preact";
 import { useMe } from "../account/account.ts";
-import { ActionPrompt } from "../account/action-controls.tsx";
 import { DocumentList } from "../records/document-list.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { useForm } from "../ui/forms/use-form.ts";
 import type { OrderView } from "./order-view.ts";
 
 export function OrderDocuments({ view }: { readonly view: OrderView }) {
@@ -19,7 +19,13 @@ export function OrderDocuments({ view }: { readonly view: OrderView }) {
     <Card
       title="Notes and documents"
       description="Only the buyer, the maker and the arbiters can read them."
-      actions={canAdd && <TaskButton small icon={Plus} task={noteOrder} fixed={{ order: idToText("ordr", view.id) }}>{order.status === "DISPUTED" ? "Add evidence" : noteOrder.title}</TaskButton>}
+      actions={
+        canAdd && (
+          <TaskButton small icon={Plus} task={noteOrder} fixed={{ order: idToText("ordr", view.id) }}>
+            {order.status === "DISPUTED" ? "Add evidence" : noteOrder.title}
+          </TaskButton>
+        )
+      }
     >
       {documents.length > 0 && <DocumentList documents={documents} canRead={canRead} />}
     </Card>

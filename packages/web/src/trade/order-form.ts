@@ -7,21 +7,12 @@ import {
   type Id,
   idToText,
   type Offer,
-  ORDER_UNITS_MAX,
-  parseMoney,
   SEARCH_PAGE_MAX,
   searchMakers,
   type Version,
 } from "@touchmark/client";
-import {
-  type Found,
-  participantName,
-  resolveParticipant,
-  versionTitle,
-  type WorkflowClient,
-} from "@touchmark/tasks";
-import { findOffers, type OrderInput } from "@touchmark/tasks/trade";
-import { type DurationText, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
+import { type Found, participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { findOffers } from "@touchmark/tasks/trade";
 
 export interface OrderChoices {
   readonly id: Id<"vers">;
@@ -69,4 +60,3 @@ async function listMakers({ api }: WorkflowClient, me: Id<"acct">): Promise<Orde
       return { value, label: `${name ?? value}${country && ` (${country})`}` };
     });
 }
-

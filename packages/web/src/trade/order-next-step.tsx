@@ -1,16 +1,8 @@
 /** Who an order waits for, and until when. */
 
-import type { ComponentChildren } from "preact";
 import { finalDeadline, type Order } from "@touchmark/client";
-import {
-  acceptOrder,
-  confirmOrder,
-  declineOrder,
-  leaveOrder,
-  type OrderParty,
-  withdrawOrder,
-} from "@touchmark/tasks/trade";
-import { ActionButton } from "../account/action-controls.tsx";
+import { type OrderParty } from "@touchmark/tasks/trade";
+import type { ComponentChildren } from "preact";
 import { ParticipantName } from "../records/links.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
@@ -58,7 +50,13 @@ function Heading({ view: { order, party }, by }: { readonly view: OrderView; rea
   );
 }
 
-export function NextStep({ view, children }: { readonly view: OrderView; readonly children: ComponentChildren }) {
+export function NextStep({
+  view,
+  children,
+}: {
+  readonly view: OrderView;
+  readonly children: ComponentChildren;
+}) {
   const { order, next, lacksLicence } = view;
   if (next === undefined || order.until === undefined) return <Ending view={view} />;
   return (

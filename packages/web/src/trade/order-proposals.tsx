@@ -1,16 +1,12 @@
 /** changes that the buyer and the maker agree on, and rulings that either of them can approve. */
 
-import { ORDER_PROPOSAL_STATUSES, parseMoney } from "@touchmark/client";
-import { type Summary, type WorkflowClient } from "@touchmark/tasks";
-import { approveOrderChange, type OrderChange, partyIn, proposeOrderChange } from "@touchmark/tasks/trade";
+import { idToText } from "@touchmark/core";
+import { type Summary } from "@touchmark/tasks";
+import { approveOrderChange, partyIn } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { Notes } from "../records/payouts.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseOptionalDuration } from "../ui/forms/duration-field.tsx";
-import { RadioGroup, TextField } from "../ui/forms/fields.tsx";
-import { useForm } from "../ui/forms/use-form.ts";
 import { capitalize } from "../ui/text.ts";
 import { isBuyerOrMaker, type OrderView } from "./order-view.ts";
 
@@ -40,7 +36,9 @@ function Decision({ summary: { title, lines, notes = [] }, description, children
 export function PendingDecisions({ view }: { readonly view: OrderView }) {
   const { id, order, party, ruling, proposal } = view;
   const approve = (what: "ruling" | "proposal") => (
-    <TaskButton variant="primary" task={approveOrderChange} fixed={{ order: idToText("ordr", id), what }}>Approve the {what}</TaskButton>
+    <TaskButton variant="primary" task={approveOrderChange} fixed={{ order: idToText("ordr", id), what }}>
+      Approve the {what}
+    </TaskButton>
   );
   return (
     <>

@@ -1,6 +1,7 @@
 /** The price breakdown beside the order form, which follows the user's input. */
+
 import { balances, durationInWords, escrowTotal, makerShare, orderTotal } from "@touchmark/client";
-import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { type Entries, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/trade";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -14,7 +15,7 @@ import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import { isComplete, type OrderChoices, type OrderForm, orderInputOf } from "./order-form.ts";
+import { type OrderChoices } from "./order-form.ts";
 
 /** A preview needs dozens of proofs, so it waits for a pause in the typing. */
 const TYPING_PAUSE_MS = 250;
@@ -100,7 +101,13 @@ function Breakdown({ preview, choices }: { readonly preview: Preview; readonly c
 }
 
 /** `entries` is undefined while the form is incomplete. */
-export function OrderSummary({ choices, entries }: { readonly choices: OrderChoices; readonly entries: Entries | undefined }) {
+export function OrderSummary({
+  choices,
+  entries,
+}: {
+  readonly choices: OrderChoices;
+  readonly entries: Entries | undefined;
+}) {
   const [client, form] = [useClient(), JSON.stringify(entries)];
   const typed = useAfterPause(form);
   const load = useLoad(async () => entries && (await readPreview(client, entries)), [typed]);

@@ -1,12 +1,6 @@
 import { type Id } from "@touchmark/client";
 import { sealsOnUnits, type WorkflowClient } from "@touchmark/tasks";
-import {
-  describeGoods,
-  findUpheldChallenge,
-  needsLicenceGrant,
-  type OrderParty,
-  partyIn,
-} from "@touchmark/tasks/trade";
+import { describeGoods, needsLicenceGrant, type OrderParty, partyIn } from "@touchmark/tasks/trade";
 import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
 
 /** An order as one viewer sees it. */

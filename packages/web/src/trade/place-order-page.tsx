@@ -1,34 +1,29 @@
+import { useState } from "preact/hooks";
 import { durationInWords, formatMoney, idToText } from "@touchmark/client";
+import { type TaskReport } from "@touchmark/tasks";
 import { createOrder } from "@touchmark/tasks/trade";
 import { useLocation, useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
-import { useAction } from "../account/action.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
-import { ParticipantField } from "../records/participant-field.tsx";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { useTaskFields } from "../tasks/task-fields.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField } from "../ui/forms/duration-field.tsx";
-import { Form, RadioGroup, Select, TextField } from "../ui/forms/fields.tsx";
-import { type Bind, useForm } from "../ui/forms/use-form.ts";
+import { Form, RadioGroup } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import {
-  chosenOffer,
-  DUE_LABEL,
-  initialOrderForm,
-  type OrderChoices,
-  type OrderForm,
-  OWN_PRICE,
-  orderInputOf,
-  readOrderChoices,
-  termsOf,
-} from "./order-form.ts";
+import { type OrderChoices, readOrderChoices } from "./order-form.ts";
 import { OrderSummary } from "./order-summary.tsx";
+import { OrderTermsFields } from "./terms-fields.tsx";
 
-const OWN_PRICE = { value: "own price", label: "Propose a price", hint: "Choose any maker. The maker can accept or reject." };
+const OWN_PRICE = {
+  value: "own price",
+  label: "Propose a price",
+  hint: "Choose any maker. The maker can accept or reject.",
+};
 const DEAL = ["maker", "unitPrice", "dueIn"];
 const NEEDS = ["qty", "configuration"];
 
@@ -55,12 +50,24 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
   // A link can choose the offer or the maker. Otherwise the form starts with the cheapest offer.
   const linked = query["maker"] ?? "";
   const maker = makers.length === 0 || makers.some((it) => it.value === linked) ? linked : "";
-  const first = offerWith(query["offer"]) ?? offers.find((it) => maker === "" || idToText("acct", it.record.maker) === maker);
+  const first =
+    offerWith(query["offer"]) ??
+    offers.find((it) => maker === "" || idToText("acct", it.record.maker) === maker);
   const [chosen, setChosen] = useState(first === undefined ? OWN_PRICE.value : idToText("offr", first.id));
   const offer = offerWith(chosen);
-  const offered = offer && { offer: chosen, maker: idToText("acct", offer.record.maker), unitPrice: "", dueIn: "" };
+  const offered = offer && {
+    offer: chosen,
+    maker: idToText("acct", offer.record.maker),
+    unitPrice: "",
+    dueIn: "",
+  };
   const fields = useTaskFields(createOrder, {
-    fixed: { version: idToText("vers", id), currency: offer?.record.agreement.currency ?? currency.code, offer: "", ...offered },
+    fixed: {
+      version: idToText("vers", id),
+      currency: offer?.record.agreement.currency ?? currency.code,
+      offer: "",
+      ...offered,
+    },
     initial: { maker, qty: "1", dueIn: "14d" },
     choices: makers.length === 0 ? {} : { maker: makers },
   });
@@ -79,7 +86,12 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
               </Notice>
             )}
             {offers.length > 0 ? (
-              <RadioGroup label="Offers" options={[...offers.map(offerOption), OWN_PRICE]} value={offer ? chosen : OWN_PRICE.value} onChange={setChosen} />
+              <RadioGroup
+                label="Offers"
+                options={[...offers.map(offerOption), OWN_PRICE]}
+                value={offer ? chosen : OWN_PRICE.value}
+                onChange={setChosen}
+              />
             ) : (
               <p class="muted small">
                 No maker offers this design yet. Propose a price to a maker, or{" "}
@@ -87,7 +99,11 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
               </p>
             )}
             {fields.render(...DEAL)}
-            {version.price > 0 && <p class="muted small">The price includes the royalty of {formatMoney(version.price, currency)}.</p>}
+            {version.price > 0 && (
+              <p class="muted small">
+                The price includes the royalty of {formatMoney(version.price, currency)}.
+              </p>
+            )}
           </Card>
           <Card title="What you need">
             <div class="columns">{fields.render(...NEEDS)}</div>
@@ -96,7 +112,10 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
             <OrderTermsFields fields={fields} except={[...DEAL, ...NEEDS]} hasOffer={offer !== undefined} />
           </Card>
         </div>
-        <OrderSummary choices={choices} entries={offer || ["maker", "unitPrice"].every(isFilled) ? fields.entries : undefined} />
+        <OrderSummary
+          choices={choices}
+          entries={offer || ["maker", "unitPrice"].every(isFilled) ? fields.entries : undefined}
+        />
       </div>
     </Form>
   );

@@ -3,9 +3,9 @@ import { type Found } from "@touchmark/tasks";
 import { chooseBid } from "@touchmark/tasks/trade";
 import { Gavel } from "lucide-preact";
 import { useLocation } from "preact-iso";
-import { ActionButton } from "../account/action-controls.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";
@@ -28,7 +28,14 @@ function BidStatus({ view, bid }: { readonly view: RfqView; readonly bid: Bid })
   if (!(view.isBuyer && view.rfq.status === "CHOOSING" && bid.status === "STANDING"))
     return <Badge tone={tone}>{label}</Badge>;
   return (
-    <TaskButton small task={chooseBid} fixed={{ rfq: idToText("rfq", view.id), maker: idToText("acct", bid.bidder) }} onDone={(it) => route(`/orders/${it.fields?.["order"]}`)}>Choose</TaskButton>
+    <TaskButton
+      small
+      task={chooseBid}
+      fixed={{ rfq: idToText("rfq", view.id), maker: idToText("acct", bid.bidder) }}
+      onDone={(it) => route(`/orders/${it.fields?.["order"]}`)}
+    >
+      Choose
+    </TaskButton>
   );
 }
 

@@ -1,15 +1,12 @@
 /** What an RFQ waits for, and the viewer's actions. */
 
+import { idToText } from "@touchmark/client";
+import { rfqs } from "@touchmark/state";
+import { tasksIn } from "@touchmark/tasks";
 import * as trade from "@touchmark/tasks/trade";
-import { idToText, parseMoney } from "@touchmark/client";
-import { cancelRfq, createBid, revealBid } from "@touchmark/tasks/trade";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
-import { Money } from "../records/money.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseOptionalDuration } from "../ui/forms/duration-field.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
-import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
 import type { RfqView } from "./rfq-view.ts";
@@ -26,7 +23,13 @@ function Action({ view }: { readonly view: RfqView }) {
       </ButtonLink>
     );
   if (rfq.status === "REVEALING" && ownBid?.status === "SEALED")
-    return <TaskButton variant="primary" task={trade.revealBid} fixed={{ rfq: idToText("rfq", id), shouldWait: "" }} />;
+    return (
+      <TaskButton
+        variant="primary"
+        task={trade.revealBid}
+        fixed={{ rfq: idToText("rfq", id), shouldWait: "" }}
+      />
+    );
   return <RecordTasks tasks={TASKS} entity={rfqs} id={id} record={rfq} primary={[trade.createBid]} />;
 }
 

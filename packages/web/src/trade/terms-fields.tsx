@@ -1,5 +1,7 @@
 /** The terms of an order, an offer or an RFQ, with the presets as a choice. */
+
 import type { TaskFields } from "../tasks/task-fields.tsx";
+import { RadioGroup } from "../ui/forms/fields.tsx";
 
 const OFFERED = {
   value: "",
@@ -35,7 +37,12 @@ export function OrderTermsFields({ fields, except, hasOffer }: TermsFieldsProps)
   const inspection = preset === "inspected" ? ["inspector", "inspectionFee"] : [];
   return (
     <>
-      <RadioGroup label="Checks before payment" options={options} value={preset} onChange={(it) => fields.set("terms", it)} />
+      <RadioGroup
+        label="Checks before payment"
+        options={options}
+        value={preset}
+        onChange={(it) => fields.set("terms", it)}
+      />
       {inspection.length > 0 && <div class="columns">{fields.render(...inspection)}</div>}
       {fields.renderRest("terms", "currency", ...inspection, ...except)}
     </>

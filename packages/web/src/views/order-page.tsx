@@ -1,7 +1,9 @@
+import { finalDeadline, type InboxAction, idToText, orderTotal, shortId } from "@touchmark/client";
+import { orders } from "@touchmark/state";
+import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
 import * as production from "@touchmark/tasks/production";
 import * as trade from "@touchmark/tasks/trade";
-import { finalDeadline, idToText, orderTotal, shortId } from "@touchmark/client";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
@@ -13,10 +15,11 @@ import { parseId } from "../records/ids.ts";
 import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { OrderDocuments } from "../trade/order-documents.tsx";
 import { NextStep } from "../trade/order-next-step.tsx";
 import { OrderParts } from "../trade/order-parts.tsx";
-import { PendingDecisions, ProposeChange } from "../trade/order-proposals.tsx";
+import { PendingDecisions } from "../trade/order-proposals.tsx";
 import { OrderBadge, OrderSteps } from "../trade/order-status.tsx";
 import { OrderTimeline } from "../trade/order-timeline.tsx";
 import { type OrderView, readOrderView } from "../trade/order-view.ts";
@@ -31,8 +34,19 @@ import { Time } from "../ui/time.tsx";
 const BACK = { href: "/orders", label: "Orders" };
 
 /** The production panel and the cards of proposals and documents have their own controls for these. */
-const SHOWN_ELSEWHERE: readonly InboxAction[] = ["order.make", "order.assemble", "order.inspect", "order.ship", "order.deliver", "order.receive", "order.approveProposal", "order.giveEvidence"];
-const TASKS = [trade, finance, production].flatMap(tasksIn).filter((it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)));
+const SHOWN_ELSEWHERE: readonly InboxAction[] = [
+  "order.make",
+  "order.assemble",
+  "order.inspect",
+  "order.ship",
+  "order.deliver",
+  "order.receive",
+  "order.approveProposal",
+  "order.giveEvidence",
+];
+const TASKS = [trade, finance, production]
+  .flatMap(tasksIn)
+  .filter((it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)));
 
 function OrderTasks({ view: { id, order, units, canSkipScans } }: { readonly view: OrderView }) {
   return (
@@ -127,17 +141,14 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
     </>
   );
   return (
-    <Page
-      title={title}
-      badge={<OrderBadge status={order.status} />}
-      description={description}
-      back={BACK}
-    >
+    <Page title={title} badge={<OrderBadge status={order.status} />} description={description} back={BACK}>
       <div class="with-aside">
         <div class="stack">
           <Card>
             <OrderSteps order={order} />
-            <NextStep view={view}><OrderTasks view={view} /></NextStep>
+            <NextStep view={view}>
+              <OrderTasks view={view} />
+            </NextStep>
           </Card>
           <PendingDecisions view={view} />
           {order.committedAt !== undefined && <ProductionPanel order={id} />}

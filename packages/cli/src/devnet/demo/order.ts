@@ -1,4 +1,5 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
+import { WorkflowClient } from "@touchmark/tasks";
 import { Amount, DAY, Duration, type Id, MILLISECOND, readAllBytes, type SealChip } from "@touchmark/client";
 import { issueCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
@@ -125,5 +126,6 @@ export async function sealUnits(
 /** Mia ships the units, and Cy scans each seal to prove receipt. The last scan releases the payment. */
 export async function handOver(actors: Actors, order: Id<"ordr">, chips: readonly SealChip[]): Promise<void> {
   await shipOrder(await actors.as("mia"), { order });
-  await receiveOrder(await actors.as("cy"), { order, chips });
+  const { options } = await actors.as("cy");
+  await receiveOrder(new WorkflowClient({ ...options, chips: async () => chips }), { order });
 }
