@@ -1,4 +1,4 @@
-import { publishProduct } from "@touchmark/cli";
+import { publishProduct } from "@touchmark/devnet";
 import { Amount, idToText, rfqs } from "@touchmark/client";
 import { cancelRfq, createOrder, receiveOrder } from "@touchmark/tasks/trade";
 import { expect, onTestFinished, test } from "vitest";

@@ -18,6 +18,7 @@ import {
   type Proven,
   previewError,
   type ReadOptions,
+  RUN_REQUEST_KEY,
   requireValidOps,
   type SealChip,
   type Spool,
@@ -26,6 +27,7 @@ import {
   systemTimer,
   TransactionError,
   type TrustPoint,
+  type WorkflowStore,
   withSharedStore,
 } from "@touchmark/client";
 import {
@@ -63,15 +65,8 @@ import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
 import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
-import {
-  type BuildStep,
-  RUN_REQUEST_KEY,
-  Run,
-  type StepOptions,
-  type StepRequest,
-  storageName,
-} from "./run.ts";
-import { getOrCreate, memoryStore, type WorkflowStore } from "./store.ts";
+import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import { getOrCreate, memoryStore } from "./store.ts";
 
 /** A key that is unlocked only if something must be signed. */
 export interface LockedKey {
@@ -359,6 +354,12 @@ export class WorkflowClient {
     this.options.onWarning?.(message);
   }
 
+  /** Tells the user once that an earlier, interrupted call has signed a step. */
+  reportResumed(): void {
+    if (!this.hasResumed) this.warn(RESUMED);
+    this.hasResumed = true;
+  }
+
   /** Stores a secret that outlives a run, such as a bid's salt, or returns the one that has this name. */
   keepSecret(name: string, make: () => Uint8Array | Promise<Uint8Array>): Promise<Uint8Array> {
     return getOrCreate(this.store.open(SECRETS), storageName([this.chainId, name]), make);
@@ -444,8 +445,7 @@ export class WorkflowClient {
     };
     const limits = { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const outcome = await submitOnce({ outbox, submitter }, { key, ops: [], fingerprint: key, sign }, limits);
-    if (outcome.isResent && !this.hasResumed) this.warn(RESUMED);
-    this.hasResumed ||= outcome.isResent;
+    if (outcome.isResent) this.reportResumed();
     if (outcome.code === "RESUMING" && retries < RESUMING_RETRIES_MAX && isSafeToSignAgain(outcome)) {
       this.progress({ message: "Waiting for the chain to extend its deadlines" });
       await this.sleep(RESUMING_RETRY_MS * 2 ** retries);

@@ -1,8 +1,11 @@
 /** Renders the fields of a task. */
+
+import type { Control, ControlOption } from "@touchmark/tasks";
 import { type AnyField, type AnyTask, applies, type Entries, type Entry } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
-import { valueOfLoad } from "../network/use-load.ts";
+import { useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { fileInputOf } from "../records/file-input.ts";
 import { ParticipantField } from "../records/participant-field.tsx";
@@ -11,39 +14,42 @@ import { Checkbox, FileField, Select, TextArea, TextField } from "../ui/forms/fi
 import { capitalize } from "../ui/text.ts";
 import { RecordField } from "./record-field.tsx";
 
-interface Choice {
-  readonly value: string;
-  readonly label: string;
-}
-
 interface ControlProps {
   readonly field: AnyField;
   readonly entries: readonly Entry[];
   readonly onChange: (entries: readonly Entry[]) => void;
   /** The currency of the amounts, if the page knows it. */
   readonly currency: string | undefined;
-  readonly choices: readonly Choice[] | undefined;
+  readonly choices?: readonly ControlOption[] | undefined;
 }
 
 function hintOf({ kind: { control }, options: { hint, isList } }: AnyField, isChosen = false): string {
   const notes = [
     hint,
-    isList && control.kind !== "file" && !isChosen && "Write one on each line",
+    isList &&
+      control.kind !== "file" &&
+      !isChosen &&
+      "Write one on each line",
     control.kind === "duration" && "For example 14d, 12h or 30m",
   ];
   return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");
 }
 
-function ChoiceList({ field, entries, onChange, choices }: ControlProps & { readonly choices: readonly Choice[] }) {
-  const id = useId();
+function ChoiceList({
+  field,
+  entries,
+  onChange,
+  options,
+}: Omit<ControlProps, "currency"> & { readonly options: readonly ControlOption[] }) {
+  const [id, values] = [useId(), options.map((it) => it.value)];
   return (
     <fieldset class="stack-tight" aria-describedby={id}>
       <legend>{field.options.label}</legend>
-      {choices.map(({ value: it, label }) => (
+      {options.map(({ value, label }) => (
         <Checkbox
           label={label}
-          value={entries.includes(it)}
-          onChange={(isSet) => onChange(choices.map((choice) => choice.value).filter((other) => (other === it ? isSet : entries.includes(other))))}
+          value={entries.includes(value)}
+          onChange={(isSet) => onChange(values.filter((it) => (it === value ? isSet : entries.includes(it))))}
         />
       ))}
       <p id={id} class="muted small">
@@ -51,6 +57,29 @@ function ChoiceList({ field, entries, onChange, choices }: ControlProps & { read
       </p>
     </fieldset>
   );
+}
+
+function OptionsControl({
+  field,
+  entries,
+  onChange,
+  load,
+}: ControlProps & Extract<Control, { kind: "options" }>) {
+  const client = useClient();
+  const options = valueOfLoad(useLoad(async () => await load(client), [client, field])) ?? [];
+  const { label, isRequired, isList } = field.options;
+  if (!isList)
+    return (
+      <Select
+        label={label}
+        hint={hintOf(field)}
+        required={isRequired}
+        options={[{ value: "", label: isRequired ? "Choose one" : "Not set" }, ...options]}
+        value={entries.join("")}
+        onChange={(it) => onChange([it])}
+      />
+    );
+  return <ChoiceList field={field} entries={entries} onChange={onChange} options={options} />;
 }
 
 function FieldControl(props: ControlProps) {
@@ -61,27 +90,50 @@ function FieldControl(props: ControlProps) {
   const shared = { label, hint: hintOf(field), required };
   const value = entries.filter((it) => typeof it === "string").join("\n");
   const text = { ...shared, value, onChange: (it: string) => onChange(isList ? it.split("\n") : [it]) };
-  const choicesOf = (words: readonly string[]) => words.map((it) => ({ value: it, label: capitalize(it) }));
-  const choices = props.choices ?? (control.kind === "choice" ? choicesOf(control.choices) : undefined);
-  const select = (options: readonly Choice[], empty: string) => {
+  const select = (words: readonly string[], empty: string) => {
+    const options = words.map((it) => ({ value: it, label: capitalize(it) }));
     const all = defaultText === "" ? [{ value: "", label: empty }, ...options] : options;
     return <Select {...text} value={value || defaultText} options={all} />;
   };
   if (control.kind === "provided") return null;
   if (control.kind === "file") {
     const accept = control.accept === undefined ? {} : { accept: control.accept };
-    return <FileField {...shared} {...accept} multiple={!!isList} onChange={(it) => onChange(it.map(fileInputOf))} />;
+    return (
+      <FileField
+        {...shared}
+        {...accept}
+        multiple={!!isList}
+        onChange={(it) => onChange(it.map(fileInputOf))}
+      />
+    );
   }
   if (control.kind === "flag")
     return <Checkbox {...shared} value={value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />;
-  if (choices !== undefined)
-    return isList ? <ChoiceList {...props} choices={choices} /> : select(choices, required ? "Choose one" : "Not set");
-  if (control.kind === "currency") return codes.length > 1 ? select(choicesOf(codes), "Automatic") : null;
+  if (control.kind === "choice")
+    return isList ? (
+      <ChoiceList
+        {...props}
+        options={control.choices.map((value) => ({ value, label: capitalize(value) }))}
+      />
+    ) : (
+      select(control.choices, required ? "Choose one" : "Not set")
+    );
+  const { choices } = props;
+  if (choices !== undefined) return <OptionsControl {...props} kind="options" load={() => choices} />;
+  if (control.kind === "options") return <OptionsControl {...props} {...control} />;
+  if (control.kind === "currency") return codes.length > 1 ? select(codes, "Automatic") : null;
   if (isList || control.kind === "paragraph") return <TextArea {...text} />;
-  if (control.kind === "participant") return <ParticipantField {...text} {...(control.role && { withRole: control.role })} />;
+  if (control.kind === "participant")
+    return <ParticipantField {...text} {...(control.role && { withRole: control.role })} />;
   if (control.kind === "record") return <RecordField {...text} control={control} />;
   if (control.kind !== "money")
-    return <TextField {...text} example={defaultText} {...(control.kind === "number" && { inputMode: "numeric" })} />;
+    return (
+      <TextField
+        {...text}
+        example={defaultText}
+        {...(control.kind === "number" && { inputMode: "numeric" })}
+      />
+    );
   const unit = currency ?? (codes.length === 1 ? codes[0] : undefined) ?? "";
   return <TextField {...text} example={defaultText} inputMode="decimal" unit={unit} />;
 }
@@ -93,7 +145,7 @@ export interface TaskFieldsOptions {
   readonly initial?: Entries | undefined;
   readonly currency?: string | undefined;
   /** By field name, the values that the page offers instead of a text input. */
-  readonly choices?: Readonly<Record<string, readonly Choice[]>> | undefined;
+  readonly choices?: Readonly<Record<string, readonly ControlOption[]>> | undefined;
 }
 
 export interface TaskFields {
@@ -112,7 +164,10 @@ export function isShown(task: AnyTask, name: string, fixed: Entries): boolean {
 }
 
 /** Holds the entries of a task's form. */
-export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currency, choices }: TaskFieldsOptions = {}): TaskFields {
+export function useTaskFields(
+  task: AnyTask,
+  { fixed = {}, initial = {}, currency, choices }: TaskFieldsOptions = {},
+): TaskFields {
   const [entered, setEntered] = useState(initial);
   const all = { ...entered, ...fixed };
   const names = Object.keys(task.input).filter((it) => applies(task.input, it, all));
@@ -124,7 +179,15 @@ export function useTaskFields(task: AnyTask, { fixed = {}, initial = {}, currenc
     shown.map((name) => {
       const field = task.input[name];
       if (field === undefined || !names.includes(name) || !isShown(task, name, fixed)) return null;
-      return <FieldControl key={name} field={field} entries={listOf(name)} currency={unit} choices={choices?.[name]} onChange={(it) => set(name, it)} />;
+      return (
+        <FieldControl
+          key={name}
+          field={field}
+          entries={listOf(name)}
+          currency={unit} choices={choices?.[name]}
+          onChange={(it) => set(name, it)}
+        />
+      );
     });
   const renderRest = (...except: readonly string[]) => {
     const rest = names.filter((it) => !except.includes(it) && isShown(task, it, fixed));

@@ -1,0 +1,65 @@
+import { type Api, formatMoney, type MaintenanceItem, TransactionError } from "@touchmark/client";
+import { type Id } from "@touchmark/core";
+import { type ContractTerms } from "@touchmark/state";
+import { WorkflowClient } from "@touchmark/tasks";
+import { readContractStatements } from "@touchmark/tasks/contracts";
+import type { Actors } from "../actors.ts";
+import type { DevnetChannel } from "../channel.ts";
+import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
+import { DevnetError } from "../errors.ts";
+
+export type Row = Readonly<Record<string, unknown>>;
+
+/** Where a demo prints. Records appear as the commands that show them would print them. */
+export interface DemoOutput {
+  note(...lines: readonly string[]): void;
+  record(row: Row): void;
+  list(columns: readonly string[], rows: readonly Row[], emptyMessage: string): void;
+  /** Verifies a unit's digital thread, and prints it. */
+  thread(client: WorkflowClient, unit: Id<"unit">): Promise<void>;
+  maintenance(items: readonly MaintenanceItem[]): void;
+  statements(client: WorkflowClient, terms: ContractTerms, statements: Statements): Promise<void>;
+}
+
+type Statements = Awaited<ReturnType<typeof readContractStatements>>;
+
+export interface Demo {
+  readonly actors: Actors;
+  /** One for each node. They can read every record, and are used only for the demo's reports. */
+  readonly apis: readonly Api[];
+  readonly out: DemoOutput;
+  readonly channel: DevnetChannel;
+}
+
+/** The balance that is neither held nor frozen, in cents, as reported by the first node. */
+export async function balanceOf({ actors, apis: [api] }: Demo, name: string): Promise<number> {
+  const balances = await api?.balances(actors.account(name));
+  return balances?.items.find((it) => it.currency === CURRENCY)?.balance.free ?? 0;
+}
+
+export function mismatchError(message: string): DevnetError {
+  return new DevnetError(
+    "DEMO_MISMATCH",
+    message,
+    "This is a bug. Please report it, and keep the devnet's directory.",
+  );
+}
+
+/** Reports that the ledger refused an attempt, which `text` describes, with this code. */
+export async function expectRefusal(
+  demo: Demo,
+  code: string,
+  text: string,
+  attempt: Promise<unknown>,
+): Promise<void> {
+  const actual = await attempt.then(
+    () => "success",
+    (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
+  );
+  if (actual !== code) throw mismatchError(`${text}: got ${actual}, expected ${code}`);
+  demo.out.note(`${text}. The ledger refuses: ${code}.`);
+}
+
+export function formatCents(cents: number): string {
+  return formatMoney(cents, { code: CURRENCY, decimals: CURRENCY_DECIMALS });
+}

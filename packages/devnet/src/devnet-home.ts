@@ -1,0 +1,314 @@
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { buildGenesis, bytesToHex, type GenesisPlan, genesisParameter, InputError, idToText, ledgerSecretToText, Nanos, newEncryptionKeyPair, newKey, newLedgerSecret, type Role, type SecretKey, type Signer, signerOf } from "@touchmark/client";
+import { addEncryptionKey, createDirectory, DEVNET_FILE, encryptionKeyPathOf, type NodeHost, nodeEnv, runNodeCommand, writeKeyFile } from "@touchmark/client/native";
+import { DevnetError } from "./errors.ts";
+import { PARTICIPANTS } from "./participants.ts";
+
+/** The values of a node's `api.access` setting. */
+export const ACCESS_MODES = ["public", "members"] as const;
+export type Access = (typeof ACCESS_MODES)[number];
+
+/**
+ * A local test network. Its directory holds the genesis, the ledger secret, every participant's
+ * unencrypted key and a home directory for each node.
+ */
+export interface Devnet {
+  readonly directory: string;
+  readonly chainId: string;
+  readonly portBase: number;
+  readonly validators: number;
+  readonly access: Access;
+  /** The validators' public keys in hex. */
+  readonly keys: readonly string[];
+  readonly followerKey: string;
+  /** Account ids by key name. */
+  readonly accounts: Readonly<Record<string, string>>;
+}
+
+export interface DevnetPlan {
+  readonly directory: string;
+  readonly validators: number | undefined;
+  readonly portBase: number | undefined;
+  readonly access: Access | undefined;
+}
+
+const FOLLOWER = "follower";
+const IDLE_INTERVAL_MS = 60_000;
+const SECRET_FILE = "genesis.secret";
+const DEFAULT_VALIDATORS = 4;
+const DEFAULT_PORT_BASE = 7_700;
+const PORT_STRIDE = 10;
+
+const FOLLOWERS_MAX = 8;
+
+export const CURRENCY = "EUR";
+export const CURRENCY_DECIMALS = 2;
+
+/**
+ * L-39: delays last seconds. A period in which a participant must act lasts long enough for a person to type the command.
+ * `windowMin` and `revealMin` are only lower bounds for periods that a buyer chooses.
+ */
+const PARAMETERS = {
+  fastPeriods: "1",
+  // N-157: a devnet must still work after months without use.
+  trustPeriod: "3650d",
+  // L-55: enough for load tests.
+  dailyBudgetMiB: "16777216",
+  parametersDelay: "2s",
+  roleDelay: "2s",
+  versionDelay: "2s",
+  fundDelay: "30s",
+  windowMin: "1s",
+  revealMin: "1s",
+  settlementDelay: "1m",
+  rotationObjection: "1m",
+  recoveryKeyDelay: "30s",
+  recoveryDelay: "1m",
+  recoverySecondDelay: "2m",
+  recoveryCooldown: "2m",
+  suspensionTerm: "10m",
+  rulingTerm: "1h",
+  contractPeriodMin: "1s",
+  contractReturnTerm: "1h",
+  contestTerm: "1h",
+  caseAnswerTerm: "1s",
+  drawRejectionTerm: "10s",
+  appealTerm: "10s",
+  caseTerm: "1h",
+  challengeTerm: "10m",
+  redemptionTerm: "1h",
+  anchorTimeoutMin: "10s",
+  channelGrace: "1m",
+  payoutAgreementTerm: "10m",
+} as const;
+
+/** A validator's position, or the follower. */
+type NodeIndex = number | typeof FOLLOWER;
+
+export function nodeHome({ directory }: Pick<Devnet, "directory">, index: NodeIndex): string {
+  return join(directory, `node-${index}`);
+}
+
+/** Nodes share a compile cache, which halves their startup time. */
+export function devnetEnv(host: Pick<NodeHost, "env">, directory: string): Record<string, string> {
+  return { NODE_COMPILE_CACHE: join(directory, "compiled"), ...nodeEnv(host) };
+}
+
+export function apiUrl({ portBase }: Pick<Devnet, "portBase">, index: number): string {
+  return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 2}`;
+}
+
+/** The ports of the devnet's channel follow those of the validators and the follower. */
+export function channelPortBase({ portBase, validators }: Devnet): number {
+  return portBase + PORT_STRIDE * (validators + 1);
+}
+
+/** The port is the last one in the first node's range. */
+export function serviceUrl({ portBase }: Pick<Devnet, "portBase">): string {
+  return `http://127.0.0.1:${portBase + PORT_STRIDE - 1}`;
+}
+
+export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number): string {
+  return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 3}/metrics`;
+}
+
+/** Opens the devnet in a directory, creating it if necessary. */
+export async function openDevnet(host: NodeHost, plan: DevnetPlan): Promise<Devnet> {
+  if (existsSync(join(plan.directory, DEVNET_FILE))) return loadDevnet(plan);
+  if (existsSync(plan.directory) && existsSync(join(plan.directory, "nodes.new"))) {
+    throw new InputError(
+      `${plan.directory} contains a partly created devnet`,
+      "Delete the directory, or choose another with --home.",
+    );
+  }
+  return await createDevnet(plan, nodeInitialiser(host));
+}
+
+function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
+  const found: unknown = JSON.parse(readFileSync(join(directory, DEVNET_FILE), "utf8"));
+  if (!isDevnet(found))
+    throw new InputError(
+      `${join(directory, DEVNET_FILE)} is corrupt`,
+      "Delete the directory, or choose another with --home.",
+    );
+  const conflicts = (requested: number | undefined, actual: number) =>
+    requested !== undefined && requested !== actual;
+  if (conflicts(validators, found.validators) || conflicts(portBase, found.portBase)) {
+    const summary = `${found.validators} validators and port base ${found.portBase}`;
+    throw new InputError(
+      `the devnet in ${directory} already has ${summary}`,
+      "Omit --validators and --port-base, or choose another directory with --home.",
+    );
+  }
+  if (access !== undefined && access !== found.access)
+    throw new InputError(
+      `the devnet in ${directory} already has ${found.access} access`,
+      "Omit --access, or choose another directory with --home.",
+    );
+  return { ...found, directory };
+}
+
+function isDevnet(value: unknown): value is Devnet {
+  if (typeof value !== "object" || value === null) return false;
+  const hasFields = "chainId" in value && "portBase" in value && "validators" in value && "keys" in value;
+  return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
+}
+
+/** `parameters` are added to the devnet's own. */
+export async function createDevnet(
+  { directory, ...plan }: DevnetPlan,
+  initialise: NodeInitialiser,
+  parameters: ReturnType<typeof devnetParameters> = [],
+): Promise<Devnet> {
+  const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" } = plan;
+  const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
+  const people = [
+    ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() })),
+    ...operators.map((name) => ({ name, roles: [], secret: newKey() })),
+  ];
+  return await createChain(initialise, { directory, portBase, access, people, operators }, (signerNamed) => ({
+    name: "devnet",
+    currencies: [
+      {
+        code: CURRENCY,
+        decimals: CURRENCY_DECIMALS,
+        issuer: signerNamed("bank"),
+        attestor: signerNamed("attestor"),
+      },
+    ],
+    arbiters: [signerNamed("arbiter"), signerNamed("backup")],
+    parameters: [...devnetParameters(), ...parameters],
+  }));
+}
+
+interface ChainPlan extends Pick<Devnet, "directory" | "portBase" | "access"> {
+  /** One of them is named `fund`. */
+  readonly people: readonly {
+    readonly name: string;
+    readonly roles: readonly Role[];
+    readonly secret: SecretKey;
+  }[];
+  /** The names of the participants that operate the validators. */
+  readonly operators: readonly string[];
+}
+
+type GenesisTerms = Omit<GenesisPlan, "secret" | "time" | "participants" | "validators" | "fund">;
+
+/** Creates the keys, the genesis and the node homes of a devnet or of its channel. */
+export async function createChain(
+  initialise: NodeInitialiser,
+  { directory, portBase, access, people, operators }: ChainPlan,
+  termsOf: (signerNamed: (name: string) => Signer) => GenesisTerms,
+): Promise<Devnet> {
+  const marker = join(directory, "nodes.new");
+  for (const name of ["keys", "validators", "logs"]) createDirectory(join(directory, name));
+  writeFileSync(marker, "");
+  const nodes = operators.map((name) => ({ name, validator: newKey(), encryption: newEncryptionKeyPair() }));
+  for (const { name, secret } of people) await writePlain(join(directory, "keys", name), secret);
+  for (const [index, { validator, encryption }] of nodes.entries()) {
+    await writePlain(join(directory, "validators", `${index}`), validator);
+    await addEncryptionKey(encryptionKeyPathOf(join(directory, "validators", `${index}.json`)), encryption);
+  }
+
+  const all = people.map(({ name, roles, secret }) => ({ name, roles, signer: signerOf(secret) }));
+  const signerNamed = (name: string) => {
+    const found = all.find((it) => it.name === name);
+    if (found === undefined) throw new Error(`unknown participant ${name}`);
+    return found.signer;
+  };
+  const ledgerSecret = newLedgerSecret();
+  writeFileSync(join(directory, SECRET_FILE), ledgerSecretToText(ledgerSecret), { mode: 0o600 });
+  const genesis = buildGenesis({
+    secret: ledgerSecret,
+    ...termsOf(signerNamed),
+    // V-3: the first block is then due at once. Nothing can be proven before it.
+    time: Nanos.of(BigInt(Date.now() - IDLE_INTERVAL_MS) * 1_000_000n),
+    participants: all,
+    validators: nodes.map(({ name, validator, encryption }) => ({
+      encryptionKey: encryption.publicKey,
+      signer: signerOf(validator),
+      participant: signerNamed(name),
+    })),
+    fund: signerNamed("fund"),
+  });
+  writeFileSync(join(directory, "genesis.json"), `${JSON.stringify(genesis.json)}\n`);
+  const keys = nodes.map(({ validator }) => bytesToHex(signerOf(validator).publicKey));
+  // The validators list this key from the start, so that a follower can also join in members mode.
+  const follower = newKey();
+  await writePlain(join(directory, "validators", FOLLOWER), follower);
+  const followerKey = bytesToHex(signerOf(follower).publicKey);
+  const network = { directory, portBase, access, keys, followerKey };
+  for (const index of nodes.keys()) initialise(network, index);
+
+  const accounts = Object.fromEntries(
+    all.map(({ name, signer }) => [name, idToText("acct", genesis.idOf(signer))]),
+  );
+  const validators = operators.length;
+  const devnet = { chainId: genesis.chainId, portBase, validators, access, keys, followerKey, accounts };
+  writeFileSync(marker, `${JSON.stringify(devnet, undefined, 2)}\n`);
+  // The rename marks the devnet as complete.
+  renameSync(marker, join(directory, DEVNET_FILE));
+  return { ...devnet, directory };
+}
+
+export function devnetParameters() {
+  return Object.entries(PARAMETERS).map(([name, value]) => genesisParameter(name, value, true));
+}
+
+function writePlain(path: string, secret: SecretKey): Promise<void> {
+  return writeKeyFile(`${path}.json`, secret, undefined);
+}
+
+/** The devnet in a directory, which must exist. */
+export function existingDevnet(directory: string): Devnet {
+  if (!existsSync(join(directory, DEVNET_FILE)))
+    throw new InputError(`there is no devnet in ${directory}`, "Start one with `touchmark devnet`.");
+  return loadDevnet({ directory, validators: undefined, portBase: undefined, access: undefined });
+}
+
+/** Returns the follower's home, and creates it on first use. By default, its ports follow the validators' ports. */
+export function openFollower(host: NodeHost, devnet: Devnet, portBase: number | undefined): string {
+  const home = nodeHome(devnet, FOLLOWER);
+  if (!existsSync(home))
+    initNode(host, devnet, FOLLOWER, portBase ?? devnet.portBase + PORT_STRIDE * devnet.validators);
+  else if (portBase !== undefined)
+    throw new InputError("the follower already has its ports", `Omit --port-base, or delete ${home}.`);
+  return home;
+}
+
+type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys" | "followerKey">;
+
+/** Creates the home directory of the validator at this position. */
+type NodeInitialiser = (network: NodeNetwork, index: number) => void;
+
+export function nodeInitialiser(host: NodeHost): NodeInitialiser {
+  return (network, index) => initNode(host, network, index, network.portBase + PORT_STRIDE * index);
+}
+
+function initNode(host: NodeHost, network: NodeNetwork, index: NodeIndex, ownPortBase: number): void {
+  const { directory, portBase, access, keys, followerKey } = network;
+  const peers = keys.flatMap((key, i) => {
+    const port = portBase + PORT_STRIDE * i + 1;
+    return i === index ? [] : ["--peer", `${key}@/ip4/127.0.0.1/tcp/${port}`];
+  });
+  const args = [
+    "init",
+    ...["--home", nodeHome({ directory }, index)],
+    ...["--genesis", join(directory, "genesis.json")],
+    ...["--ledger-secret", join(directory, SECRET_FILE)],
+    ...["--validator-key", join(directory, "validators", `${index}.json`)],
+    ...["--port-base", `${ownPortBase}`],
+    ...["--api-access", access],
+    ...(index === FOLLOWER ? [] : ["--p2p-allowed-followers", followerKey]),
+    ...(access === "public" ? ["--p2p-max-followers", `${FOLLOWERS_MAX}`] : []),
+    ...peers,
+  ];
+  const reason = runNodeCommand(host, args, devnetEnv(host, directory));
+  if (reason === undefined) return;
+  throw new DevnetError(
+    "DEVNET_INIT",
+    `cannot initialise node ${index}: ${reason}`,
+    `Delete ${directory} and try again.`,
+  );
+}
