@@ -2,8 +2,11 @@
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { chainSpace, channelJoinDigest, channels, DAY, Duration, genesisParameter, type Id, InputError, newKey, type Role, SINGLETON_KEY, signerOf } from "@touchmark/client";
-import { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, type NodeHost, readKeyFile, saveChannel } from "@touchmark/client/native";
+import { genesisParameter, InputError } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { readKeyFile, DEVNET_FILE, CHANNEL_FILE, channelsDirectory, type NodeHost, saveChannel } from "@touchmark/client/native";
+import { DAY, Duration, type Id } from "@touchmark/core";
+import { chainSpace, channelJoinDigest, channels, type Role, SINGLETON_KEY } from "@touchmark/state";
 import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
 import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";

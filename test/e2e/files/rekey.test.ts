@@ -3,7 +3,10 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, Api, bytesToHex, files, op } from "@touchmark/client";
+import { listValidators } from "@touchmark/api";
+import { Api, op } from "@touchmark/client";
+import { Amount, bytesToHex } from "@touchmark/core";
+import { files } from "@touchmark/state";
 import { resolveFile } from "@touchmark/tasks/files";
 import { afterAll, expect, test, vi } from "vitest";
 import { privateDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
@@ -47,7 +50,7 @@ async function untilValidators(count: number): Promise<void> {
   });
   await vi.waitFor(async () => {
     await payer.submit("payment", randomUUID(), () => payment);
-    const { items } = await api.validators();
+    const { items } = await api.call(listValidators);
     expect(items.filter((it) => it.isInSet)).toHaveLength(count);
   }, PATIENTLY);
 }
@@ -98,7 +101,7 @@ lead-time: 1h
 pricing: { per-unit: 1.00, margin: 20%, materials: { PLA: 25.00/kg } }
 limits: { per-order: 5.00, per-day: 10.00, open-orders: 1 }`,
   );
-  expect(await devnet.run(`agent ${policy} --until-idle --as mia`, successor)).toContain(
+  expect(await devnet.run(`production agent ${policy} --until-idle --as mia`, successor)).toContain(
     "Shared the key again",
   );
   expect(await devnet.run("inbox --as mia", successor)).not.toContain("file rekey");

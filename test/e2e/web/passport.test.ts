@@ -2,20 +2,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { gzipSync } from "node:zlib";
-import {
-  bytesToHex,
-  exportPassport,
-  gtinUnits,
-  idToText,
-  newChipRecord,
-  publicSeals,
-  storeKey,
-} from "@touchmark/client";
-import { must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
+import { newChipRecord } from "@touchmark/client";
+import { exportPassport } from "@touchmark/client/light";
+import { bytesToHex, idToText, must } from "@touchmark/core";
+import { gtinUnits, publicSeals, storeKey } from "@touchmark/state";
 import { checkSeal } from "@touchmark/tasks";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
-import type { Page } from "playwright-core";
+import { type Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { scratchDirectory } from "../../support/devnet.ts";
 import { startSuccessorNode } from "../../support/successor-node.ts";

@@ -1,6 +1,5 @@
 /** Stories run the help examples of tasks on an in-process devnet. finance.integration.test.ts explains how to write one. */
-import { durationFromText } from "@touchmark/client";
-import { MILLISECOND, must } from "@touchmark/core";
+import { durationFromText, MILLISECOND, must } from "@touchmark/core";
 import { balances, type Transaction } from "@touchmark/state";
 import type { AnyTask, WorkflowClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";

@@ -1,24 +1,25 @@
 /** The commands that read proposals, parameters and parked timers. */
 
-import { idToText, timeToText } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import {
   describeAction,
   findProposal,
   listParameters,
   listParkedTimers,
   listProposals,
-  PROPOSAL_HINT,
   parkedSubjects,
-  proposalDetails,
   waitForProposal,
+  PROPOSAL_HINT,
+  proposalDetails,
 } from "@touchmark/tasks/governance";
 import { type Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-import type { Row } from "../terminal/output.ts";
+import { type Row } from "../terminal/output.ts";
 
 function addReading(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show <proposal>", {

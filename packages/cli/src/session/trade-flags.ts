@@ -1,6 +1,6 @@
 /** The flags that orders, offers and RFQs share. */
 
-import { type Duration, type Id, idToText } from "@touchmark/client";
+import { type Duration, type Id, idToText } from "@touchmark/core";
 import { type HashedFile, hashFile } from "@touchmark/tasks/files";
 import { fileInput } from "../terminal/files.ts";
 import { type Invocation, parsePeriod } from "./invocation.ts";

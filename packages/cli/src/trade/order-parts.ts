@@ -1,6 +1,7 @@
 /** Prints the parts of an order and its sub-orders. */
 
-import { type Id, idToText, shortId } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
 import { participantName } from "@touchmark/tasks";
 import { type OrderPart, unorderedParts } from "@touchmark/tasks/trade";
 import { type Invocation } from "../session/invocation.ts";

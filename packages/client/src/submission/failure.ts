@@ -1,9 +1,10 @@
 /** Explains why a transaction did not succeed. */
 
-import { bytesToHex, type IdKind, idToText, type Txid, toId } from "@touchmark/core";
+import { detailText } from "@touchmark/api";
+import { bytesToHex, type Txid } from "@touchmark/core";
 import { type Op, REFUSALS, type RefusalRecord } from "@touchmark/state";
 import { ApiError, ClientError, type Suggestion } from "../errors.ts";
-import { type Api } from "../http.ts";
+import { type Api } from "../http/api.ts";
 import { type Outcome, refusalTitle } from "./submit.ts";
 
 export interface FailureDetails {
@@ -38,21 +39,6 @@ export class TransactionError extends Error {
     this.details = details;
     this.advice = REFUSALS.find((it) => it.code === outcome.code)?.advice ?? "";
   }
-}
-
-/** A receipt stores an id as bytes. The name of the detail gives its kind. */
-const DETAIL_ID_KINDS: ReadonlyMap<string, IdKind> = new Map([
-  ["account", "acct"],
-  ["participant", "acct"],
-  ["lot", "lot"],
-  ["unit", "unit"],
-  ["standard", "stnd"],
-] as const);
-
-export function detailText({ name, value: { value } }: RefusalRecord["data"][number]): string {
-  if (!(value instanceof Uint8Array)) return String(value);
-  const kind = DETAIL_ID_KINDS.get(name);
-  return kind === undefined ? bytesToHex(value) : idToText(kind, toId(kind, value));
 }
 
 /** The error for a refusal that a preview of these operations found. */

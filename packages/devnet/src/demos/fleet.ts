@@ -1,32 +1,13 @@
 /** The fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
 
-import {
-  DAY,
-  Duration,
-  type Id,
-  MINUTE,
-  newKey,
-  op,
-  type PlannedMeter,
-  readMaintenance,
-  SECOND,
-  type Signer,
-  signerOf,
-} from "@touchmark/client";
-import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
+import { getUnitMaintenance } from "@touchmark/api";
+import { op } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
+import { type PlannedMeter } from "@touchmark/state";
+import { type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
-import {
-  authoriseService,
-  bindMeter,
-  certifyTotals,
-  declareServicePlan,
-  readServiceHistory,
-  recordService,
-  reportDamage,
-  type SignedReading,
-  signReading,
-  submitReading,
-} from "@touchmark/tasks/service";
+import { authoriseService, bindMeter, certifyTotals, declareServicePlan, readServiceHistory, recordService, reportDamage, type SignedReading, signReading, submitReading } from "@touchmark/tasks/service";
 import { changeUnit, installUnit } from "@touchmark/tasks/units";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
@@ -114,7 +95,9 @@ async function expectHours(client: WorkflowClient, { unit, serial }: Part, hours
 }
 
 async function showDue({ demo, owner, engines }: Fleet, expected: readonly string[]): Promise<void> {
-  const found = await Promise.all(engines.map(({ unit }) => readMaintenance(owner.api, { unit })));
+  const found = await Promise.all(
+    engines.map(({ unit }) => owner.api.call(getUnitMaintenance, { id: unit })),
+  );
   const items = found.flatMap((it) => it.items);
   demo.out.note("");
   demo.out.maintenance(items);

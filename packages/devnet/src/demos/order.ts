@@ -1,17 +1,19 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
 import { WorkflowClient } from "@touchmark/tasks";
-import { Amount, DAY, Duration, type Id, MILLISECOND, readAllBytes, type SealChip } from "@touchmark/client";
+import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
+import { readAllBytes } from "@touchmark/client/files";
+import { type SealChip } from "@touchmark/client";
 import { issueCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
 import { finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { createBid, createRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
-import type { Actors } from "../actors.ts";
+import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { chipsNamed } from "../equipment.ts";
 import { mismatchError } from "./demo.ts";
 import { license, PASSING_MEASUREMENTS } from "./designs.ts";
-import type { Workshop } from "./workshop.ts";
+import { type Workshop } from "./workshop.ts";
 
 const UNITS = 3;
 const BIDS = { mia: 4_999, max: 5_150, moe: 4_999 } as const;

@@ -4,17 +4,9 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  Amount,
-  type Api,
-  ApiError,
-  balancesResponse,
-  bytesToHex,
-  ClientError,
-  Height,
-  type Txid,
-  toJson,
-} from "@touchmark/client";
+import { balancesResponse } from "@touchmark/api";
+import { type Api, ApiError, ClientError } from "@touchmark/client";
+import { Amount, bytesToHex, Height, type Txid, toJson } from "@touchmark/core";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { CURRENCY, type Devnet, metricsUrl } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";

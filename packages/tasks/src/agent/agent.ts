@@ -3,19 +3,19 @@
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 
-import type { WorkflowStore } from "@touchmark/client";
-import { type InboxItem, InputError, readInbox } from "@touchmark/client";
+import { type InboxItem, getInbox } from "@touchmark/api";
+import { InputError, type WorkflowStore } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { needsRekey, rekeyFile } from "../files/rekey.ts";
-import type { MachineKeys } from "../production/machines.ts";
+import { type MachineKeys } from "../production/machines.ts";
 import { WorkflowClient, type WorkflowOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";
-import type { AgentContext, AgentEvent } from "./context.ts";
+import { type AgentContext, type AgentEvent } from "./context.ts";
 import { advanceOrder } from "./fulfilment.ts";
-import type { AgentPolicy } from "./policy.ts";
+import { type AgentPolicy } from "./policy.ts";
 import { Declined } from "./pricing.ts";
 
 export interface AgentOptions {
@@ -142,7 +142,7 @@ export class Agent {
     await Promise.all(
       client.options.apis.map((api, at) =>
         this.attempt(`node ${at}`, undefined, async () => {
-          items.push(...(await readInbox(api, me, { signal: client.signal })).items);
+          items.push(...(await api.call(getInbox, { participant: me, signal: client.signal })).items);
         }),
       ),
     );

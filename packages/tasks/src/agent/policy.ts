@@ -1,14 +1,13 @@
 /** What an agent may make, charge, buy and spend. */
 
+import { ClientError, InputError } from "@touchmark/client";
 import {
-  ClientError,
   type CurrencyFormat,
-  InputError,
   measurementIn,
   parseMeasurement,
   parseMoney,
   storageUnitOf,
-} from "@touchmark/client";
+} from "@touchmark/client/text";
 import {
   type Amount,
   type Duration,
@@ -17,10 +16,12 @@ import {
   equalBytes,
   type Id,
 } from "@touchmark/core";
+import { oneOf } from "@touchmark/standards";
 import { BPS, designVersions, machines } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { durationOf, parsePercent } from "../trade/order-terms.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
 
 /** `per` of the material's `unit` cost `price`. */

@@ -1,7 +1,8 @@
 /** N-233: an applicant requests admission, and a registrar approves it. */
 
-import type { AsyncSigner } from "@touchmark/client";
-import { InputError, op, shortId } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText, portableHasher, utf8ToBytes } from "@touchmark/core";
 import { hasRole, nameKey, participantNames, participants, TRADING_ROLES } from "@touchmark/state";
 import { field } from "../fields/field.ts";

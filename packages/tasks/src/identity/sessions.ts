@@ -1,6 +1,7 @@
 /** Temporary keys that act within a scope (I-8). */
 
-import { InputError, op, timeToText } from "@touchmark/client";
+import { InputError, op } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
 import { durationToText, idToText } from "@touchmark/core";
 import { sessions } from "@touchmark/state";
 import { field } from "../fields/field.ts";

@@ -1,6 +1,6 @@
 /** The fields that orders, offers, RFQs and bids share. */
 
-import { type FileInput } from "@touchmark/client";
+import { type FileInput } from "@touchmark/client/files";
 import { equalBytes, type Id, type IdKind } from "@touchmark/core";
 import {
   type Entity,

@@ -1,13 +1,14 @@
 /** Finds an order by name, and explains why an action does not apply to it. */
 
-import { InputError, type Suggestion, shortId } from "@touchmark/client";
+import { InputError, type Suggestion } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Order, orderOutcomes, orders, type Terms } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { RecordOptions } from "../fields/records.ts";
+import { type RecordOptions } from "../fields/records.ts";
 import { participantName, preferring, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { Field } from "../runtime/field.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { type Field } from "../runtime/field.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 
 export type OrderParty = keyof Pick<

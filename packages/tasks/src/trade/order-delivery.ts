@@ -2,33 +2,17 @@
 
 import { InputError, op } from "@touchmark/client";
 import { addNanos, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  type Op,
-  type Order,
-  orders,
-  PAY_IN_FULL,
-  publicUnits,
-  type Terms,
-  type Unit,
-  units,
-} from "@touchmark/state";
+import { type Op, type Order, orders, PAY_IN_FULL, publicUnits, type Terms, type Unit, units } from "@touchmark/state";
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { type Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireAssembled } from "./bills.ts";
-import {
-  ORDER_ACTIONS,
-  orderField,
-  orderReport,
-  requireOrderFor,
-  requireOwnOrder,
-  suggestForOrder,
-} from "./order-checks.ts";
+import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, requireOwnOrder, suggestForOrder } from "./order-checks.ts";
 import { describeSettlement } from "./order-disputes.ts";
 import { describeGoods, describePaymentTerms, payoutLines, settlesOnCustody } from "./order-summary.ts";
 import { linePayout } from "./payouts.ts";

@@ -1,36 +1,10 @@
 /** Turns written terms into the complete terms of an order, offer or RFQ. */
 
 import { InputError } from "@touchmark/client";
-import {
-  Amount,
-  DAY,
-  type Digest,
-  Duration,
-  durationToText,
-  equalBytes,
-  type Id,
-  ZERO_DIGEST,
-} from "@touchmark/core";
-import {
-  arbiterRoster,
-  BPS,
-  bpsOf,
-  channelLink,
-  designVersions,
-  hasRole,
-  isIndependent,
-  kits,
-  type LateInterest,
-  LINES_MAX,
-  type Offer,
-  participants,
-  priceCoversDues,
-  royaltyPerUnit,
-  SINGLETON_KEY,
-  type Terms,
-} from "@touchmark/state";
+import { Amount, DAY, type Digest, Duration, durationToText, equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
+import { arbiterRoster, BPS, bpsOf, channelLink, designVersions, hasRole, isIndependent, kits, type LateInterest, LINES_MAX, type Offer, participants, priceCoversDues, royaltyPerUnit, SINGLETON_KEY, type Terms } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { ORDER_PARTIES, type OrderParty, partyText } from "./order-checks.ts";
 import { type Charge, type OrderTerms } from "./term-fields.ts";

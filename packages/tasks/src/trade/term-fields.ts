@@ -1,6 +1,7 @@
 /** One field for each term of an order, offer or RFQ. Its flag is also its key in a terms file. */
 
-import { InputError, parseShare } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
+import { parseShare } from "@touchmark/client/files";
 import { Amount } from "@touchmark/core";
 import { standards, type Terms } from "@touchmark/state";
 import { field, parseAmount } from "../fields/field.ts";

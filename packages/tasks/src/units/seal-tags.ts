@@ -1,20 +1,12 @@
 /** N-614: seals whose chip is an NFC tag. The tag cannot sign, so its verifiers attest each tap (SE-5). */
 
-import type { Order } from "@touchmark/state";
-import { InputError, newTapSalt, op, shortId, tapDigest } from "@touchmark/client";
+import { type Order, orders, type ProofPurpose, publicSeals, publicUnits, seals, sealUids, units } from "@touchmark/state";
+import { InputError, newTapSalt, op, tapDigest } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
-import {
-  orders,
-  type ProofPurpose,
-  publicSeals,
-  publicUnits,
-  seals,
-  sealUids,
-  units,
-} from "@touchmark/state";
 import { submitTap } from "../chips/submit-tap.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";
 import { confirmRelease } from "../trade/order-delivery.ts";
 

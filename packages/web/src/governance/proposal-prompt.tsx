@@ -1,6 +1,6 @@
 /** The dialog in which an operator chooses a kind of proposal and fills in its fields. */
 
-import { PARAMETER_NAMES, parameterOf } from "@touchmark/client";
+import { PARAMETER_NAMES, parameterOf } from "@touchmark/state";
 import { type AnyTask, type TaskReport, tasksIn } from "@touchmark/tasks";
 import * as governance from "@touchmark/tasks/governance";
 import { Plus } from "lucide-preact";

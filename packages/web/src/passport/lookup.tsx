@@ -1,4 +1,5 @@
-import { parseDisclosureId, parseSubject, serialisedGtinIn } from "@touchmark/client";
+import { parseDisclosureId, parseSubject } from "@touchmark/client/light";
+import { serialisedGtinIn } from "@touchmark/client/text";
 import { digitalLinkPath } from "@touchmark/standards";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";

@@ -1,5 +1,7 @@
 /** The passport that a node serves at /p/{id of a unit, seal or disclosure}, and at /01/{GTIN}/21/{serial}. */
-import { idToText, serialisedGtinIn } from "@touchmark/client";
+
+import { serialisedGtinIn } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
 import { render } from "preact";
 import { useState } from "preact/hooks";
@@ -14,9 +16,9 @@ import { ModelButton } from "./model-button.tsx";
 import { withOwnTap } from "./own-tap.ts";
 import { PassportRouter } from "./passport-router.tsx";
 import { Checking } from "./result.tsx";
-import type { Site } from "./site.ts";
+import { type Site } from "./site.ts";
 import { ProofFileField } from "./source-picker.tsx";
-import type { PassportTarget } from "./use-passport.ts";
+import { type PassportTarget } from "./use-passport.ts";
 
 const NODES = [location.origin];
 

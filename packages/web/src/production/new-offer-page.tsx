@@ -1,6 +1,7 @@
 /** A maker's standing price for one design. */
 
-import { designVersions, type Id, idToText } from "@touchmark/client";
+import { designVersions } from "@touchmark/state";
+import { type Id, idToText } from "@touchmark/core";
 import { type WorkflowClient } from "@touchmark/tasks";
 import { createOffer, ownFabricators } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";

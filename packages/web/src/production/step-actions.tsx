@@ -1,15 +1,9 @@
 /** The controls for one production step of the viewer. */
 
-import { type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 import { textDocument } from "@touchmark/tasks/files";
 import { type OrderProduction, type ProductionStep, type SealedUnit } from "@touchmark/tasks/production";
-import {
-  assembleOrder,
-  deliverOrder,
-  receiveOrder,
-  settlesOnCustody,
-  shipOrder,
-} from "@touchmark/tasks/trade";
+import { assembleOrder, deliverOrder, receiveOrder, settlesOnCustody, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, disposeOfUnit, reworkUnit } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
 import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";

@@ -1,20 +1,10 @@
 /** One unit's meters, limits and service history. Everything but the forecast is proven. */
-import {
-  equalBytes,
-  FAULT_TEXT,
-  formatTotals,
-  type Id,
-  idToText,
-  type MeterPoint,
-  meterHistory,
-  publicUnits,
-  readMaintenance,
-  readThread,
-  serviceAuthorisations,
-  shortId,
-  units,
-} from "@touchmark/client";
-import { getIfReadable, readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
+import { getUnitMaintenance } from "@touchmark/api";
+import { FAULT_TEXT, type MeterPoint, meterHistory, readThread } from "@touchmark/client/light";
+import { formatTotals, shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
+import { getIfReadable, type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
 import { readServiceHistory, revokeService } from "@touchmark/tasks/service";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
@@ -35,15 +25,7 @@ import { Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { DueTable, formatCount, UnitLink } from "./due-table.tsx";
-import {
-  Authorise,
-  BindDevice,
-  CertifyTotals,
-  RecordService,
-  ReportDamage,
-  type Subject,
-  SubmitReadings,
-} from "./unit-actions.tsx";
+import { Authorise, BindDevice, CertifyTotals, RecordService, ReportDamage, type Subject, SubmitReadings } from "./unit-actions.tsx";
 
 const SERVICES_SHOWN = 25;
 const CHART_STEPS = 60;
@@ -98,7 +80,7 @@ function Actions({ view: { id, unit, parts, chain, plan } }: { readonly view: Un
 function Sections({ view }: { readonly view: UnitView }) {
   const { id, unit, faults, meters, histories, chain } = view;
   const [client, me] = [useClient(), useMe()];
-  const due = useLoad(() => readMaintenance(client.api, { unit: id }), [client], { live: true });
+  const due = useLoad(() => client.api.call(getUnitMaintenance, { id }), [client], { live: true });
   const reason = chain[0].inspection?.reason;
   return (
     <>

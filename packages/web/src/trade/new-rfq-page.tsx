@@ -1,4 +1,6 @@
-import { type CurrencyFormat, designVersions, formatMoney, type Id, idToText } from "@touchmark/client";
+import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
+import { designVersions } from "@touchmark/state";
+import { type Id, idToText } from "@touchmark/core";
 import { type TaskReport, type WorkflowClient } from "@touchmark/tasks";
 import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";

@@ -1,12 +1,11 @@
-import { equalBytes } from "@touchmark/client";
-import { idToText } from "@touchmark/core";
+import { equalBytes, idToText } from "@touchmark/core";
 import { documentReaders, type ListedDocument, noteOrder } from "@touchmark/tasks/trade";
 import { Plus } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { DocumentList } from "../records/document-list.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import type { OrderView } from "./order-view.ts";
+import { type OrderView } from "./order-view.ts";
 
 export function OrderDocuments({ view }: { readonly view: OrderView }) {
   const { order, documents, party, outcome } = view;

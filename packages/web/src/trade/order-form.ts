@@ -1,16 +1,8 @@
 /** What the order form lets a buyer choose from. */
-import {
-  type CurrencyFormat,
-  designs,
-  designVersions,
-  equalBytes,
-  type Id,
-  idToText,
-  type Offer,
-  SEARCH_PAGE_MAX,
-  searchMakers,
-  type Version,
-} from "@touchmark/client";
+import { type CurrencyFormat } from "@touchmark/client/text";
+import { designs, designVersions, type Offer, type Version } from "@touchmark/state";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
 import { type Found, participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { findOffers } from "@touchmark/tasks/trade";
 
@@ -51,7 +43,7 @@ export async function readOrderChoices(client: WorkflowClient, id: Id<"vers">): 
 
 async function listMakers({ api }: WorkflowClient, me: Id<"acct">): Promise<OrderChoices["makers"]> {
   // Ordering does not depend on the node's index.
-  const page = await searchMakers(api, { limit: SEARCH_PAGE_MAX }).catch(() => undefined);
+  const page = await api.call(searchMakers, { limit: SEARCH_PAGE_MAX }).catch(() => undefined);
   if (page === undefined || page.next !== undefined) return [];
   return page.items
     .filter((it) => !equalBytes(it.maker, me))

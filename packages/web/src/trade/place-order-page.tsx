@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
-import { durationInWords, formatMoney, idToText } from "@touchmark/client";
+import { durationInWords, formatMoney } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { type TaskReport } from "@touchmark/tasks";
 import { createOrder } from "@touchmark/tasks/trade";
 import { useLocation, useRoute } from "preact-iso";
@@ -15,7 +16,7 @@ import { Form, RadioGroup } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type OrderChoices, readOrderChoices } from "./order-form.ts";
+import { type OrderChoices, readOrderChoices, OWN_PRICE } from "./order-form.ts";
 import { OrderSummary } from "./order-summary.tsx";
 import { OrderTermsFields } from "./terms-fields.tsx";
 

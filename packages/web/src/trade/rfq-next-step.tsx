@@ -1,6 +1,6 @@
 /** What an RFQ waits for, and the viewer's actions. */
 
-import { idToText } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { rfqs } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as trade from "@touchmark/tasks/trade";
@@ -9,7 +9,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import type { RfqView } from "./rfq-view.ts";
+import { type RfqView } from "./rfq-view.ts";
 
 /** A bid is chosen in the table of bids, and revealed without a form. */
 const TASKS = tasksIn(trade).filter((it) => it !== trade.chooseBid && it !== trade.revealBid);

@@ -1,5 +1,7 @@
-import { finalDeadline, type InboxAction, idToText, orderTotal, shortId } from "@touchmark/client";
-import { orders } from "@touchmark/state";
+import { type InboxAction } from "@touchmark/api";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { finalDeadline, orders, orderTotal } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
 import * as production from "@touchmark/tasks/production";

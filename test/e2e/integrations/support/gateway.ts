@@ -2,8 +2,11 @@
 
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { Api, readEvents, registry, signerOf, toJson } from "@touchmark/client";
+import { Api, readEvents } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
+import { toJson } from "@touchmark/core";
+import { registry } from "@touchmark/state";
 import { expect } from "vitest";
 import { EXIT } from "../../../../packages/cli/test/support/test-io.ts";
 import { privateDevnet, scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";
@@ -74,7 +77,7 @@ export class Factory {
     for (const file of keys.map((it) => `keys/${it}.json`))
       if (!existsSync(join(home, file))) copyFileSync(join(this.home, file), join(home, file));
     const node = `--node ${this.network.url} --trust ${join(this.home, "genesis.json")}`;
-    const line = `gateway --config ${config} --as ${keys[0]} --home ${home} ${node}`;
+    const line = `production gateway --config ${config} --as ${keys[0]} --home ${home} ${node}`;
     const gateway = new RunningCommand(this.devnet, line, ending);
     this.gateways.push(gateway);
     return gateway;

@@ -1,26 +1,12 @@
 /** Every page of the app, with the records of the demo. */
+
 import { randomUUID } from "node:crypto";
-import {
-  Amount,
-  advances,
-  bytesSource,
-  bytesToHex,
-  DAY,
-  idToText,
-  type Order,
-  orders,
-  parseMeasurement,
-  rfqs,
-} from "@touchmark/client";
-import { equalBytes, type Id, must } from "@touchmark/core";
-import type { Actors } from "@touchmark/devnet";
-import {
-  type Found,
-  resolveVersion,
-  sealsOnUnits,
-  versionFiles,
-  type WorkflowClient,
-} from "@touchmark/tasks";
+import { Amount, bytesToHex, DAY, idToText, equalBytes, type Id, must } from "@touchmark/core";
+import { advances, type Order, orders, rfqs } from "@touchmark/state";
+import { bytesSource } from "@touchmark/client/files";
+import { parseMeasurement } from "@touchmark/client/text";
+import { type Actors } from "@touchmark/devnet";
+import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
@@ -28,9 +14,10 @@ import { registerLot } from "@touchmark/tasks/production";
 import { openRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
 import { acceptOrder, approveOrderChange, createOrder, proposeOrderChange } from "@touchmark/tasks/trade";
-import type { Page } from "playwright-core";
+import { type Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
+import { listBlocks } from "@touchmark/api";
 
 /** The paths to open as each participant. A visitor has no name. */
 export const PAGES: Readonly<Record<string, readonly string[]>> = {
@@ -129,7 +116,7 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
   const amount = Amount.of(10);
   const block = async () =>
     must(
-      (await cy.api.blocks()).items.find((it) => it.transactionCount > 0),
+      (await cy.api.call(listBlocks)).items.find((it) => it.transactionCount > 0),
       "a block",
     );
   return {
