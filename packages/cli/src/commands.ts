@@ -1,11 +1,11 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
 import { DOMAINS, type DomainName, domainsOf } from "@touchmark/tasks/domains";
-import type { Command } from "commander";
+import { type Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
 import { addSignInFlag } from "./settings/auth.ts";
-import type { SessionOf } from "./session/session.ts";
+import { type SessionOf } from "./session/session.ts";
 import { addTaskCommands } from "./session/task-command.ts";
-import type { TopLevelName } from "./terminal/top-level.ts";
+import { type TopLevelName } from "./terminal/top-level.ts";
 
 interface Host {
   readonly sessionOf: SessionOf;
@@ -49,9 +49,6 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
   integrations: async (program, { sessionOf }) => {
     (await import("./integrations/integrations.ts")).addIntegrationCommands(program, sessionOf);
     (await import("./units/unit-export.ts")).addDidDocumentCommands(program, sessionOf);
-  },
-  pay: async (program, { sessionOf }) => {
-    (await import("./chain/queries.ts")).addBalanceCommand(program, sessionOf);
   },
   key: async (program, { sessionOf }) => {
     (await import("./settings/key.ts")).addKeyCommands(program, sessionOf);

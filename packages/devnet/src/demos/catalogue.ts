@@ -4,7 +4,6 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { parseMaterial, parseTolerances } from "@touchmark/client/files";
-import { publishDesign } from "@touchmark/tasks/designs";
 import { createOffer } from "@touchmark/tasks/trade";
 import { writeDurably } from "@touchmark/client/native";
 import { type Actors } from "../actors.ts";
@@ -12,6 +11,7 @@ import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { CATALOGUE, type CatalogueDesign } from "./catalogue-designs.ts";
 import { modelFiles } from "./models.ts";
+import { createDesign } from "@touchmark/tasks/designs";
 
 const DONE_FILE = "catalogue.done";
 const OFFERED_UNITS = 200;
@@ -47,7 +47,7 @@ async function publishWithRemixes(
     ...entry
   } = design;
   const name = entry.title.toLowerCase().replace(/\W+/g, "-");
-  const { version } = await publishDesign(await actors.once(designer, name), {
+  const { version } = await createDesign(await actors.once(designer, name), {
     ...entry,
     ...(await modelFiles(name, shape(), views)),
     currency: CURRENCY,

@@ -5,23 +5,11 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { balances, channelPools } from "@touchmark/state";
 import { issueCertificate } from "@touchmark/tasks/certification";
-import {
-  type ChannelClients,
-  depositToChannel,
-  disclose,
-  withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+import { type ChannelClients, depositToChannel, disclose, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
-import {
-  acceptLot,
-  finishJob,
-  inspectUnits,
-  offerLot,
-  openAndStartJob,
-  registerLot,
-} from "@touchmark/tasks/production";
+import { acceptLot, finishJob, inspectUnits, offerLot, openAndStartJob, registerLot } from "@touchmark/tasks/production";
 import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import { activateSeals, attachSeals, installUnit, issueSeals } from "@touchmark/tasks/units";
+import { activateSeals, attachSeals, installUnit, createSeals } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -173,7 +161,7 @@ async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): 
     verdict: "PASS",
   });
   const chips = await chipsNamed(actors, serials.join(), 1);
-  await issueSeals(await actors.as("sealer"), { chips });
+  await createSeals(await actors.as("sealer"), { chips });
   await attachSeals(mia, { units, chips, slot: "body" });
   await activateSeals(await actors.as("ivo"), { units, chips });
   return unit;

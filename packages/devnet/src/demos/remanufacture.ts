@@ -5,25 +5,12 @@ import { recycledShareText } from "@touchmark/client/light";
 import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
 import { type CoreCharge, lots, unhonouredWarranties } from "@touchmark/state";
-import type { PublishedDesign } from "@touchmark/tasks/designs";
+import { type PublishedDesign, grantRemanufacture } from "@touchmark/tasks/designs";
 import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
-import {
-  answerWarrantyClaim,
-  claimWarranty,
-  declareServicePlan,
-  disputeWarrantyAnswer,
-  grantRemanufacture,
-  laterLifeOf,
-  recycleUnit,
-  refundCoreDeposit,
-  remanufactureUnit,
-  resolveCoreDeposit,
-  returnCore,
-  ruleOnWarrantyClaim,
-} from "@touchmark/tasks/service";
-import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
+import { answerWarrantyClaim, claimWarranty, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
+import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { giveMoney } from "../faucet.ts";
@@ -67,13 +54,13 @@ async function sell(
   coreCharge?: CoreCharge,
 ): Promise<void> {
   const price = cents === 0 ? undefined : euros(cents);
-  await offerUnit(await actors.as(from), {
+  await transferUnit(await actors.as(from), {
     unit,
-    what: "both",
     to: actors.account(to),
     price,
-    coreCharge,
-    expiresIn: OFFER_TERM,
+    coreDeposit: coreCharge && { amount: coreCharge.amount, currency: coreCharge.currency },
+    coreTerm: coreCharge?.term,
+    expires: OFFER_TERM,
   });
   await acceptUnit(await actors.as(to), { unit });
 }

@@ -5,30 +5,13 @@ import { type FieldsOf, InputError, op } from "@touchmark/client";
 import { PIECES } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  BILL_PARTS_MAX,
-  type BillLines,
-  bills,
-  designVersions,
-  matchesBill,
-  type Order,
-  orders,
-  type PublicUnit,
-  publicUnits,
-  type Rfq,
-  rfqs,
-  type SubOrder,
-  subOrders,
-  type Unit,
-  units,
-} from "@touchmark/state";
+import { type BillLines, bills, designVersions, matchesBill, type Order, orders, type PublicUnit, publicUnits, type Rfq, rfqs, type SubOrder, subOrders, type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import type { Found } from "../records/names.ts";
+import { type Found } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, showOrder } from "./order-checks.ts";
@@ -57,18 +40,6 @@ export async function readBill(client: WorkflowClient, id: Id<"vers">): Promise<
     (bill?.lines ?? []).map(async (it) => ({ ...it, title: await versionTitle(client, it.version) })),
   );
   return parts.length + boughtIn.length === 0 ? undefined : { parts, boughtIn };
-}
-
-/** Parses `Wheel hub=2`. A title may contain "=", so only a final number counts as the quantity. */
-export async function resolvePart(client: WorkflowClient, text: string): Promise<BillLines[number]> {
-  const [, name = text, count = "1"] = /^(.+)=(\d+)$/.exec(text) ?? [];
-  const qty = Number(count);
-  if (qty < 1 || qty > BILL_PARTS_MAX)
-    throw new InputError(
-      `the quantity of the part ${JSON.stringify(name)} is ${count}`,
-      `Use 1 to ${BILL_PARTS_MAX}. Group further parts into subassemblies.`,
-    );
-  return { version: (await resolveVersion(client, name)).id, qty };
 }
 
 /** Up to `limit` versions that have this one as a part. Each is proven, but a node can omit some. */
