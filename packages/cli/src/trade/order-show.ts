@@ -12,7 +12,6 @@ import { suggestedCommand } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { group } from "../terminal/groups.ts";
 import { partsJson, printParts } from "./order-parts.ts";
-import { ORDER_ARGUMENT } from "./order.ts";
 
 export const ORDER_ARGUMENT = "The order's id or id prefix, or the title of its design";
 

@@ -16,12 +16,10 @@ import {
   equalBytes,
   type Id,
 } from "@touchmark/core";
-import { oneOf } from "@touchmark/standards";
 import { BPS, designVersions, machines } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
 import { type WorkflowClient } from "../runtime/client.ts";
-import { durationOf, parsePercent } from "../trade/order-terms.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
 
 /** `per` of the material's `unit` cost `price`. */

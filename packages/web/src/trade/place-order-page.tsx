@@ -16,7 +16,7 @@ import { Form, RadioGroup } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type OrderChoices, readOrderChoices, OWN_PRICE } from "./order-form.ts";
+import { type OrderChoices, readOrderChoices } from "./order-form.ts";
 import { OrderSummary } from "./order-summary.tsx";
 import { OrderTermsFields } from "./terms-fields.tsx";
 
