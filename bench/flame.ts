@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { assert } from "@touchmark/core";
 import { escapeHtml } from "./html-report.ts";
 
-/** The V8 CPU profile format, as written by `touchmark admin profile` and `node --cpu-prof`. */
+/** The V8 CPU profile format, as written by `touchmark node admin profile` and `node --cpu-prof`. */
 interface Profile {
   readonly nodes: readonly {
     readonly id: number;

@@ -22,7 +22,7 @@ groups:
       - alert: TouchmarkTimersParked
         expr: touchmark_parked_timers > 0
         annotations:
-          summary: "{{ $value }} timers are parked and may hold money. Run `touchmark timer list`."
+          summary: "{{ $value }} timers are parked and may hold money. Run `touchmark governance timer list`."
       - alert: TouchmarkBehind
         expr: touchmark_height{stage="network"} - on (instance) touchmark_height{stage="final"} > 500
         for: 10m
@@ -46,7 +46,7 @@ groups:
         expr: touchmark_clock_fault == 1
         for: 1m
         annotations:
-          summary: "The validators do not confirm the clock of {{ $labels.instance }}. `touchmark status` names the clock to correct."
+          summary: "The validators do not confirm the clock of {{ $labels.instance }}. `touchmark chain status` names the clock to correct."
       - alert: TouchmarkLaneInFuture
         expr: touchmark_future_lanes > 0
         annotations:

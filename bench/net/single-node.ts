@@ -11,7 +11,7 @@ import { delayKind } from "./saturation.ts";
  * Measures one node that has the host to itself:
  *
  * 1. Peak throughput, and event loop delay at half of the peak.
- * 2. Replay with `touchmark verify`, with and without sender signatures.
+ * 2. Replay with `touchmark node verify`, with and without sender signatures.
  * 3. Memory under load with a million keys, before and after a restart.
  */
 const VERIFY_FLAGS = [[], ["--signatures"]] as const;

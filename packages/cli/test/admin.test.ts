@@ -29,7 +29,7 @@ async function serveAdminSocket(respond: (body: string) => object): Promise<stri
   return requests;
 }
 
-const admin = (...argv: readonly string[]) => user.run("admin", ...argv, "--home", user.directory);
+const admin = (...argv: readonly string[]) => user.run("node", "admin", ...argv, "--home", user.directory);
 
 test("each admin command sends one request to the socket in the node's home", async () => {
   const requests = await serveAdminSocket(() => ({ result: { ok: true, message: "done" } }));

@@ -58,12 +58,12 @@ afterAll(() => user.stop());
 
 test("TOUCHMARK_CHANNEL selects the channel's node, and an error says how to start it", async () => {
   const env = { TOUCHMARK_CHANNEL: "supply", TOUCHMARK_API_KEY: "not sent, and so not checked" };
-  for (const command of ["status", "node admin stop"]) {
+  for (const command of ["chain status", "node admin stop"]) {
     const { code, err } = await user.runIn({ env }, ...command.split(" "));
     expect(code).toBe(EXIT.unreachable);
-    expect(err).toContain("`touchmark start --channel supply`");
+    expect(err).toContain("`touchmark node start --channel supply`");
   }
-  expect((await user.runIn({ env: { TOUCHMARK_CHANNEL: "" } }, "status")).code).toBe(EXIT.ok);
+  expect((await user.runIn({ env: { TOUCHMARK_CHANNEL: "" } }, "chain", "status")).code).toBe(EXIT.ok);
   expect((await user.runIn({ env: { TOUCHMARK_CHANNEL: "unknown" } }, "key", "list")).code).toBe(EXIT.ok);
 });
 
@@ -103,10 +103,10 @@ test("a channel command refuses another --channel, but ignores TOUCHMARK_CHANNEL
 });
 
 test.each([
-  [new ClientError("OUTCOME_PENDING", "txid"), "`touchmark tx resolve --channel supply`"],
+  [new ClientError("OUTCOME_PENDING", "txid"), "`touchmark chain tx resolve --channel supply`"],
   [
     new InputError("no role", "Choose another key with --as, or ask a registrar.", "ROLE_MISSING"),
-    "`touchmark proposal open grant-role NAME registrar --channel supply`",
+    "`touchmark governance proposal create grant-role NAME registrar --channel supply`",
   ],
 ])("the advice for an error in a channel applies to that channel (%#)", async (error, advice) => {
   const rethrow = rethrowInChannel({ channel: "supply", channels: new Channels(home) });

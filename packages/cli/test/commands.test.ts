@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { operationTexts } from "@touchmark/client";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
+import { group } from "../src/terminal/groups.ts";
 import { helpOf, parser } from "./support/parser.ts";
 import { ACCOUNT } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
-import { group } from "../src/terminal/groups.ts";
 
 let user: TestUser;
 
@@ -18,6 +18,7 @@ afterEach(() => user.stop());
 
 const PLAIN = "--insecure-plain-keys";
 const PAY = [
+  "chain",
   "chain",
   "op",
   "pay",
@@ -32,7 +33,7 @@ const PAY = [
 
 describe("keys", () => {
   test("a key can be created, listed, shown, exported and imported", async () => {
-    expect((await user.run("key", "list")).out).toContain("touchmark key new");
+    expect((await user.run("key", "list")).out).toContain("touchmark key create");
     const created = await user.run("key", "create", "mine", PLAIN);
     expect(created).toMatchObject({ code: EXIT.ok, err: "" });
     const secret = (await user.run("key", "export", "mine", "--secret")).out.trim();
@@ -178,10 +179,10 @@ describe("operations and transactions", () => {
     ["invalid transaction", ["chain", "tx", "decode", "-"], "invalid transaction"],
     ["an empty operations file", ["chain", "tx", "sign", "-"], "not valid JSON"],
     ["a missing file", ["chain", "tx", "send", "nowhere"], "cannot read"],
-    ["an invalid cursor", ["events", "--from", "5"], "height.index"],
-    ["an invalid height", ["block", "first"], "invalid height"],
-    ["an invalid timeout", ["--timeout", "soon", "status"], "--timeout"],
-    ["an invalid node URL", ["--node", "localhost", "status"], "http://"],
+    ["an invalid cursor", ["chain", "events", "--from", "5"], "height.index"],
+    ["an invalid height", ["chain", "block", "first"], "invalid height"],
+    ["an invalid timeout", ["--timeout", "soon", "chain", "status"], "--timeout"],
+    ["an invalid node URL", ["--node", "localhost", "chain", "status"], "http://"],
   ])("%s is a usage error with a hint", async (_, argv, hint) => {
     await user.run("key", "create", "mine", PLAIN);
     const { code, err } = await user.run(...argv);
@@ -189,7 +190,7 @@ describe("operations and transactions", () => {
   });
 
   test("--as is required unless there is exactly one key", async () => {
-    expect((await user.run(...PAY)).err).toContain("touchmark key new");
+    expect((await user.run(...PAY)).err).toContain("touchmark key create");
     await user.run("key", "create", "a", PLAIN);
     await user.run("key", "create", "b", PLAIN);
     expect((await user.run(...PAY)).err).toContain("--as");
@@ -199,13 +200,13 @@ describe("operations and transactions", () => {
 
 describe("queries", () => {
   test.each<[readonly string[], string]>([
-    [["status"], "story-0011223344556677"],
-    [["block"], "No blocks yet"],
-    [["block", "1"], "stateRoot"],
-    [["validators"], "ACTIVE"],
-    [["peers"], "inbound"],
-    [["peers"], "role"],
-    [["clocks"], "-42"],
+    [["chain", "status"], "story-0011223344556677"],
+    [["chain", "block"], "No blocks yet"],
+    [["chain", "block", "1"], "stateRoot"],
+    [["chain", "validators"], "ACTIVE"],
+    [["chain", "peers"], "inbound"],
+    [["chain", "peers"], "role"],
+    [["chain", "clocks"], "-42"],
     [["pay", "balance", ACCOUNT], "No balances"],
   ])("%j prints readable output", async (argv, expected) => {
     const { code, out, err } = await user.run(...argv);
@@ -217,7 +218,10 @@ describe("queries", () => {
   });
 
   test("--json prints one complete object per line", async () => {
-    const [status, peer] = [await user.run("status", "--json"), await user.run("peers", "--json")];
+    const [status, peer] = [
+      await user.run("chain", "status", "--json"),
+      await user.run("chain", "peers", "--json"),
+    ];
     expect(JSON.parse(status.out)).toMatchObject({ peers: 3, validators: 4 });
     const [first = "", ban = ""] = peer.out.split("\n");
     expect(JSON.parse(first)).toMatchObject({ framesIn: 3, score: 60 });
@@ -225,23 +229,23 @@ describe("queries", () => {
   });
 
   test("control characters from a node never reach the terminal", async () => {
-    const { out } = await user.run("chain peers");
+    const { out } = await user.run("chain", "peers");
     expect(out).not.toContain("\u001b");
     expect(out).toContain("\ufffd[2Jgone");
   });
 
   test("N-84 events starts after --from and stops at --limit", async () => {
-    const { code, out } = await user.run("events", "--from", "7.1", "--limit", "2");
+    const { code, out } = await user.run("chain", "events", "--from", "7.1", "--limit", "2");
     expect({ code, out }).toEqual({
       code: EXIT.ok,
       out: "7.2  currency.paused  currency=EUR\n7.3  currency.paused  currency=EUR\n",
     });
-    const json = await user.run("events", "--from", "0.0", "--limit", "1", "--json");
+    const json = await user.run("chain", "events", "--from", "0.0", "--limit", "1", "--json");
     expect(json.code).toBe(EXIT.ok);
   });
 
   test("each failure has its exit code, and --json prints the error as an object", async () => {
-    const unreachable = await user.run("--node", "http://127.0.0.1:1", "status", "--json");
+    const unreachable = await user.run("--node", "http://127.0.0.1:1", "chain", "status", "--json");
     expect(unreachable.code).toBe(EXIT.unreachable);
     expect(JSON.parse(unreachable.err)).toMatchObject({ error: "NODE_UNREACHABLE" });
     expect(await user.run("chain", "tx", "get", "00".repeat(32))).toMatchObject({ code: EXIT.notFound });

@@ -143,10 +143,10 @@ test("every operation's example succeeds, and an operation exits with 4 without 
       return isOptional ? [] : [flag === "--channel" ? "--channel-id" : flag, expandSample(sample)];
     });
     if (name === "pay.transfer" || name === "seal.prove") {
-      const { code, err } = await user.run("--node", UNREACHABLE_URL, "op", ...name.split("."), ...flags);
+      const { code, err } = await user.run("--node", UNREACHABLE_URL, "chain", "op", ...name.split("."), ...flags);
       if (code !== EXIT.unreachable) failures.push(`${name}: ${err}`);
     }
-    const result = await user.run("op", ...name.split("."), ...flags);
+    const result = await user.run("chain", "op", ...name.split("."), ...flags);
     // Without a genesis, the unit of a recorded proof is unverified.
     const expected = name === "seal.prove" ? EXIT.notGenuine : EXIT.ok;
     if (result.code !== expected) failures.push(`${name}: ${result.err}`);

@@ -25,7 +25,7 @@ const ROLES = [
 async function ceremony(file: string): Promise<void> {
   await user.run(
     "node",
-    "genesis",
+    "node", "genesis",
     "create",
     file,
     "--name",
@@ -61,7 +61,7 @@ async function ceremony(file: string): Promise<void> {
     const added = await user.run(
       ...home,
       "node",
-      "genesis",
+      "node", "genesis",
       "add-validator",
       file,
       "--key",
@@ -154,7 +154,7 @@ test("N-120 invalid input is rejected and leaves the genesis file unchanged", as
     [["show", join(user.directory, "register-0.txt")], "not valid JSON"],
   ];
   for (const [argv, hint] of invalid) {
-    const { code, err } = await user.run("genesis", ...argv);
+    const { code, err } = await user.run("node", "genesis", ...argv);
     expect(code).not.toBe(EXIT.ok);
     expect(err).toContain(hint);
   }
@@ -186,9 +186,9 @@ test("networks are saved by name, and --network overrides the current one", asyn
   expect(await inUse()).toContain("mint");
   // Unset the variable, which would override the saved network.
   const none = { TOUCHMARK_NODE: undefined };
-  expect((await user.runIn({ env: none }, "status")).err).toContain("127.0.0.1:1");
-  expect((await user.runIn({ env: none }, "status", "--network", "test")).err).toContain("127.0.0.1:2");
-  expect((await user.runIn({ env: { ...none, TOUCHMARK_NETWORK: "test" } }, "status")).err).toContain(
+  expect((await user.runIn({ env: none }, "chain", "status")).err).toContain("127.0.0.1:1");
+  expect((await user.runIn({ env: none }, "chain", "status", "--network", "test")).err).toContain("127.0.0.1:2");
+  expect((await user.runIn({ env: { ...none, TOUCHMARK_NETWORK: "test" } }, "chain", "status")).err).toContain(
     "127.0.0.1:2",
   );
   await user.run("network", "use", "test");
@@ -207,7 +207,7 @@ test("the completion script completes nouns, verbs, flags and choices", async ()
     const script = `. "$0"; COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _touchmark; echo "\${COMPREPLY[*]}"`;
     return spawnSync("bash", ["-c", script, file, "touchmark", ...words], { encoding: "utf8" }).stdout.trim();
   };
-  expect(complete("gen")).toBe("genesis");
+  expect(complete("gov")).toBe("governance");
   expect(complete("pay", "tr")).toBe("transfer");
   expect(complete("chain", "op", "pay", "transfer", "--am")).toBe("--amount");
   expect(complete("--json", "chain", "op", "pay", "transfer", "--wait", "")).toBe("received final");

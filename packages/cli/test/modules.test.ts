@@ -31,7 +31,7 @@ test("N-473 N-476 a channel's commands include its module, unless the module is 
     (await inChannel("channel", "module", "install", writeModulePackage(`${NOTES_MODULE} `))).err,
   ).toMatch(/^MODULE_MISMATCH/);
   expect(await inChannel("channel", "module", "install", source)).toMatchObject({ code: EXIT.ok });
-  expect((await inChannel("op", "note", "post", "--help")).out).toContain("--count <value>");
+  expect((await inChannel("chain", "op", "note", "post", "--help")).out).toContain("--count <value>");
   expect((await user.run("chain", "op", "list")).out).not.toContain("note.post");
   const file = join(channel, "modules", readdirSync(join(channel, "modules"))[0] ?? "");
   writeFileSync(file, `${readFileSync(file, "utf8")} `);

@@ -65,7 +65,7 @@ export function readBufferStatus(config: BufferConfig): BufferStatus {
 function notFound(id: number, expected: string): InputError {
   return new InputError(
     `there is no ${expected} event ${id}`,
-    "See `touchmark gateway status`.",
+    "See `touchmark production gateway status`.",
     "NOT_FOUND",
   );
 }

@@ -192,7 +192,7 @@ class Gateway {
     const hasCapacity = () => this.queue.size() < config.buffer.bytesMax;
     if (hasCapacity()) return;
     const full = `the buffer has reached its max-size of ${formatSize(config.buffer.bytesMax)}`;
-    const advice = "Run `touchmark gateway status`, and retry or discard any refused events.";
+    const advice = "Run `touchmark production gateway status`, and retry or discard any refused events.";
     log.warn(`${full}, so reading has paused. ${advice}`);
     await this.waitUntil(() => hasCapacity() || (untilDone && this.queue.next() === undefined));
     if (!hasCapacity()) throw new InputError(full, advice);

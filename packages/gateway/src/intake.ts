@@ -90,7 +90,7 @@ export class Intake {
     for (const message of warnings.slice(0, WARNINGS_PER_BATCH_MAX)) this.log.warn(message);
     if (warnings.length > WARNINGS_PER_BATCH_MAX)
       this.log.warn(
-        `${warnings.length - WARNINGS_PER_BATCH_MAX} more warnings. See \`touchmark gateway status\``,
+        `${warnings.length - WARNINGS_PER_BATCH_MAX} more warnings. See \`touchmark production gateway status\``,
       );
   }
 }

@@ -21,10 +21,10 @@ async function rowsOf(line: string) {
 
 /** One command per command group, and text that its output must contain. */
 const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] = [
-  ["status", "finalHeight"],
-  ["block", "stateRoot"],
-  ["validators", "ACTIVE"],
-  ["peers", "No peers connected"],
+  ["chain status", "finalHeight"],
+  ["chain block", "stateRoot"],
+  ["chain validators", "ACTIVE"],
+  ["chain peers", "No peers connected"],
   ["chain events --from 0.0 --limit 60", "currency.minted"],
   ["key list", "alice"],
   ["chain tx sign - --as alice", "not valid JSON"],

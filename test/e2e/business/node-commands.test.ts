@@ -60,6 +60,7 @@ test("init and start forward arguments, output and exit codes to and from the no
   const missing = await user.run(
     "--home",
     home,
+    "node",
     "init",
     "--genesis",
     genesis ?? "",
@@ -70,6 +71,7 @@ test("init and start forward arguments, output and exit codes to and from the no
   const created = await user.run(
     "--home",
     join(user.directory, "two"),
+    "node",
     "init",
     "--genesis",
     file,
@@ -81,6 +83,7 @@ test("init and start forward arguments, output and exit codes to and from the no
   const twice = await user.run(
     "--home",
     join(user.directory, "two"),
+    "node",
     "init",
     "--genesis",
     file,
@@ -92,6 +95,7 @@ test("init and start forward arguments, output and exit codes to and from the no
     { env: { STUB_FAILS: "1" } },
     "--home",
     join(user.directory, "two"),
+    "node",
     "start",
     "--log-level",
     "info",

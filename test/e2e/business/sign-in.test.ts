@@ -70,7 +70,7 @@ test("an API key reads as the operator until it is revoked", async () => {
   expect((await admin("list")).out).toContain("sign-in-erp");
   expect((await devnet.attempt("chain peers --as alice")).code).toBe(EXIT_DENIED);
   await devnet.run(`chain peers --api-key-file ${file}`);
-  await devnet.run("peers", { env: { TOUCHMARK_API_KEY: apiKey } });
+  await devnet.run("chain peers", { env: { TOUCHMARK_API_KEY: apiKey } });
   expect((await devnet.attempt(`chain peers --api-key-file ${home}/keys/alice.json`)).code).toBe(EXIT_USAGE);
   expect((await admin("revoke sign-in-erp")).code).toBe(0);
   expect(await devnet.attempt(`chain peers --api-key-file ${file}`)).toEqual(denied("API_KEY_INVALID"));

@@ -162,5 +162,5 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
   await network.kill(2, "SIGTERM");
   expect(await operators.run(2, "verify")).toMatchObject({ from: 0 });
   await network.kill(0, "SIGTERM");
-  expect(await operators.run(0, "node", "audit", "order")).toMatchObject({ mismatches: 0 });
+  expect(await operators.run(0, "audit", "order")).toMatchObject({ mismatches: 0 });
 });

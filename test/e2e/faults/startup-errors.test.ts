@@ -106,7 +106,7 @@ test("P-7 a node restarts after a transaction expired without being included in 
 });
 
 test("a node stops when the command that started it is killed", async () => {
-  const command = spawn(process.execPath, [TOUCHMARK, "start", "--home", network.homeOf(0)], {
+  const command = spawn(process.execPath, [TOUCHMARK, "node", "start", "--home", network.homeOf(0)], {
     stdio: "ignore",
   });
   onTestFinished(() => void command.kill());

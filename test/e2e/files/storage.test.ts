@@ -86,6 +86,7 @@ async function admin(node: number, ...words: readonly string[]): Promise<string>
   const result = await user.runIn(
     {},
     "node",
+    "node",
     "admin",
     "file",
     ...words,

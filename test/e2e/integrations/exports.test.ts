@@ -67,23 +67,23 @@ const NOT_RUN = [
   "finance reward show",
   "unit inspect",
   "node admin api-key list",
-  "clocks",
-  "peers",
+  "chain clocks",
+  "chain peers",
 ];
 
 async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (readonly string[])[]>>> {
   const first = async (noun: string) => (await rows("mia", noun, "list"))[0]?.["id"] ?? "";
   const [order, rfq, unit, lot] = [
     await first("order"),
-    await first("rfq"),
+    await first("trade rfq"),
     (await rows("cy", "unit", "list"))[0]?.["id"] ?? "",
-    await first("lot"),
+    await first("production lot"),
   ];
-  const block = (await rows("mia", "block")).find((it) => it["transactionCount"] !== "0")?.["height"] ?? "";
+  const block = (await rows("mia", "chain block")).find((it) => it["transactionCount"] !== "0")?.["height"] ?? "";
   return {
-    block: [[], [block]],
-    "chain tx get": [[(await rows("mia", "block", block))[0]?.["txid"] ?? ""]],
-    events: [["--from", "0.0", "--limit", "5"]],
+    "chain block": [[], [block]],
+    "chain tx get": [[(await rows("mia", "chain block", block))[0]?.["txid"] ?? ""]],
+    "chain events": [["--from", "0.0", "--limit", "5"]],
     "file log": [["Guide roller"]],
     "node genesis show": [[join(devnet.home, "genesis.json")]],
     "finance invoice show": [["Idler wheel"]],
@@ -125,7 +125,7 @@ test("an export has the rows of every page, decimal amounts, and only what the c
   const all = await rows("mia", "participant", "list");
   expect(all.length).toBeGreaterThan(20);
   expect(await rows("mia", "participant", "list", "--limit", "3")).toEqual(all.slice(0, 3));
-  const heights = (await rows("mia", "block")).map((it) => Number(it["height"]));
+  const heights = (await rows("mia", "chain block")).map((it) => Number(it["height"]));
   expect(heights.length).toBeGreaterThan(10);
   expect(heights).toEqual(heights.map((_, at) => (heights[0] ?? 0) - at));
   expect(await rows("cy", "invoice", "list")).toMatchObject([

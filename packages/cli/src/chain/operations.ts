@@ -1,20 +1,41 @@
 import { createHash } from "node:crypto";
-import { bytesToHex, fingerprintOf, HOUR, hexToBytes, isRejection, type Op, type OperationText, operationTexts, opFromTexts, SECOND, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
+import {
+  bytesToHex,
+  fingerprintOf,
+  HOUR,
+  hexToBytes,
+  isRejection,
+  type Op,
+  type OperationText,
+  operationTexts,
+  opFromTexts,
+  SECOND,
+  type SignedTransaction,
+  submitOnce,
+  type Wait,
+} from "@touchmark/client";
 import { Journal } from "@touchmark/client/native";
+import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
+import { reportDryRun } from "../session/dry-run.ts";
 import { fullId } from "../session/ids.ts";
+import { withInvocation } from "../session/invocation.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { checkName, parseDuration, parseId, parseInteger, requiredOption, withExample } from "../terminal/flags.ts";
+import {
+  checkName,
+  parseDuration,
+  parseId,
+  parseInteger,
+  requiredOption,
+  withExample,
+} from "../terminal/flags.ts";
 import { describeNoun, group } from "../terminal/groups.ts";
 import { printProofOutcome } from "./proof-outcome.ts";
-import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
-import { reportDryRun } from "../session/dry-run.ts";
-import { withInvocation } from "../session/invocation.ts";
 
 /** Generates one command per ledger operation from its schema. */
 
@@ -141,7 +162,7 @@ function parseOperation(name: string, texts: Readonly<Record<string, string>>, n
   const expected = want ?? (declared && `${declared.format}, such as ${declared.sample}`);
   throw usageError(
     `invalid field "${field}" in ${name}: ${expected === undefined ? cause : `expected ${expected}`}`,
-    `Run \`touchmark op ${name.replace(".", " ")} --help\` to see its fields.`,
+    `Run \`touchmark chain op ${name.replace(".", " ")} --help\` to see its fields.`,
   );
 }
 
@@ -187,7 +208,7 @@ function addVerb(
   const samples = fields.flatMap((it) =>
     it.isOptional ? [] : [`${flagOf(command, it)} ${quoted(it.sample)}`],
   );
-  withExample(command, ["op", name.replace(".", " "), ...samples].join(" "));
+  withExample(command, ["chain op", name.replace(".", " "), ...samples].join(" "));
 }
 
 /** Quotes a value for the shell if necessary. */

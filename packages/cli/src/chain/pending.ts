@@ -121,7 +121,7 @@ export function addPendingCommands(tx: Command, sessionOf: SessionOf): void {
           "NOT_PENDING",
           EXIT.notFound,
           `${txid} is not pending`,
-          "See `touchmark tx pending`.",
+          "See `touchmark chain tx pending`.",
         );
       if (found.run !== undefined) found.run.remove();
       else await Journal.pending(session.journalHome).replace(found.key, found.entry, undefined);

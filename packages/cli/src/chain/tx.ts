@@ -105,7 +105,7 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
       if (isRejection(transaction)) {
         throw usageError(
           `invalid transaction in ${file}: ${transaction}`,
-          "Create a signed transaction with `touchmark tx sign`.",
+          "Create a signed transaction with `touchmark chain tx sign`.",
         );
       }
       await send(session, transaction, options);
@@ -135,7 +135,7 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
       });
       if (isProven) out.note("Verified. The rest is the node's own report.");
       else if ((await session.trusted()) === undefined) out.verification(false);
-      else out.unproven("`touchmark tx send` proves the outcome of a signed transaction.");
+      else out.unproven("`touchmark chain tx send` proves the outcome of a signed transaction.");
       out.record({ index });
       const timestamps = response.timestamps.map(({ lane, timestamp }) => ({
         validator: bytesToHex(lane),
@@ -175,7 +175,7 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
       if (isRejection(described))
         throw usageError(
           `invalid transaction in ${file}: ${described}`,
-          "Pass the complete output of `touchmark tx sign`.",
+          "Pass the complete output of `touchmark chain tx sign`.",
         );
       const { body, isSigned } = described;
       out.record({ ...objectOf(body), isSigned });

@@ -13,10 +13,10 @@ const BAN_MAX = Duration.of(7n * DAY);
 const PROFILE_SECONDS = "10";
 const PROFILE_SECONDS_MAX = 300;
 
-const PEER_ADVICE = "`touchmark peers` lists connected and banned peers.";
-const API_KEY_ADVICE = "`touchmark admin api-key list` lists the API keys.";
+const PEER_ADVICE = "`touchmark chain peers` lists connected and banned peers.";
+const API_KEY_ADVICE = "`touchmark node admin api-key list` lists the API keys.";
 
-const FILE_ADVICE = "`touchmark admin file status` lists the blocked digests.";
+const FILE_ADVICE = "`touchmark node admin file status` lists the blocked digests.";
 const DIGEST_ADVICE = "`touchmark file show FILE --json` prints a file's digest.";
 const DIGEST = /^[0-9a-f]{64}$/i;
 

@@ -65,14 +65,14 @@ function legalDigestOf(text: string): ReturnType<typeof portableHasher.sha256> {
 
 const PUBLIC_NOTE = "The chain is public: it has no ledger secret, and its nodes need `--api-access public`.";
 const SECRET_NOTE =
-  "The chain has a ledger secret. Every node needs it for `touchmark init --ledger-secret`.";
+  "The chain has a ledger secret. Every node needs it for `touchmark node init --ledger-secret`.";
 
 /** N-145: tells the operator how to handle the new secret. */
 function secretNotes(secretFile: string): readonly string[] {
   return [
     `Created ${secretFile}, the ledger secret. Keep a copy: no node can start without it.`,
     "Send it only to node operators, and only encrypted. Never publish it with the genesis.",
-    `Each operator passes it to \`touchmark init --ledger-secret ${secretFile}\`.`,
+    `Each operator passes it to \`touchmark node init --ledger-secret ${secretFile}\`.`,
   ];
 }
 
@@ -111,7 +111,7 @@ function addNew(genesis: Command, sessionOf: SessionOf): void {
       sessionOf(self).out.note(
         `Created ${file}.`,
         ...(secret === undefined ? [PUBLIC_NOTE] : secretNotes(secretFile)),
-        "Next, run `touchmark genesis add-participant`.",
+        "Next, run `touchmark node genesis add-participant`.",
       );
     });
   withExample(command, "node genesis create genesis.json --name mint --currency EUR:2");
@@ -210,7 +210,7 @@ async function signAndSave(session: Session, file: string, draft: GenesisDraft, 
   let signed = 0;
   for (const name of names) signed += draft.sign(signerOf(await session.keys.read(name)));
   if (signed === 0 && names.length > 0) {
-    const advice = "Add an entry with `touchmark genesis add-participant`.";
+    const advice = "Add an entry with `touchmark node genesis add-participant`.";
     throw new CliError(
       "ENTRY_MISSING",
       EXIT.notFound,

@@ -26,7 +26,7 @@ async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uin
   const current = items.find((it) => it.isInSet && equalBytes(it.record.participant, operator));
   const name = idToText("acct", operator);
   if (current === undefined) {
-    const advice = "Run `touchmark validators` to see the operators, or use another --as key.";
+    const advice = "Run `touchmark chain validators` to see the operators, or use another --as key.";
     throw new CliError("NO_VALIDATOR", EXIT.notFound, `${name} has no validator`, advice);
   }
   const light = await session.light();

@@ -27,7 +27,8 @@ function wordsOf(name: string, field: AnyField | undefined, value: string | unde
     return [(value === undefined ? control.choices : [value]).map((it) => `--${it}`).join("|")];
   if (control?.kind === "flag") return [`--${flag}`];
   const missing = control?.kind === "file" || control?.kind === "participant" ? field?.kind.argument : flag;
-  const word = value === undefined ? `${missing}`.toUpperCase() : shellQuote(value);
+  const placeholder = control?.kind === "choice" ? control.choices.join("|") : `${missing}`.toUpperCase();
+  const word = value === undefined ? placeholder : shellQuote(value);
   return field?.options.isPositional ? [word] : [`--${flag}`, word];
 }
 

@@ -35,7 +35,7 @@ export function addKeyCommands(program: Command, sessionOf: SessionOf): void {
       const rows = await Promise.all(
         keys.names().map(async (name) => ({ name, publicKey: await keys.publicKey(name) })),
       );
-      out.list(["name", "publicKey"], rows, "No keys yet. Create one with `touchmark key new NAME`.");
+      out.list(["name", "publicKey"], rows, "No keys yet. Create one with `touchmark key create NAME`.");
     });
 
   withExample(key.command("show <name>"), "key show acme")

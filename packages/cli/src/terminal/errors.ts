@@ -86,7 +86,7 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   NODE_UNREACHABLE: "Start a local network with `touchmark devnet`, or choose a node with --node URL.",
   NODE_TIMEOUT: "Raise the limit, such as with --timeout 2m, or choose another node with --node URL.",
   OUTCOME_PENDING:
-    "It may still execute, so do not pay in another way. Repeat this exact command, which resends the same transaction, or run `touchmark tx resolve`.",
+    "It may still execute, so do not pay in another way. Repeat this exact command, which resends the same transaction, or run `touchmark chain tx resolve`.",
   FILE_UNDER_REPLICATED:
     "Repeat this exact command. It waits for the copies, runs any remaining steps, and signs nothing twice. If the node is a follower with no connection to a validator, choose another with --node URL.",
   TRUST_EXPIRED:
@@ -115,7 +115,7 @@ const API_ADVICE: ReadonlyMap<string, string> = new Map([
   ],
   [
     "API_KEY_INVALID",
-    "An API key works only on the node that issued it, which must be the first --node. Its operator can run `touchmark admin api-key issue NAME`.",
+    "An API key works only on the node that issued it, which must be the first --node. Its operator can run `touchmark node admin api-key issue NAME`.",
   ],
 ]);
 

@@ -17,7 +17,7 @@ import type { MachineJob } from "../common/input.ts";
 
 /** Allows for a machine's clock that is slightly behind the validators' clocks. */
 const CLOCK_TOLERANCE = 10n * SECOND;
-const CHOOSE_ADVICE = "Choose its job with `touchmark gateway retry EVENT --job JOB`.";
+const CHOOSE_ADVICE = "Choose its job with `touchmark production gateway retry EVENT --job JOB`.";
 
 /** Running jobs come first, and then the earliest deadline. */
 export async function activeJobs(
@@ -53,7 +53,7 @@ function currentJob(active: readonly MachineJob[]): MachineJob {
   if (job === undefined)
     throw new InputError(
       "the machine has no open job",
-      "Open one with `touchmark job open`, and run `touchmark gateway retry`.",
+      "Open one with `touchmark production job create`, and run `touchmark production gateway retry`.",
       "NOT_FOUND",
     );
   if (others.length === 0) return job;
@@ -82,7 +82,7 @@ export async function assignJob(
   if (isImported || event.isRetried || job.openedAt <= event.to + CLOCK_TOLERANCE) return job;
   throw new InputError(
     `the machine's job ${shortId("job", job.id)} was opened after this work had ended`,
-    "If the work belongs to it, run `touchmark gateway retry`.",
+    "If the work belongs to it, run `touchmark production gateway retry`.",
     "AMBIGUOUS",
   );
 }

@@ -54,7 +54,7 @@ async function requireNewTelemetry({ client, run, event }: Recording, digest: Di
     if (file === undefined) return digest;
     throw new InputError(
       `the same telemetry is already stored as ${shortId("file", file)}, so the event was probably recorded before`,
-      "Remove it with `touchmark gateway discard EVENT`, or record it anyway with `touchmark gateway retry EVENT`.",
+      "Remove it with `touchmark production gateway discard EVENT`, or record it anyway with `touchmark production gateway retry EVENT`.",
       "DUPLICATE",
     );
   });
@@ -86,7 +86,7 @@ async function stepOp(recording: Recording, body: BodyOf<"step">): Promise<Op> {
   if (job.status !== "OPEN" && job.status !== "RUNNING")
     throw new InputError(
       `${shortId("job", job.id)} has ended`,
-      "Choose another job with `touchmark gateway retry EVENT --job JOB`.",
+      "Choose another job with `touchmark production gateway retry EVENT --job JOB`.",
       "WRONG_STATUS",
     );
   const step = await stepName(recording.client, job, body);
@@ -100,7 +100,7 @@ async function readingOp({ client, meterKeys, event }: Recording, body: BodyOf<"
   if (device === undefined)
     throw new InputError(
       `the configuration has no meter key for ${shortId("unit", unit)}`,
-      "Add its `meters` rule again, restart the gateway and run `touchmark gateway retry`.",
+      "Add its `meters` rule again, restart the gateway and run `touchmark production gateway retry`.",
     );
   const values = body.values.map(({ meter, value }) => ({ meter: parseMeter(meter), value }));
   return op("meter.submit", await signReading(client.chainId, device, { unit, at: event.to, values }));

@@ -57,7 +57,7 @@ export async function requireMachine(client: WorkflowClient): Promise<Id<"mach">
   if (machine === undefined)
     throw new InputError(
       "the key does not belong to a machine",
-      "Pass --as with the key that `touchmark machine register` created.",
+      "Pass --as with the key that `touchmark production machine create` created.",
       "UNKNOWN_SENDER",
     );
   return machine;

@@ -38,7 +38,11 @@ function readMasterKey(config: ConfigSection, path: string): Uint8Array {
   try {
     text = readFileSync(path, "utf8");
   } catch {
-    return config.fail(KEY_FILE, `cannot read ${path}`, "Create it with `touchmark ntag create-key FILE`.");
+    return config.fail(
+      KEY_FILE,
+      `cannot read ${path}`,
+      "Create it with `touchmark unit ntag create-key FILE`.",
+    );
   }
   return parseMasterKey(path, text);
 }

@@ -87,7 +87,7 @@ export class EventLog {
     if (oldest === undefined) return;
     throw new InputError(
       `the cursor ${cursor} is too old, because the server has pruned its events up to ${oldest}`,
-      `Start from ${oldest} or a later cursor. Read the earlier events from a node with \`touchmark events --from ${cursor}\`.`,
+      `Start from ${oldest} or a later cursor. Read the earlier events from a node with \`touchmark chain events --from ${cursor}\`.`,
       "CURSOR_PRUNED",
     );
   }

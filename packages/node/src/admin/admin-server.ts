@@ -267,7 +267,7 @@ function executeMemberRequest({ membership, log }: AdminServerOptions, request: 
   return success(`${key} may connect while ${replaces} is a validator.`);
 }
 
-/** Executes the `touchmark admin` commands, which change a running node without a restart. */
+/** Executes the `touchmark node admin` commands, which change a running node without a restart. */
 export class Admin {
   private readonly options: AdminOptions;
   private isProfiling = false;

@@ -219,7 +219,7 @@ export async function importChunks(
 
 type SnapshotMessage = Extract<Message, { readonly kind: "snapshot" }>;
 
-const FORMAT = utf8ToBytes("touchmark snapshot 1");
+const FORMAT = utf8ToBytes("touchmark node snapshot 1");
 const LENGTH_BYTES = 4;
 /** Limit on one entry of the file. The largest entries are lists of recent transactions. */
 const ENTRY_BYTES_MAX = 16 * 1024 * 1024;

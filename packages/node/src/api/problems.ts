@@ -72,7 +72,7 @@ const API_PROBLEMS = {
   SIGN_IN_REQUIRED: [
     401,
     "This node serves this data only to signed-in callers",
-    "Send a bearer token from `touchmark auth token`, or an API key from the node's operator.",
+    "Send a bearer token from `touchmark key token`, or an API key from the node's operator.",
   ],
   ACCESS_DENIED: [
     403,
@@ -82,12 +82,12 @@ const API_PROBLEMS = {
   TOKEN_INVALID: [
     401,
     "The token is invalid or has expired",
-    "Get a new token with `touchmark auth token`. A token is valid for 15 minutes, on the node that issued it.",
+    "Get a new token with `touchmark key token`. A token is valid for 15 minutes, on the node that issued it.",
   ],
   API_KEY_INVALID: [
     401,
     "The API key is unknown or was revoked",
-    "An API key is valid only on the node that issued it. Its operator can run `touchmark admin api-key issue NAME`.",
+    "An API key is valid only on the node that issued it. Its operator can run `touchmark node admin api-key issue NAME`.",
   ],
   HEADERS_TOO_LARGE: [431, "Request headers too large", "Send fewer or shorter headers."],
   REQUEST_TIMEOUT: [408, "Request timed out", "Retry. The whole request must arrive within 30 seconds."],
@@ -147,7 +147,7 @@ const API_PROBLEMS = {
   INDEX_UNAVAILABLE: [
     503,
     "The node's index database has failed",
-    "Use full ids instead of names, or query another node. Operators: the node's log gives the reason, and `touchmark admin reindex` rebuilds the index.",
+    "Use full ids instead of names, or query another node. Operators: the node's log gives the reason, and `touchmark node admin reindex` rebuilds the index.",
   ],
   NODE_UNRESPONSIVE: [
     503,
@@ -233,7 +233,7 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   ],
   VERSION_NOT_ACTIVE: [
     "The transaction needs a ledger version that is not active on this node yet",
-    "See `touchmark status` for the activation height. The transaction can still execute if the version is activated before its `validUntil`.",
+    "See `touchmark chain status` for the activation height. The transaction can still execute if the version is activated before its `validUntil`.",
   ],
   BAD_SIGNATURE: [
     "The signature does not match the sender's key",

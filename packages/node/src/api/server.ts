@@ -57,7 +57,7 @@ export interface ApiServerOptions extends ApiSettings {
   readonly onFailure: (error: unknown) => void;
 }
 
-/** Served during a replay too, so that an operator can follow it with `touchmark status`. */
+/** Served during a replay too, so that an operator can follow it with `touchmark chain status`. */
 const STATUS_PATHS = ["/v1/status", "/v1/ledger-versions"];
 
 type ParsedParameters = Readonly<Record<string, unknown>>;

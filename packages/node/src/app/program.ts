@@ -288,7 +288,7 @@ function addRecoverCommands(run: Invocation, options: NodeOptions): void {
       const height = await importBackup({ home: run.home, backup, snapshot, onProgress });
       run.print(
         { height },
-        `Imported and verified the blocks up to height ${height}. Next, run \`touchmark recover quorum\`.`,
+        `Imported and verified the blocks up to height ${height}. Next, run \`touchmark node recover quorum\`.`,
       );
     });
   recover

@@ -155,7 +155,7 @@ export class ClockMonitor {
     this.futureLanes.set(bytesToKey(key), head);
     this.warn(
       "a validator's lane is in the future and cannot order transactions; its operator must correct the clock, " +
-        "and replace the key with `touchmark recover key` and `touchmark validator replace`",
+        "and replace the key with `touchmark node recover key` and `touchmark node validator replace`",
       { key: bytesToHex(key), head: offsetInWords(head - this.options.now()) },
     );
   }

@@ -1,4 +1,4 @@
-/** N-188: the `touchmark admin file` commands. */
+/** N-188: the `touchmark node admin file` commands. */
 import { bytesToHex, type Digest, digestSchema } from "@touchmark/core";
 import type { FileService } from "./file-service.ts";
 

@@ -149,7 +149,7 @@ class RecoveryRun {
     if (node.height === 0 && !node.hasWal)
       return report.wait(
         "import",
-        "This home has no blocks. Get a backup from another node, and run `touchmark recover import --backup DIR`.",
+        "This home has no blocks. Get a backup from another node, and run `touchmark node recover import --backup DIR`.",
         AGAIN,
       );
     const replica = this.replay();
@@ -157,7 +157,7 @@ class RecoveryRun {
       for (const it of this.local.ballots) this.shared.addBallot(it);
       return report.wait(
         "complete",
-        "This node has the manifest. Start it with `touchmark start`.",
+        "This node has the manifest. Start it with `touchmark node start`.",
         "If the chain has lost its quorum again, run this command with an empty directory.",
       );
     }
@@ -264,7 +264,7 @@ class RecoveryRun {
     );
     return report.wait(
       "complete",
-      "Start the node with `touchmark start`. It verifies the manifest as it catches up.",
+      "Start the node with `touchmark node start`. It verifies the manifest as it catches up.",
     );
   }
 
@@ -519,7 +519,7 @@ class RecoveryRun {
     report.done.push(`Installed the manifest, which ${manifest.signers.length} operators have signed.`);
     return report.wait(
       "complete",
-      "Share the new files, and start the node with `touchmark start`.",
+      "Share the new files, and start the node with `touchmark node start`.",
       "Send the manifest's fingerprint to the members of every channel, and to the issuers.",
     );
   }

@@ -14,9 +14,9 @@ const SETUP_ERRORS = {
   HOME_MISSING: "Home directory not found. Create it with `touchmark-node init`.",
   HOME_IO: "Cannot read or write a file. Check that the path exists and that this user can access it.",
   API_KEYS_INVALID:
-    "Cannot read the API key file. Delete it, then issue new keys with `touchmark admin api-key issue`.",
+    "Cannot read the API key file. Delete it, then issue new keys with `touchmark node admin api-key issue`.",
   GENESIS_REFUSED:
-    "Invalid genesis file. Use an unedited copy of the genesis file that the validators signed. `touchmark genesis show FILE` explains the error.",
+    "Invalid genesis file. Use an unedited copy of the genesis file that the validators signed. `touchmark node genesis show FILE` explains the error.",
   GENESIS_MISMATCH:
     "The data belongs to a different genesis. Use the matching genesis file, or another home directory.",
   SECRET_REQUIRED:
@@ -110,7 +110,7 @@ const INTERNAL_ERRORS = {
   BLOCKS_PRUNED: "The requested blocks have been pruned. Use a node with longer retention.",
   ADMIN_SOCKET:
     "The admin socket failed. Check that the node is running and that the path is at most 107 bytes.",
-  ADMIN_REQUEST_INVALID: "Invalid admin request. Run `touchmark admin --help` for the accepted values.",
+  ADMIN_REQUEST_INVALID: "Invalid admin request. Run `touchmark node admin --help` for the accepted values.",
   EXECUTOR_FAILED: "The executor thread crashed. Restart the node, and report a bug if this happens again.",
   VERIFIER_FAILED: "A verifier thread crashed. Restart the node, and report a bug if this happens again.",
   API_FAILED: "The API thread crashed. Restart the node, and report a bug if this happens again.",

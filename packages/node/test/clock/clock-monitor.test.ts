@@ -90,7 +90,7 @@ test("S-7 an unconfirmed validator names the silent peer and the clock to correc
 test("S-7 a lane in the future is logged with the command that replaces its key, and counted until its time", () => {
   const rig = new Rig();
   rig.monitor.reportFutureLane(keyOf(2), Nanos.of(rig.now + 3_600_000n * MS));
-  expect(rig.warnings).toEqual([expect.stringContaining("touchmark validator replace")]);
+  expect(rig.warnings).toEqual([expect.stringContaining("touchmark node validator replace")]);
   expect(rig.monitor.futureLaneCount).toBe(1);
   rig.now += 3_600_000n * MS;
   expect(rig.monitor.futureLaneCount).toBe(0);

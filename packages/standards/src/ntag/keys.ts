@@ -42,7 +42,7 @@ export function parseMasterKey(fileName: string, text: string): Uint8Array {
   if (key?.length === BLOCK_BYTES) return key;
   throw new InputError(
     `${fileName} is not a master key: expected ${2 * BLOCK_BYTES} hex digits`,
-    "Create one with `touchmark ntag create-key FILE`.",
+    "Create one with `touchmark unit ntag create-key FILE`.",
   );
 }
 

@@ -83,7 +83,7 @@ export async function importQif(client: WorkflowClient, input: QifImportInput): 
         ...problems,
         inspections.length > 0
           ? "To record the results that match, add --partial."
-          : "Name the job, as in `touchmark job inspect JOB --qif FILE`, or check --maker and --prefix.",
+          : "Name the job, as in `touchmark production job inspect JOB --qif FILE`, or check --maker and --prefix.",
       ].join("\n"),
       "MEASUREMENTS_MISMATCH",
     );

@@ -43,7 +43,7 @@ export const engineManifest = {
     EXPIRED: [
       4,
       "Transaction was ordered after `validUntil`",
-      "Sign a new transaction. If that one also expires, compare your clock with the chain's time in `touchmark status`.",
+      "Sign a new transaction. If that one also expires, compare your clock with the chain's time in `touchmark chain status`.",
     ],
     VALID_TOO_LONG: [5, "Validity period is too long", "Move `validUntil` closer to `at`."],
     QUOTA: [6, "Sender's quota is used up", "Wait up to 20 seconds and sign a new transaction."],
@@ -66,7 +66,7 @@ export const engineManifest = {
     STATE_QUOTA: [
       19,
       "Participant's quota of ledger state is full",
-      "Ask the validators to raise it with `touchmark proposal open set-storage`.",
+      "Ask the validators to raise it with `touchmark governance proposal create set-storage`.",
     ],
     RESUMING: [
       98,

@@ -230,18 +230,18 @@ export const recallsManifest = {
     RECALL_LINK_INVALID: [
       1301,
       "The link does not lead from a recalled record to one made from it",
-      "Use `touchmark recall extend`, which finds the links and submits them in order.",
+      "Use `touchmark service recall extend`, which finds the links and submits them in order.",
     ],
     NOT_RECALLED: [
       1302,
       "The recall has not reached this unit",
-      "Check the unit's id, or extend the recall with `touchmark recall extend`.",
+      "Check the unit's id, or extend the recall with `touchmark service recall extend`.",
     ],
     RECALL_FUNDED: [1303, "Recall has an open refund fund", "Wait until the fund's deadline."],
     ALREADY_REMEDIED: [1304, "Unit has already had a remedy in this recall", "Check the unit's id."],
     REMEDY_NOT_OFFERED: [1305, "This remedy is not on offer", "Ask the recall's issuer to offer it."],
     REPLACEMENT_RECALLED: [1306, "Replacement is recalled too", "Offer a unit that no recall affects."],
     CODE_INVALID: [1310, "Code does not belong to this unit", "Check the code for typing errors."],
-    CODE_USED: [1311, "Code has already been used", "See when with `touchmark code check`."],
+    CODE_USED: [1311, "Code has already been used", "See when with `touchmark unit code check`."],
   },
 } as const satisfies Manifest;

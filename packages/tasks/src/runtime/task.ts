@@ -44,6 +44,8 @@ export interface AnyTask {
   readonly usesChips?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
+  /** By error code, the task that fixes the error for the same record. */
+  readonly fixes?: Readonly<Record<string, string>>;
 }
 
 interface Declaration<F extends Fields, Result> extends AnyTask {
@@ -51,8 +53,6 @@ interface Declaration<F extends Fields, Result> extends AnyTask {
   /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
   execute(client: WorkflowClient, input: Values<F>, run: Run): Promise<Result>;
   readonly report: string | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
-  /** By error code, the task that fixes the error for the same record. */
-  readonly fixes?: Readonly<Record<string, string>>;
 }
 
 export interface Task<F extends Fields, Result> extends Declaration<F, Result> {

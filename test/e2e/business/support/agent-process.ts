@@ -30,7 +30,7 @@ export class AgentProcess {
 
   start(): void {
     const flags = ["--home", this.home, "--as", this.maker, "--json", "--interval", "500ms"];
-    const command = [TOUCHMARK, "agent", join(this.home, "policy.yaml"), ...flags];
+    const command = [TOUCHMARK, "production", "agent", join(this.home, "policy.yaml"), ...flags];
     const child = spawn(process.execPath, command, { stdio: ["ignore", "pipe", "inherit"] });
     createInterface(child.stdout).on("line", (line) => {
       if (JSON.parse(line).kind === "error") process.stderr.write(`${this.maker} ${line}\n`);

@@ -51,7 +51,7 @@ async function findGcode(
       `its design has ${found.length === 0 ? "no" : found.length} G-code files`,
       found.length === 0
         ? "The designer can add a .gcode file with `touchmark design add-file`."
-        : "Abort the job, and choose one with `touchmark job open --settings FILE`.",
+        : "Abort the job, and choose one with `touchmark production job create --settings FILE`.",
     );
   if (file.size > GCODE_MIB_MAX * 2 ** 20)
     throw new InputError(`its G-code is larger than ${GCODE_MIB_MAX} MiB`, "Print it without the gateway.");

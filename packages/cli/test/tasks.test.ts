@@ -1,0 +1,58 @@
+/** Checks every task's declaration. The stories in test/tasks run the examples, and test/e2e/web/tasks.test.ts renders the forms. */
+import { INBOX_ACTIONS } from "@touchmark/client";
+import { idToText, toId } from "@touchmark/core";
+import { DOMAINS, findTask, loadAllTasks } from "@touchmark/tasks/domains";
+import { inboxSuggestions } from "@touchmark/tasks/views";
+import { expect, test } from "vitest";
+import { suggestedCommand } from "../src/session/suggestions.ts";
+import { TOP_LEVEL_SUMMARIES } from "../src/terminal/top-level.ts";
+import { parser } from "./support/parser.ts";
+import { TestUser } from "./support/test-io.ts";
+
+const tasks = await loadAllTasks();
+const HELP_LINES_MAX = 50;
+const TOP_LEVEL_MAX = 25;
+
+test("the help fits on one screen", async () => {
+  const user = new TestUser();
+  const lines = (await user.run("--help").finally(() => user.stop())).out.trimEnd().split("\n");
+  expect(lines.length).toBeLessThanOrEqual(HELP_LINES_MAX);
+  expect(lines.filter((it) => it.length > 80)).toEqual([]);
+  expect(TOP_LEVEL_SUMMARIES.size).toBeLessThanOrEqual(TOP_LEVEL_MAX);
+});
+
+test("every task has a unique name, under a top-level command that loads its domain", async () => {
+  expect(new Set(tasks.map((it) => it.name)).size).toBe(tasks.length);
+  for (const task of tasks) expect(await findTask(task.name), task.name).toBe(task);
+  const prefixes = Object.values(DOMAINS).flatMap((it) => it.prefixes);
+  expect(prefixes.filter((it) => !TOP_LEVEL_SUMMARIES.has(it))).toEqual([]);
+});
+
+test("no task uses a synonym of create, cancel or reject", () => {
+  const synonyms = /\.(?:new|open|register|publish|issue|place|rescind|void|decline|abort)$/;
+  expect(tasks.map((it) => it.name).filter((it) => synonyms.test(it))).toEqual([]);
+});
+
+test("every fix names a task", async () => {
+  for (const task of tasks)
+    for (const name of Object.values(task.fixes ?? {})) expect(await findTask(name), name).toBeDefined();
+});
+
+test("every inbox action suggests a command, which parses and names the record by a short id", async () => {
+  const program = await parser();
+  const record = idToText("ordr", toId("ordr", new Uint8Array(20)));
+  const linesOf = async (action: (typeof INBOX_ACTIONS)[number]) =>
+    await Promise.all((await inboxSuggestions({ action, record })).map(suggestedCommand));
+  const failures: string[] = [];
+  for (const action of INBOX_ACTIONS) {
+    const lines = await linesOf(action);
+    if (lines.length === 0) failures.push(`${action} suggests nothing`);
+    for (const line of lines) {
+      // Of several alternatives, such as pass|fail, the user picks one.
+      const words = line.split(" ").map((it) => it.replace(/\|.*/, ""));
+      await program.parseAsync(words, { from: "user" }).catch((error) => failures.push(`${line}: ${error}`));
+    }
+  }
+  expect(failures).toEqual([]);
+  expect(await linesOf("order.ship")).toEqual(["order ship ordr1qqqqqqqq"]);
+});
