@@ -1,20 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import {
-  Api,
-  bytesSource,
-  type FileInput,
-  type Id,
-  InputError,
-  newKey,
-  type SecretKey,
-  type Signer,
-  signerOf,
-  type TrustPoint,
-  trustGenesis,
-} from "@touchmark/client";
-import { Journal, NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
-import { idFromText, isRejection } from "@touchmark/core";
+import { Api, InputError } from "@touchmark/client";
+import { bytesSource, type FileInput } from "@touchmark/client/files";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { type TrustPoint, trustGenesis } from "@touchmark/client/light";
+import { NATIVE_CRYPTO, readKeyFile, writeKeyFile, Journal } from "@touchmark/client/native";
+import { type Id, type SecretKey, type Signer, idFromText, isRejection } from "@touchmark/core";
 import { memoryStore, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
 

@@ -2,18 +2,11 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount } from "@touchmark/client";
-import { writeDurably } from "@touchmark/client/native";
+import { Amount } from "@touchmark/core";
 import { issueSeals } from "@touchmark/tasks/units";
-import type { Actors } from "./actors.ts";
-import {
-  addGauge,
-  addPrinter,
-  chipsNamed,
-  setUpProgramme,
-  setUpStandard,
-  supplyMaterial,
-} from "./equipment.ts";
+import { writeDurably } from "@touchmark/client/native";
+import { type Actors } from "./actors.ts";
+import { addGauge, addPrinter, chipsNamed, setUpProgramme, setUpStandard, supplyMaterial } from "./equipment.ts";
 import { coverWithReserves, mint } from "./faucet.ts";
 import { confirmPrefixes } from "./gtins.ts";
 

@@ -1,25 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, bytesToHex } from "@touchmark/core";
+import { listValidators } from "@touchmark/api";
 import { type Actors, nodeHome } from "@touchmark/devnet";
+import { Amount, bytesToHex } from "@touchmark/core";
 import { runNode } from "@touchmark/node";
-import {
-  type Action,
-  balances,
-  channelAnchors,
-  channelOutboxes,
-  channelPools,
-  channels,
-  currencies,
-  SINGLETON_KEY,
-  validatorSet,
-} from "@touchmark/state";
-import {
-  type ChannelClients,
-  depositToChannel,
-  Relayer,
-  withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+import { type Action, balances, channelAnchors, channelOutboxes, channelPools, channels, currencies, SINGLETON_KEY, validatorSet } from "@touchmark/state";
+import { type ChannelClients, depositToChannel, Relayer, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { openProposal, voteOnProposal } from "@touchmark/tasks/governance";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -151,7 +137,7 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   const channel = await network.channel();
   const output = async (line: string) => (await network.touchmark(line)).out;
   const endorsers = async () => {
-    const { items } = await (await main.as("mia")).api.validators();
+    const { items } = await (await main.as("mia")).api.call(listValidators);
     return items.filter((it) => it.record.recovery).map((it) => bytesToHex(it.key));
   };
   const [oldKey] = main.devnet.keys;

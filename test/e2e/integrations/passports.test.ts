@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { idToText, units } from "@touchmark/client";
-import { must } from "@touchmark/core";
-import type { Actors } from "@touchmark/devnet";
+import { type Actors } from "@touchmark/devnet";
+import { idToText, must } from "@touchmark/core";
+import { units } from "@touchmark/state";
 import { resolveUnit } from "@touchmark/tasks";
 import { openRecall } from "@touchmark/tasks/recalls";
 import { decodeJwt, jwtVerify } from "jose";

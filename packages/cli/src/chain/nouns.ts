@@ -1,31 +1,19 @@
+import { bestPriceResponse, getBestPrice, pageOf, recordOf } from "@touchmark/api";
+import { eachPage } from "@touchmark/client";
+import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry } from "@touchmark/client/text";
+import { idFromText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
 import {
-  bestPriceResponse,
-  describeEntry,
   designOffers,
   ENTITIES,
   type Entity,
-  eachPage,
-  idFromText,
   isCurrencyCode,
   isListed,
-  isRejection,
-  type Json,
-  type LightClient,
   type ListedEntity,
-  lotGtin,
-  pageOf,
-  parseEntryKey,
-  parseSubject,
-  projectionKeyOf,
   publicSeals,
   publicUnits,
-  recordOf,
-  type Shape,
-  shapeOfEntry,
   storeKey,
-  toJson,
-  verifyAuthenticity,
-} from "@touchmark/client";
+} from "@touchmark/state";
 import type { Command } from "commander";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
@@ -60,7 +48,7 @@ function addBestPrice(noun: Command, sessionOf: SessionOf): void {
     .action(async (id: string, _: object, self: Command) => {
       const session = sessionOf(self);
       const { api, out } = session;
-      const best = await api.bestPrice(parseId("rfq", await fullId(session, "rfq", id)));
+      const best = await api.call(getBestPrice, { id: parseId("rfq", await fullId(session, "rfq", id)) });
       out.record(objectOf(toJson(bestPriceResponse, best)));
       if (best.unitPrice === undefined)
         out.note("No price: there is no bid yet, bids are sealed, or bidding has closed.");

@@ -1,14 +1,9 @@
-import {
-  bytesToHex,
-  equalBytes,
-  type Id,
-  idToText,
-  op,
-  ProofBuilder,
-  type Signer,
-  signerOf,
-  validators,
-} from "@touchmark/client";
+import { listValidators } from "@touchmark/api";
+import { op } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
+import { ProofBuilder } from "@touchmark/client/light";
+import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
+import { validators } from "@touchmark/state";
 import { claimChannelValidator } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { resolveActor, type SubmitFlags, signAndSubmit } from "../chain/operations.ts";
@@ -22,7 +17,7 @@ import { withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 
 async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uint8Array> {
-  const { items } = await session.api.validators();
+  const { items } = await session.api.call(listValidators);
   const current = items.find((it) => it.isInSet && equalBytes(it.record.participant, operator));
   const name = idToText("acct", operator);
   if (current === undefined) {

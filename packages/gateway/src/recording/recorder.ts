@@ -1,21 +1,16 @@
 /** Takes events from the buffer, one at a time and in order, and records them on the ledger. */
-import {
-  type AsyncSigner,
-  ClientError,
-  type Id,
-  InputError,
-  idToText,
-  TransactionError,
-} from "@touchmark/client";
+import { ClientError, InputError, TransactionError } from "@touchmark/client";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import { type Id, idToText } from "@touchmark/core";
 import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import { actingMachine } from "@touchmark/tasks/production";
 import type { Database } from "../buffer/database.ts";
 import { describeEvent } from "../buffer/event.ts";
 import { openOutbox } from "../buffer/outbox.ts";
 import { outboxNameOf, Queue, type QueuedEvent } from "../buffer/queue.ts";
-import { errorText } from "../common/error-text.ts";
-import type { Log } from "../common/input.ts";
-import { formatTimestamp } from "../common/time.ts";
+import { errorText } from "../machine-data/error-text.ts";
+import type { Log } from "../machine-data/input.ts";
+import { formatTimestamp } from "../machine-data/time.ts";
 import { recordEvent } from "./record-event.ts";
 
 /** These say nothing about the event, and would affect every event in the queue. */

@@ -1,4 +1,6 @@
-import { type BatchItem, type EncryptionKeyPair, signedEnvelope, statusOfCode } from "@touchmark/client";
+import { type BatchItem, busy, mayExecuteAfter, PROBLEMS, Problem, signedEnvelope } from "@touchmark/api";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { statusOfCode } from "@touchmark/client/light";
 import type { SubmitResult } from "@touchmark/consensus";
 import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, toTxid } from "@touchmark/core";
 import {
@@ -8,21 +10,21 @@ import {
   type Transaction,
   validUntilOf,
 } from "@touchmark/state";
+import { Authenticator } from "../access/authenticator.ts";
+import type { AccessMode, Caller } from "../access/caller.ts";
+import { Viewer } from "../access/viewer.ts";
 import type { ShareRelay } from "../custody/share-relay.ts";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
-import { Authenticator } from "./authenticator.ts";
-import type { AccessMode, Caller } from "./caller.ts";
+import type { Present } from "../indexer/records.ts";
 import { createShareRelay } from "./custody.ts";
-import { DownloadSlots } from "./download-slots.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
+import { DownloadSlots } from "./http/download-slots.ts";
 import type { ApiLimits } from "./limits.ts";
 import type { NodeLink } from "./node-link.ts";
 import type { WaitResult } from "./outcome-waiters.ts";
-import { busy, mayExecuteAfter, PROBLEMS, Problem } from "./problems.ts";
-import { Viewer } from "./viewer.ts";
 
 export interface ServiceOptions {
   readonly access: AccessMode;
@@ -94,6 +96,11 @@ export class Service {
     this.salts = salts;
     this.limits = limits;
     this.shares = createShareRelay({ chain, finality, link, chainId: salts.chainId, keys: encryptionKeys });
+  }
+
+  /** The latest state, with the time up to which transactions are final. */
+  get present(): Present {
+    return { state: this.chain.view, now: this.finality.horizon ?? Nanos.min };
   }
 
   viewerOf(caller: Caller): Viewer {

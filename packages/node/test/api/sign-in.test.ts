@@ -1,11 +1,6 @@
-import {
-  Api,
-  type ChallengeResponse,
-  challengeResponse,
-  ProofBuilder,
-  signInDigest,
-  tokenRequest,
-} from "@touchmark/client";
+import { type ChallengeResponse, challengeResponse, signInDigest, tokenRequest } from "@touchmark/api";
+import { Api } from "@touchmark/client";
+import { ProofBuilder } from "@touchmark/client/light";
 import { addNanos, bytesToHex, DAY, Duration, fromJson, isRejection, must, toJson } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { chainDigest, keys, type Op, possessionDigest } from "@touchmark/state";
@@ -16,7 +11,7 @@ import {
   CHALLENGE_LIFETIME_MS,
   SIGN_INS_PER_KEY_MAX,
   TOKEN_LIFETIME_MS,
-} from "../../src/api/authenticator.ts";
+} from "../../src/access/authenticator.ts";
 import { digestOf, keyOf, START, signerOf, validatorName } from "../execution/test-chain.ts";
 import { call, payment, postJson, problem, startNode, type TestNode } from "./node.ts";
 

@@ -1,4 +1,4 @@
-import { shareResponse } from "@touchmark/client";
+import { Problem, shareResponse } from "@touchmark/api";
 import {
   Committee,
   chunk,
@@ -35,8 +35,7 @@ import {
   snapshotChunk,
   transactionPrefix,
 } from "@touchmark/state";
-import { hostNameOf, OwnHosts } from "../../src/api/hosts.ts";
-import { Problem } from "../../src/api/problems.ts";
+import { hostNameOf, OwnHosts } from "../../src/api/http/hosts.ts";
 import { parseParameters } from "../../src/api/router.ts";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { parseTracking } from "../../src/clock/clock-monitor.ts";

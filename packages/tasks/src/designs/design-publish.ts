@@ -1,17 +1,17 @@
 /** Publishes a design, a revision of a design, or another file of a version. */
 
-import type { DesignMetadata } from "@touchmark/client";
+import { searchNames } from "@touchmark/api";
+import { InputError, op } from "@touchmark/client";
+import type { DesignMetadata } from "@touchmark/client/files";
 import {
   bytesSource,
   digestOfSource,
   dimensionOutside,
   type FileInput,
   IMAGE_BYTES_MAX,
-  InputError,
-  op,
-  readAttachment,
   readModel,
-} from "@touchmark/client";
+} from "@touchmark/client/files";
+import { readAttachment } from "@touchmark/client/light";
 import { type Amount, equalBytes, type Id, toId } from "@touchmark/core";
 import {
   type Attachment,
@@ -175,7 +175,7 @@ function warnOfTolerances(
 /** Titles are not unique, but a command that gets a shared title has to ask for an id. */
 async function warnOfSameTitle(client: WorkflowClient, title: string): Promise<void> {
   // A node without an index cannot answer, and the warning is not worth failing for.
-  const found = await client.api.names("vers", title).catch(() => undefined);
+  const found = await client.api.call(searchNames, { kind: "vers", q: title }).catch(() => undefined);
   if (found === undefined || found.items.length === 0) return;
   client.warn(
     `Another design is already named ${JSON.stringify(title)}, so the title alone will not identify yours. To replace your own design, revise it instead.`,

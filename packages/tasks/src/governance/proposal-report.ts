@@ -1,6 +1,6 @@
 /** The state of a proposal, as the tasks and the `show` command report it. */
 
-import { timeToText } from "@touchmark/client";
+import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { type Proposal, proposals } from "@touchmark/state";
 import { field } from "../fields/field.ts";

@@ -1,14 +1,13 @@
 /** Letting another participant act within a scope (I-9). */
 
 import { InputError, op } from "@touchmark/client";
-import type { Id } from "@touchmark/core";
-import { idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { delegations } from "@touchmark/state";
-import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { buildScope, describeScope, scopeFields } from "./scopes.ts";
+import { field } from "../fields/field.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 function participantArgument(label: string) {
   return field.participant(label).flag("participant").positional();

@@ -1,14 +1,8 @@
 /** Runs the ledger's own handlers on proven state before a transaction is signed (ADR 102). */
 
-import {
-  ApiError,
-  ClientError,
-  certificateVerifier,
-  DEFAULT_VALIDITY,
-  EXCERPT_ENTRIES_MAX,
-  HEAD_KEY,
-  PORTABLE_CRYPTO,
-} from "@touchmark/client";
+import { EXCERPT_ENTRIES_MAX } from "@touchmark/api";
+import { ApiError, ClientError, DEFAULT_VALIDITY } from "@touchmark/client";
+import { certificateVerifier, HEAD_KEY, PORTABLE_CRYPTO } from "@touchmark/client/light";
 import { bytesToKey, equalBytes, type Id, isRegistrableKey } from "@touchmark/core";
 import {
   KEYSPACE_DEFINITIONS,

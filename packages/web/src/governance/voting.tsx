@@ -1,4 +1,4 @@
-import { type Id, idToText } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
 import { type Ballots, type MemberBallot, voteOnProposal } from "@touchmark/tasks/governance";
 import { ThumbsDown, ThumbsUp } from "lucide-preact";
 import { TaskButton } from "../tasks/task-controls.tsx";

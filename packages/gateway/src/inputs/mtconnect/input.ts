@@ -1,8 +1,9 @@
 /** The `mtconnect` input: an agent, an adapter log or a saved stream. */
 import { statSync } from "node:fs";
-import { type ConfigSection, Duration, HOUR, MILLISECOND } from "@touchmark/client";
+import type { ConfigSection } from "@touchmark/client";
+import { Duration, HOUR, MILLISECOND } from "@touchmark/core";
 import { parseXml } from "@touchmark/standards";
-import type { Input } from "../../common/input.ts";
+import type { Input } from "../../machine-data/input.ts";
 import { readAgent } from "./agent-input.ts";
 import { chooseDevice, readDevices } from "./devices.ts";
 import { readDocument, readLog, readSavedStreams } from "./file-input.ts";
