@@ -1,4 +1,5 @@
 /** Publishing and maintaining designs on a real node in members mode. */
+
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,8 +8,14 @@ import { bytesSource } from "@touchmark/client/files";
 import { directorySpool } from "@touchmark/client/native";
 import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
-import { memoryStore, readMetadata, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
-import { type PublishDesignInput, publishDesign } from "@touchmark/tasks/designs";
+import {
+  type Input,
+  memoryStore,
+  readMetadata,
+  WorkflowClient,
+  type WorkflowOptions,
+} from "@touchmark/tasks";
+import { createDesign } from "@touchmark/tasks/designs";
 import { expect, test, vi } from "vitest";
 import {
   BOX_TRIANGLES,
@@ -78,8 +85,8 @@ test("a corrupt file or invalid terms are rejected before anything is signed", a
     ["the title contains a control character", good, "--price", "1", "--title", "a\u001b[2J"],
   ];
   for (const [error, ...words] of cases)
-    expect(await errorAs("ada", "design", "publish", ...words)).toContain(error);
-  expect(await errorAs("cy", "design", "publish", good, "--price", "1")).toContain("the role designer");
+    expect(await errorAs("ada", "design", "create", ...words)).toContain(error);
+  expect(await errorAs("cy", "design", "create", good, "--price", "1")).toContain("the role designer");
   expect(await usageOf("ada")).toEqual(before);
 });
 
@@ -87,7 +94,7 @@ test("an interrupted publication resumes, and reveals the file's digest only aft
   const content = newStl();
   const digest = portableHasher.sha256(content);
   const file = { source: bytesSource(content), name: "strut.stl" };
-  const input: PublishDesignInput = { file, currency: "EUR", price: Amount.of(100) };
+  const input: Input<typeof createDesign.input> = { file, currency: "EUR", price: Amount.of(100) };
   const durable = { store: memoryStore(), spool: directorySpool(join(directory, "spool")) };
   const observer = await clientOf("ada");
   const before = await usageOf("ada");
@@ -104,7 +111,7 @@ test("an interrupted publication resumes, and reveals the file's digest only aft
       signal: interruption.signal,
       onProgress: ({ message }) => void (message.startsWith(stage) && interruption.abort()),
     });
-    await expect(publishDesign(client, input), stage).rejects.toMatchObject({ code: "ABORTED" });
+    await expect(createDesign(client, input), stage).rejects.toMatchObject({ code: "ABORTED" });
     // An observer who saw the digest in a file record could claim it and register it first.
     const isRevealed =
       (await observer.get(fileDigests, { registrant: await observer.me(), digest })) !== undefined;
@@ -115,13 +122,13 @@ test("an interrupted publication resumes, and reveals the file's digest only aft
       isRegistered: stage.endsWith("strut.stl"),
     });
   }
-  const { design, version } = await publishDesign(await clientOf("ada", durable), input);
+  const { design, version } = await createDesign(await clientOf("ada", durable), input);
   expect(await observer.require(designs, design)).toMatchObject({ seq: 1 });
   expect(await usageOf("ada")).toEqual({ open: before.open + 1, bytes: before.bytes + 2 * 65_536 });
   const copy = join(directory, "strut-copy.stl");
-  await as("mia", "file", "get", "strut", "--out", copy);
+  await as("mia", "file", "download", "strut", "--out", copy);
   expect(readFileSync(copy)).toEqual(content);
-  expect(await errorAs("ben", "design", "publish", copy, "--price", "1")).toContain(
+  expect(await errorAs("ben", "design", "create", copy, "--price", "1")).toContain(
     'published as "strut" by ada',
   );
 
@@ -146,7 +153,7 @@ test.concurrent("a remix pays every ancestor, and the lowest price in the error 
     "--co-author",
     "mia=20%",
   ];
-  await as("ada", "design", "publish", save("Cog.stl"), "--price", "2", ...terms);
+  await as("ada", "design", "create", save("Cog.stl"), "--price", "2", ...terms);
   const fine = ["design", "create", save("Fine cog.stl"), "--price", "4", "--remix-minimum", "1.50"];
   expect(await errorAs("ben", ...fine, "--remix-of", "Cog")).toContain("design approve-remix");
   await as("ada", "design", "approve-remix", "Cog", "--designer", "ben");
@@ -180,7 +187,7 @@ test.concurrent("a revision and another format keep the fee and the restriction,
     save("l.txt", "Terms"),
   ];
   const terms = ["--price", "5", "--access-fee", "7", "--co-author", "ben=30%", "--material", "PLA=1g..2g"];
-  const first = await as("ada", "design", "publish", save("crank.stl"), ...catalogue, ...terms);
+  const first = await as("ada", "design", "create", save("crank.stl"), ...catalogue, ...terms);
   await as("ada", "file", "restrict", first.file, "--makers", "DEV-1");
   const second = await as(
     "ada",
@@ -214,20 +221,20 @@ test.concurrent("a revision and another format keep the fee and the restriction,
 
 test.concurrent("the arbiter of a contest can read the evidence, and the winner can publish its own file but not read the original", async () => {
   const model = save("Sheave.stl");
-  await as("ben", "design", "publish", model, "--price", "1");
-  await as("ben", "design", "offer", "Sheave", "--to", "ada", "--price", "0");
+  await as("ben", "design", "create", model, "--price", "1");
+  await as("ben", "design", "sale", "create", "Sheave", "--to", "ada", "--price", "0");
   expect(await errorAs("ben", "design", "reprice", "Sheave", "--price", "2")).toContain(
     "while it is offered to ada",
   );
-  await as("ada", "design", "rescind", "Sheave");
-  await as("ada", "design", "contest", "Sheave", "--evidence", save("sketch.txt", "My sketch"));
+  await as("ada", "design", "sale", "reject", "Sheave");
+  await as("ada", "design", "contest", "create", "Sheave", "--evidence", save("sketch.txt", "My sketch"));
   const arbiterOf = async () =>
     /and (\w+) decides/.exec((await tryAs("ada", "design", "show", "Sheave")).out)?.[1];
   const draw = { timeout: 120_000, interval: 1_000 };
   const arbiter = await vi.waitUntil(arbiterOf, draw);
   const { contest } = await as(arbiter, "design", "show", "Sheave");
   const copy = join(directory, "evidence.txt");
-  expect(await errorAs("cy", "file", "get", contest.evidence, "--out", copy)).toMatch(
+  expect(await errorAs("cy", "file", "download", contest.evidence, "--out", copy)).toMatch(
     /may not|not allowed|FORBIDDEN/i,
   );
   await as(arbiter, "file", "download", contest.evidence, "--out", copy);
@@ -246,7 +253,7 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
   await vi.waitUntil(async () => (await as("cy", "design", "show", "Sheave")).record.wrongful, draw);
   for (const name of ["ada", arbiter])
     expect(await errorAs(name, "file", "download", "Sheave", "--out", copy)).toContain("may not read");
-  await as("ada", "design", "publish", model, "--price", "1");
-  const namesake = await tryAs("ben", "design", "publish", save("sheave.step", "ISO"), "--policy", "open");
+  await as("ada", "design", "create", model, "--price", "1");
+  const namesake = await tryAs("ben", "design", "create", save("sheave.step", "ISO"), "--policy", "open");
   expect(namesake).toMatchObject({ code: 0, err: expect.stringContaining('already named "sheave"') });
 });

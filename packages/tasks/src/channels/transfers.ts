@@ -2,18 +2,10 @@
 
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
-import { Duration, equalBytes, HOUR, type Id, type Nanos, type Txid } from "@touchmark/core";
-import {
-  type Channel,
-  channelLink,
-  channels,
-  receivedTransfers,
-  type SentTransfer,
-  SINGLETON_KEY,
-  sentTransfers,
-} from "@touchmark/state";
-import { type Money, requireFunds } from "../payments/payments.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import { Amount, Duration, equalBytes, HOUR, type Id, type Nanos, type Txid } from "@touchmark/core";
+import { type Channel, channelLink, channels, receivedTransfers, type SentTransfer, SINGLETON_KEY, sentTransfers } from "@touchmark/state";
+import { requireFunds } from "../payments/payments.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { requireChannelStatus } from "./closing.ts";
 import { deliveryObstacle } from "./delivery-obstacle.ts";
@@ -21,7 +13,9 @@ import { type ChainName, otherChain, transferNoun } from "./relay-chain.ts";
 import { describeTransfer, type TransferRef, transientMessage } from "./relay-plan.ts";
 import { type ChannelClients, Relayer } from "./relayer.ts";
 
-export interface ChannelTransferInput extends Money {
+export interface ChannelTransferInput {
+  readonly amount: Amount;
+  readonly currency: string;
   /** After this long, a transfer that has not arrived is refunded. The default is 30 minutes. */
   readonly deadlineIn?: Duration | undefined;
   /**

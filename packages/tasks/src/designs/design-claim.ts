@@ -1,15 +1,15 @@
 /** D-1: the claim that must precede the registration of a design file. */
 
 import { InputError, op } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
-import { DIGEST_BYTES, type Digest, equalBytes, MILLISECOND, toDigest } from "@touchmark/core";
+import { DIGEST_BYTES, type Digest, equalBytes, idToText, MILLISECOND, toDigest } from "@touchmark/core";
 import { CLAIM_AGE_MIN, contentDigests, designs, designVersions } from "@touchmark/state";
 import { checkStorable, type StoreFileInput } from "../files/store-file.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
-import type { Run } from "../runtime/run.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
+import { type Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
 
 export interface ClaimedFile extends StoreFileInput {
   readonly digest: Digest;
@@ -56,12 +56,11 @@ async function requireUnpublished(client: WorkflowClient, { name, digest }: Clai
   const { design, wrongful, authors } = await client.require(designVersions, id);
   if (wrongful && authors.every((it) => equalBytes(it.payee, me))) return;
   const { owner } = await client.require(designs, design);
-  const version = shortId("vers", id);
+  const isOwn = equalBytes(owner, me);
   throw new InputError(
     `${name} is already published as ${await quotedTitle(client, id)} by ${await participantName(client, owner)}`,
-    equalBytes(owner, me)
-      ? `A file can be published only once. See it with \`touchmark design show ${version}\`.`
-      : `If it is your work, run \`touchmark design contest ${version} --evidence FILE\`.`,
+    isOwn ? "A file can be published only once." : "If it is your work, you can contest the design.",
     "DUPLICATE",
+    { fix: suggest(isOwn ? "design.show" : "design.contest.create", idToText("vers", id)) },
   );
 }

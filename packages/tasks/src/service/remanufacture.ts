@@ -1,42 +1,19 @@
 /** Remanufacturing licences, remanufacture, reconditioning, repair and recycling (RM-1 to RM-3, RM-8). */
 
+import { type FileInput } from "@touchmark/client/files";
+import { durationInWords, formatMeasurement, type NamedMeasurement, quantityIn, shortId, timeToText } from "@touchmark/client/text";
 import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
 import { type LaterLife, readLaterLife } from "@touchmark/client/light";
-import {
-  durationInWords,
-  formatMeasurement,
-  type NamedMeasurement,
-  quantityIn,
-  shortId,
-  timeToText,
-} from "@touchmark/client/text";
-import { Amount, addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  designVersions,
-  type Licence,
-  licences,
-  type MaterialQuantity,
-  type Price,
-  type PublicUnit,
-  publicUnits,
-  remanufactureQuotaAt,
-  servicePlans,
-  type Unit,
-  unitMaterials,
-  units,
-  type WarrantyTerms,
-  warrantyTermRange,
-} from "@touchmark/state";
+import { addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
+import { designVersions, type Licence, licences, type MaterialQuantity, type Price, type PublicUnit, publicUnits, remanufactureQuotaAt, servicePlans, type Unit, unitMaterials, units, type WarrantyTerms, warrantyTermRange } from "@touchmark/state";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { isUsableLicence } from "../files/file-access.ts";
 import { chooseInstrument, compareWithTolerances, formatTolerance } from "../production/inspections.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
-import { requireOwnVersion } from "../records/design-lookup.ts";
 import { requireLive } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import { type SummaryLine, type WorkflowClient } from "../runtime/client.ts";
 import { chooseArbiters } from "../trade/order-terms.ts";
 
 /** Like the passport's, with participants as names. */
@@ -46,29 +23,6 @@ export async function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Pro
     (id) => participantName(client, id),
     unit,
   );
-}
-
-export interface RemanufactureGrantInput {
-  readonly version: Id<"vers">;
-  readonly grantee: Id<"acct">;
-  /** The number of units per period. */
-  readonly quota: number;
-  readonly period: Duration;
-  /** Per unit, in the version's currency. The default is none. */
-  readonly royalty?: Amount | undefined;
-  readonly validFor: Duration;
-}
-
-export async function grantRemanufacture(
-  client: WorkflowClient,
-  input: RemanufactureGrantInput,
-): Promise<{ readonly licence: Id<"licn"> }> {
-  const { validFor, royalty = Amount.of(0), ...terms } = input;
-  const receipt = await client.submit("licence.grantRemanufacture", input, async () => {
-    await requireOwnVersion(client, input.version);
-    return op("licence.grantRemanufacture", { ...terms, royalty, until: client.after(validFor) });
-  });
-  return { licence: receipt.id("licn", "licence.granted", "licence") };
 }
 
 /** The unit, which the caller must own and hold. `verb` says what the caller wants to do with it. */
