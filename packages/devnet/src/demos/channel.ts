@@ -8,7 +8,7 @@ import { createCertificate } from "@touchmark/tasks/certification";
 import { type ChannelClients, depositToChannel, disclose, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
 import { acceptLot, finishJob, inspectUnits, transferLot, startJob, createLot } from "@touchmark/tasks/production";
-import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { acceptOrder, receiveOrder, shipOrder, createOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, installUnit, createSeals } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
@@ -104,7 +104,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
     publishProduct(actors, { title: "Planetary gearbox", designer: "mia" }),
   ]);
   const text = `Confidential supply agreement ${randomBytes(8).toString("hex")}`;
-  const { order } = await placeOrder(mia, {
+  const { order } = await createOrder(mia, {
     ...{
       version,
       maker: actors.account("max"),
@@ -122,7 +122,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
   });
   const [first] = (await finishJob(max, { job, })).units;
   await shipOrder(max, { order });
-  await receiveOrder(mia, { order, chips: [] });
+  await receiveOrder(mia, { order });
   if (first === undefined) throw mismatchError("no gearbox was produced");
   return first.unit;
 }

@@ -1,33 +1,33 @@
-import { busy, getLedgerVersions, getStatus } from "@touchmark/api";
-import type { EncryptionKeyPair } from "@touchmark/client/files";
-import type { Duration, Hasher, Height } from "@touchmark/core";
-import type { SaltSource } from "@touchmark/state";
-import type { FastifyReply, FastifyRequest, HookHandlerDoneFunction } from "fastify";
-import { ASK_FOR_TOKEN, wallClock } from "../access/authenticator.ts";
-import { type AccessMode, UNLISTED_ORIGIN } from "../access/caller.ts";
-import { isChannel } from "../access/channel-access.ts";
-import type { ChainReader } from "../execution/chain-reader.ts";
+import { type EncryptionKeyPair } from "@touchmark/client/files";
+import { type Duration, type Hasher, type Height } from "@touchmark/core";
+import { type SaltSource } from "@touchmark/state";
+import { type FastifyReply, type FastifyRequest, type HookHandlerDoneFunction } from "fastify";
+import { type ChainReader } from "../execution/chain-reader.ts";
 import { FileService } from "../files/file-service.ts";
-import type { FileSettings } from "../files/file-settings.ts";
-import type { Index } from "../indexer/indexer.ts";
+import { type FileSettings } from "../files/file-settings.ts";
+import { type Index } from "../indexer/indexer.ts";
 import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import { Metrics } from "../telemetry/metrics.ts";
+import { ASK_FOR_TOKEN, wallClock } from "../access/authenticator.ts";
+import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./http/body.ts";
+import { type AccessMode, UNLISTED_ORIGIN } from "../access/caller.ts";
+import { isChannel } from "../access/channel-access.ts";
 import { ChannelMetrics } from "./channel-metrics.ts";
+import { CSV_TYPE } from "./http/csv.ts";
 import { EventFeed } from "./event-feed.ts";
 import { fileLedgerOf, fileNetworkOf } from "./file-ports.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
-import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./http/body.ts";
-import { CSV_TYPE } from "./http/csv.ts";
 import { HttpServer, type HttpSettings, SECURITY_HEADERS, sendText } from "./http/http-server.ts";
+import { API_LIMITS, type ApiLimits } from "./limits.ts";
+import { type ListenAddress, type NodeLink } from "./node-link.ts";
 import { allowUnlistedOrigin } from "./http/passport-cors.ts";
+import { busy, getLedgerVersions, getStatus } from "@touchmark/api";
 import { RateLimiter, type RateSettings, routeClassOf } from "./http/rate-limit.ts";
 import { RequestSlots } from "./http/request-slots.ts";
-import { WebApp, type WebSettings, webFileOf } from "./http/web-app.ts";
-import { API_LIMITS, type ApiLimits } from "./limits.ts";
-import type { ListenAddress, NodeLink } from "./node-link.ts";
 import { parameterTexts, type Route } from "./router.ts";
 import { ROUTES } from "./routes/table.ts";
 import { Service } from "./service.ts";
+import { WebApp, type WebSettings, webFileOf } from "./http/web-app.ts";
 
 export interface ApiSettings extends HttpSettings, RateSettings {
   /** The final height at startup. */
@@ -57,7 +57,7 @@ export interface ApiServerOptions extends ApiSettings {
   readonly onFailure: (error: unknown) => void;
 }
 
-/** Served during a replay too, so that an operator can follow it with `touchmark status`. */
+/** Served during a replay too, so that an operator can follow it with `touchmark chain status`. */
 const STATUS_PATHS = [getStatus.path, getLedgerVersions.path];
 
 type ParsedParameters = Readonly<Record<string, unknown>>;

@@ -61,17 +61,15 @@ export interface AnyTask {
   readonly hasTable?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
+  /** By error code, the task that fixes the error for the same record. */
+  readonly fixes?: Readonly<Record<string, string>>;
 }
 
 interface Declaration<F extends Fields, Result> extends AnyTask {
   readonly input: F;
   /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
   execute(client: WorkflowClient, input: Values<F>, run: Run): Promise<Result>;
-  readonly report:
-    | string
-    | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
-  /** By error code, the task that fixes the error for the same record. */
-  readonly fixes?: Readonly<Record<string, string>>;
+  readonly report: string | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
 }
 
 export interface Task<F extends Fields, Result> extends Declaration<F, Result> {

@@ -7,20 +7,14 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { type Actors } from "@touchmark/devnet";
 import { advances, type Order, orders, rfqs } from "@touchmark/state";
-import {
-  type Found,
-  resolveVersion,
-  sealsOnUnits,
-  versionFiles,
-  type WorkflowClient,
-} from "@touchmark/tasks";
+import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
 import { createLot } from "@touchmark/tasks/production";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
-import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
+import { acceptOrder, approveOrderChange, proposeOrderChange, createOrder } from "@touchmark/tasks/trade";
 import { type Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
@@ -103,11 +97,11 @@ export const CHANNEL_PAGES: readonly string[] = ["/channels/:channel"];
 async function financedOrder(version: Id<"vers">, actors: Actors) {
   const [cy, max, financier] = await Promise.all([actors.as("cy"), actors.as("max"), actors.as("financier")]);
   const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
-  const { order } = await placeOrder(cy, deal);
+  const { order } = await createOrder(cy, deal);
   await acceptOrder(max, { order });
   const loan = { financier: await financier.me(), amount: Amount.of(1_000), repayment: Amount.of(1_020) };
   const { advance } = await createAdvance(max, { order, ...loan });
-  await proposeOrderChange(max, { order, change: { kind: "cancel" } });
+  await proposeOrderChange(max, { order, isCancellation: true });
   await acceptAdvance(financier, { advance });
   await consentToChange(financier, { advance });
   await approveOrderChange(cy, { order });
