@@ -1,0 +1,37 @@
+import * as certification from "@touchmark/tasks/certification";
+import { expect } from "vitest";
+import { taskStories } from "./support/story.ts";
+
+taskStories("certification", {
+  async "a standards body publishes a standard and oversees accreditations and certificates"(story) {
+    await story.example(certification.createStandard);
+    const { standard } = await story.example(certification.reviseStandard);
+    await story.example(certification.retireStandard);
+    expect(await story.json(`certification standard show ${standard} --as bureau`)).toMatchObject({ record: { version: 2, status: "WITHDRAWN" } });
+
+    const { certificate = "" } = await story.example(certification.createCertificate);
+    await story.example(certification.revokeCertificate, { cert1k3v9x2mq: certificate });
+
+    const { accreditation } = await story.example(certification.createAccreditation);
+    const shown = () => story.json(`certification accreditation show ${accreditation} --as bureau`);
+    await story.example(certification.suspendAccreditation);
+    expect(await shown()).toMatchObject({ record: { status: "SUSPENDED" } });
+    await story.example(certification.reinstateAccreditation);
+    expect(await shown()).toMatchObject({ record: { status: "ACTIVE" } });
+    await story.example(certification.revokeAccreditation);
+    expect(await shown()).toMatchObject({ record: { status: "REVOKED" } });
+  },
+
+  async "a programme is audited, certified, amended, suspended and revoked"(story) {
+    const { programme } = await story.example(certification.createProgramme);
+    const shown = () => story.json(`certification programme show ${programme} --as sue`);
+    await story.example(certification.createAudit);
+    await story.example(certification.certifyProgramme);
+    await story.example(certification.amendProgramme);
+    await story.example(certification.suspendProgramme);
+    expect(await shown()).toMatchObject({ record: { status: "SUSPENDED", capacity: 400_000_000 } });
+    await story.example(certification.reinstateProgramme);
+    await story.example(certification.revokeProgramme);
+    expect(await shown()).toMatchObject({ record: { status: "REVOKED" } });
+  },
+});

@@ -1,0 +1,67 @@
+import * as production from "@touchmark/tasks/production";
+import { expect } from "vitest";
+import { taskStories } from "./support/story.ts";
+
+const PLAIN = { "--as": "--insecure-plain-keys --as" };
+
+taskStories("production", {
+  async "a machine is registered, assessed, transferred and retired"(story) {
+    const { machine } = await story.example(production.createMachine, PLAIN);
+    await story.example(production.rotateMachineKey, PLAIN);
+    await story.example(production.suspendMachine);
+    await story.example(production.resumeMachine);
+    for (const end of [production.cancelMachineTransfer, production.rejectMachine]) {
+      await story.example(production.transferMachine);
+      await story.example(end);
+    }
+    await story.example(production.transferMachine);
+    expect(await story.example(production.acceptMachine, PLAIN)).toEqual({ machine, key: "sls-7-3" });
+    await story.example(production.retireMachine);
+    expect(await story.json(`production machine show ${machine} --as max`)).toMatchObject({ record: { status: "RETIRED" } });
+
+    await story.example(production.updateMachine);
+    expect(await story.run("production machine show mia-printer --as mia")).toContain("material:PETG");
+    await story.example(production.calibrateMachine);
+    await story.example(production.certifyMachine);
+  },
+
+  async "a lot is split, merged and sold, and the buyer pays once"(story) {
+    await story.example(production.createLot);
+    await story.example(production.cancelLot);
+    await story.example(production.createLot);
+    await story.example(production.splitLot);
+    await story.example(production.mergeLots);
+    await story.example(production.writeOffLot);
+    const changes = await story.watchBalances("sue", "max");
+    await story.example(production.transferLot);
+    await story.example(production.acceptLot);
+    expect(await changes()).toEqual({ sue: 900, max: -900 });
+    for (const end of [production.cancelLotTransfer, production.rejectLot]) {
+      await story.interrupted("production lot transfer ABS --to max --as sue");
+      await story.example(end);
+    }
+
+    const { lot = "" } = await story.json("production lot create PLA 1kg --as sue");
+    await story.example(production.blockLot, { lot1k3v9x2mq: lot });
+    expect(await story.json(`production lot show ${lot} --as sue`)).toMatchObject({ record: { status: "BLOCKED" } });
+    await story.example(production.unblockLot, { lot1k3v9x2mq: lot });
+  },
+
+  async "jobs make and inspect the units of an order, and a stock job pays its royalty once"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --step print --tolerance width=40mm+-0.1mm --as ada');
+    await story.run('order create "Wheel hub" --qty 2 --maker mia --price 100.00 --inspector ivo --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    await story.example(production.createJob);
+    await story.example(production.cancelJob);
+    await story.example(production.startJob);
+    await story.example(production.recordStep);
+    expect(await story.example(production.finishJob)).toMatchObject({ units: [{ serial: "WHEEL-HUB-1" }], isClosed: false });
+    await story.example(production.closeJob);
+    expect(await story.example(production.inspectUnits)).toMatchObject({ verdict: "PASS" });
+
+    const changes = await story.watchBalances("mia");
+    await story.interrupted('production job start "Wheel hub" --stock --qty 3 --as mia');
+    await story.interrupted('production job finish "Wheel hub" --as mia');
+    expect(await changes()).toEqual({ mia: -300 });
+  },
+});
