@@ -6,8 +6,10 @@ import { Amount, bytesToHex, encode, Height, idToText, must, toId } from "@touch
 import { Actors, CHANNEL_NAME, existingDevnet, nodeHome } from "@touchmark/devnet";
 import { disclosures, ENTITIES, files, isListed, orders } from "@touchmark/state";
 import { type WorkflowClient } from "@touchmark/tasks";
+import { disclose } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stoppedDevnet } from "../../support/devnet.ts";
+import { runExample } from "./support/examples.ts";
 
 /** In cents: a gearbox, the order of two, and the material. */
 const PRICES = [73_219, 146_438, 81_437];
@@ -107,6 +109,13 @@ test("the demo discloses one unit, and the main chain's API serves no order, pri
   const unit = idToText("unit", toId("unit", must(items[0], "the disclosure").record.subject.id));
   expect(bodies.filter((it) => it.includes(unit)).length).toBeGreaterThan(1);
   expect(secretsIn(bodies)).toEqual([]);
+});
+
+test("a member discloses the unit again under the same id", async () => {
+  // A disclosure replaces only one from an earlier block.
+  await devnet.run("pay transfer max 0.01 --channel supply --as mia");
+  expect(await runExample(disclose, devnet)).toContain("Published the unit");
+  expect((await new Api({ url: devnet.url }).list(disclosures)).items).toHaveLength(1);
 });
 
 test("a main-chain participant that is not a member cannot read the channel's API", async () => {

@@ -1,15 +1,33 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
-import { type Actors, nodeHome } from "@touchmark/devnet";
 import { Amount, bytesToHex } from "@touchmark/core";
+import { type Actors, nodeHome } from "@touchmark/devnet";
 import { runNode } from "@touchmark/node";
-import { type Action, balances, channelAnchors, channelOutboxes, channelPools, channels, currencies, SINGLETON_KEY, validatorSet } from "@touchmark/state";
-import { type ChannelClients, depositToChannel, Relayer, withdrawFromChannel } from "@touchmark/tasks/channels";
+import {
+  type Action,
+  balances,
+  channelAnchors,
+  channelOutboxes,
+  channelPools,
+  channels,
+  currencies,
+  SINGLETON_KEY,
+  validatorSet,
+} from "@touchmark/state";
+import {
+  type ChannelClients,
+  confirmRecovery,
+  depositToChannel,
+  linkClients,
+  Relayer,
+  withdrawFromChannel,
+} from "@touchmark/tasks/channels";
 import { openProposal, voteOnProposal } from "@touchmark/tasks/governance";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ChannelNetwork } from "./support/channel-network.ts";
+import { runExample } from "./support/examples.ts";
 
 const PAYMENTS = 3;
 /** Only ends a test that hangs. */
@@ -86,7 +104,8 @@ async function recover(...args: readonly string[]): Promise<Readonly<Record<stri
 
 beforeAll(async () => {
   network = await ChannelNetwork.start({ members: 3, validators: 2 });
-  for (const name of ["mia", "sue"]) await depositToChannel(await clientsOf(name), euros(10_000));
+  for (const name of ["mia", "sue"])
+    await depositToChannel(linkClients(await clientsOf(name)), { channel: network.id, ...euros(10_000) });
   // The node registers the key when the second test restarts it.
   const { key } = await recover("new-key", "--to", join(network.home, "recovery-key.json"));
   const config = join(nodeHome(network.main.devnet, 0), "config", "config.toml");
@@ -97,7 +116,11 @@ afterAll(() => network?.close());
 
 test("H-5 H-8 the main chain runs and changes its validators while the channel is halted, and the channel catches up", async () => {
   const { main, id } = network;
-  await depositToChannel(await clientsOf("max"), { ...euros(700), mode: "send" });
+  await depositToChannel(linkClients(await clientsOf("max")), {
+    channel: network.id,
+    ...euros(700),
+    sendOnly: true,
+  });
   await network.nodes.stop();
   const before = await balanceOf(main, "max");
   const paid = await pay(main, PAYMENTS);
@@ -118,7 +141,11 @@ test("H-4 H-5 members trade and remove a member while the main chain is halted, 
   const { main, id } = network;
   const channel = await network.channel();
   const before = { max: await balanceOf(main, "max"), sue: await balanceOf(main, "sue") };
-  await withdrawFromChannel(await clientsOf("max"), { ...euros(300), mode: "send" });
+  await withdrawFromChannel(linkClients(await clientsOf("max")), {
+    channel: network.id,
+    ...euros(300),
+    sendOnly: true,
+  });
   await network.stopMain();
   const paid = await pay(channel, PAYMENTS);
   expect(await balanceOf(channel, "max")).toBe(400 + paid);
@@ -145,7 +172,11 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
   expect(await output("chain validators --json")).toContain('"hasRecoveryKey":true');
   expect(await network.touchmark("pay transfer max 1 EUR --as mia --yes")).toMatchObject({ code: 0 });
   const before = await balanceOf(channel, "max");
-  await depositToChannel(await clientsOf("max"), { ...euros(50), mode: "send" });
+  await depositToChannel(linkClients(await clientsOf("max")), {
+    channel: network.id,
+    ...euros(50),
+    sendOnly: true,
+  });
   await network.stopMain();
   const quorum = ["quorum", "--dir", join(home, "shared"), "--key", join(home, "recovery-key.json")];
   const clock = vi.spyOn(Date, "now").mockReturnValue(Date.now() - BACKDATED_MS);
@@ -159,9 +190,11 @@ test("K-7 after a recovery of the main chain, the CLI continues, and transfers w
 
   const confirm = "channel confirm-recovery supply";
   expect(await output(`${confirm} ${"0".repeat(64)} --as mia`)).toContain("another fingerprint");
-  expect(await output(`${confirm} ${fingerprint} --as mia`)).toContain("once more members");
+  expect(await runExample(confirmRecovery, network, { "5f0c…": `${fingerprint}` })).toContain(
+    "once more members",
+  );
   const { problems } = await Relayer.connect(await clientsOf("mia"), network.id).round();
-  expect(problems.map((it) => it.message).join()).toContain("channel confirm-recovery");
+  expect(problems.map((it) => it.message).join()).toContain("confirm the recovery");
   expect(await balanceOf(channel, "max")).toBe(before);
   expect(await output(`${confirm} ${fingerprint} --as max`)).toContain("Transfers resume.");
   await catchUp();

@@ -1,18 +1,27 @@
 /** The money and closing commands, on a real main chain and a real channel of two members. */
+
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { EXIT } from "@touchmark/cli";
-import { nodeHome } from "@touchmark/devnet";
 import { op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { Amount, Duration, HOUR, idToText, Nanos, SECOND, ZERO_DIGEST } from "@touchmark/core";
+import { nodeHome } from "@touchmark/devnet";
 import { balances, channelIdOf, channelJoinDigest } from "@touchmark/state";
+import {
+  closeChannel,
+  depositToChannel,
+  removeChannelMember,
+  settleChannel,
+  withdrawFromChannel,
+} from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { pidOfNode } from "../../support/node-pid.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { ChannelNetwork } from "./support/channel-network.ts";
+import { runExample } from "./support/examples.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 const RELAY_OPERATIONS =
@@ -77,14 +86,14 @@ test("transfers that cannot succeed are rejected before any money moves", async 
   await fails("channel deposit supply 99999 EUR --as mia -y", "you have 10000.00 EUR free");
   await fails("channel deposit supply 5 EUR --deadline 99d --as mia -y", "Choose at most 7 days");
   await fails("channel deposit suply 5 EUR --as mia -y", "did you mean supply");
-  await fails("channel withdraw supply 5 EUR --as mia -y", "Move more into the channel");
+  await fails("channel withdraw supply 5 EUR --as mia -y", "Deposit more to the channel");
   expect(await balance("main", "mia")).toBe(START);
 });
 
 test("a deposit and a withdrawal arrive without a relayer", async () => {
-  expect(await succeeds("channel deposit supply 500 EUR --as mia -y")).toContain("Deposited 500.00 EUR");
+  expect(await runExample(depositToChannel, network)).toContain("Deposited 500.00 EUR");
   await succeeds("pay transfer max 120 --channel supply --as mia -y");
-  expect(await succeeds("channel withdraw supply 20 --as max -y")).toContain("Withdrew 20.00 EUR");
+  expect(await runExample(withdrawFromChannel, network)).toContain("Withdrew 20.00 EUR");
   expect([await balance("main", "max"), await balance("channel", "max")]).toEqual([START + 2_000, 10_000]);
   const shown = await succeeds("channel show supply --as mia");
   expect(shown).toContain("480.00 EUR (net deposits: mia 500.00 EUR, max -20.00 EUR)");
@@ -131,12 +140,12 @@ test("a relayer with a session key continues after kill -9, and serves metrics",
   const port = (await claimPorts()) + 1;
   const command = `channel relay supply --as relayer --interval 200ms --metrics-port ${port}`;
   const first = await startProcess(command);
-  await succeeds("channel deposit supply 1 --no-wait --as max -y");
+  await succeeds("channel deposit supply 1 --send-only --as max -y");
   await expect.poll(() => first.out, PATIENT).toContain("deliver deposit");
   first.child.kill("SIGKILL");
   await first.ended;
-  await succeeds("channel deposit supply 2 --no-wait --as max -y");
-  await succeeds("channel withdraw supply 3 --no-wait --as max -y");
+  await succeeds("channel deposit supply 2 --send-only --as max -y");
+  await succeeds("channel withdraw supply 3 --send-only --as max -y");
   expect(await succeeds("channel show supply --as max")).toContain("3.00 EUR for max");
   const second = await startProcess(command);
   await expect.poll(() => second.out, PATIENT).toMatch(/acknowledge withdrawal/);
@@ -151,6 +160,11 @@ test("a relayer with a session key continues after kill -9, and serves metrics",
   expect(await second.ended).toEqual([EXIT.ok, null]);
 });
 
+test("a vote to remove a member is recorded once", async () => {
+  expect(await runExample(removeChannelMember, network, { sue: "max" })).toContain("1 more member must");
+  expect(await succeeds("channel remove supply max --as mia -y")).toContain("1 more member must");
+});
+
 test("members close the channel and divide its pool, also without its nodes", async () => {
   await succeeds("pay transfer max 10 --channel supply --as mia -y");
   await fails("channel close supply --request --as mia -y", "has not passed");
@@ -158,7 +172,7 @@ test("members close the channel and divide its pool, also without its nodes", as
   expect(await succeeds("channel close supply --as mia -y")).toContain("Waiting for max");
   await succeeds("channel close supply --cancel --as mia");
   await succeeds("channel close supply --as max -y");
-  expect(await succeeds("channel close supply --as mia -y")).toContain("Closed channel supply");
+  expect(await runExample(closeChannel, network)).toContain("Closed channel supply");
   await fails("pay transfer max 1 --channel supply --as mia -y", "the channel is closed");
   expect(await succeeds("channel relay supply --as max")).toContain("the channel is closed");
 
@@ -175,7 +189,7 @@ test("members close the channel and divide its pool, also without its nodes", as
   await fails("channel settle supply --pay mia=400 --as mia -y", "but the pool is 490.00 EUR");
   await fails("channel settle supply --pay sue=490 --as mia -y", "sue has never been a member");
   expect(await succeeds("channel settle supply --pay mia=490EUR --as mia -y")).toContain("Recorded");
-  expect(await succeeds("channel settle supply --accept max --as mia -y")).toContain("Paid out");
+  expect(await runExample(settleChannel, network)).toContain("Paid out");
   expect([await balance("main", "mia"), await balance("main", "max")]).toEqual([
     START - 13_000,
     START + 13_000,

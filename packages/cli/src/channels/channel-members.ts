@@ -1,15 +1,26 @@
-/** `channel add` and `channel remove`. */
+/** `channel add`, which needs the local node to write the invitation. */
 
 import { join } from "node:path";
 import { bytesToHex, fromJson, idToText, isRejection, type Json } from "@touchmark/core";
 import { ledgerSecretFromText } from "@touchmark/state";
-import { participantName } from "@touchmark/tasks";
-import { addChannelMember, type ChannelRequest, channelPeers, type MembershipChange, removeChannelMember, sealInvitation } from "@touchmark/tasks/channels";
+import {
+  addChannelMember,
+  type ChannelRequest,
+  channelPeers,
+  reportVotes,
+  sealInvitation,
+} from "@touchmark/tasks/channels";
 import { type Command } from "commander";
 import { callAdmin } from "../session/admin-call.ts";
 import { rethrowInChannel } from "../session/channel-hints.ts";
 import { onMainChain } from "../session/find-channel.ts";
-import { defineCommand, type Invocation, onWrite, type SigningFlags, withInvocation } from "../session/invocation.ts";
+import {
+  defineCommand,
+  type Invocation,
+  onWrite,
+  type SigningFlags,
+  withInvocation,
+} from "../session/invocation.ts";
 import { type Session, type SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { usageError } from "../terminal/errors.ts";
@@ -21,18 +32,6 @@ const NODE_ADVICE = "Check the node's log, and repeat the command.";
 
 interface AddFlags extends SigningFlags {
   readonly out?: string;
-}
-
-async function reportVotes(
-  cli: Invocation,
-  { proposal, tally }: Extract<MembershipChange, { kind: "voting" }>,
-) {
-  const missing = tally.needed - tally.inFavour.length;
-  const names = await Promise.all(tally.notVoted.map((it) => participantName(cli.client, it)));
-  cli.done({
-    message: `Recorded your vote. ${missing} more ${missing === 1 ? "member" : "members"} must run the same command.`,
-    fields: { status: "VOTING", proposal: idToText("prop", proposal), notVoted: names.sort().join(", ") },
-  });
 }
 
 /** The peers come from the running node, so they are current however the members have changed. */
@@ -53,7 +52,7 @@ async function invitationFor(session: Session, { channel, node }: ChannelRequest
 async function add(cli: Invocation, request: ChannelRequest, flags: AddFlags): Promise<void> {
   const { client, session } = cli;
   const change = await addChannelMember(client, request);
-  if (change.kind === "voting") return await reportVotes(cli, change);
+  if (change.kind === "voting") return await cli.report(await reportVotes(client, change));
   client.stopDryRunBefore("write the invitation");
   if (change.kind === "replacement" && request.node !== undefined) {
     const keys = { key: bytesToHex(request.node.key), replaces: bytesToHex(change.replaces) };
@@ -72,15 +71,6 @@ async function add(cli: Invocation, request: ChannelRequest, flags: AddFlags): P
   });
 }
 
-async function remove(cli: Invocation, member: string): Promise<void> {
-  const change = await removeChannelMember(cli.client, await cli.participant(member));
-  if (change.kind === "voting") return await reportVotes(cli, change);
-  cli.done({
-    message: `Removed ${member}. The relayer pays its balances out on the main chain.`,
-    fields: { status: "REMOVED" },
-  });
-}
-
 export function addChannelMemberCommands(program: Command, sessionOf: SessionOf): void {
   const noun = group(program, "channel");
   const addCommand = defineCommand(noun, "add <name> <request-file>", {
@@ -94,19 +84,4 @@ export function addChannelMemberCommands(program: Command, sessionOf: SessionOf)
     const request = await readChannelRequest(main, name, file);
     await withInvocation(session, flags, (cli) => add(cli, request, flags)).catch(rethrowInChannel(session));
   });
-
-  const removeCommand = defineCommand(noun, "remove <name> <member>", {
-    summary: "Vote to remove a member",
-    details:
-      "A quorum of the members must run this command. The member loses access, and its free balances are withdrawn to its main-chain account.",
-    examples: ["channel remove supply sue --as mia"],
-  });
-  onWrite(
-    removeCommand,
-    onMainChain(sessionOf),
-    (main, name: string, member: string, flags: SigningFlags) => {
-      const session = main.session.on(name);
-      return withInvocation(session, flags, (cli) => remove(cli, member)).catch(rethrowInChannel(session));
-    },
-  );
 }

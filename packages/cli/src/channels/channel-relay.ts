@@ -2,14 +2,7 @@
 
 import { timeToText } from "@touchmark/client/text";
 import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
-import {
-  CHAIN_NAMES,
-  type ChainName,
-  confirmRecovery,
-  isFailure,
-  Relayer,
-  type RelayRound,
-} from "@touchmark/tasks/channels";
+import { CHAIN_NAMES, type ChainName, isFailure, Relayer, type RelayRound } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { onMainChain, savedChannelId } from "../session/find-channel.ts";
 import { defineCommand, type Invocation, withInvocation } from "../session/invocation.ts";
@@ -154,37 +147,7 @@ async function relay(main: Invocation, channel: Invocation, name: string, flags:
   log.line("info", undefined, isStopped ? "stopped" : "the channel is closed, and nothing is left to relay");
 }
 
-function addConfirmRecoveryCommands(program: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(group(program, "channel"), "confirm-recovery <channel> <fingerprint>", {
-    summary: "Let a channel follow a recovery of the main chain",
-    details:
-      "After the main chain has been restarted from a recovery manifest, deposits and withdrawals stay paused until more than two thirds of the members confirm. Get the manifest's fingerprint from the main chain's operators, and first check that your last transfers are on the main chain.",
-    examples: ["channel confirm-recovery supply 5f0c… --as mia"],
-  }).option("--as <key>", "A member's key (env: TOUCHMARK_AS)");
-  command.action((name: string, fingerprint: string, flags: { readonly as?: string }) => {
-    const session = onMainChain(sessionOf)(command);
-    return withInvocation(session, flags, (main) =>
-      withInvocation(session.on(name), flags, async (channel) => {
-        const clients = { main: main.client, channel: channel.client };
-        const { height, isFollowed } = await confirmRecovery(
-          clients,
-          savedChannelId(session, name),
-          fingerprint,
-        );
-        const result = isFollowed
-          ? "Transfers resume."
-          : "Transfers resume once more members have confirmed it.";
-        channel.done({
-          message: `Confirmed the recovery at height ${height}. ${result}`,
-          fields: { isFollowed },
-        });
-      }),
-    );
-  });
-}
-
 export function addChannelRelayCommands(program: Command, sessionOf: SessionOf): void {
-  addConfirmRecoveryCommands(program, sessionOf);
   const command = defineCommand(group(program, "channel"), "relay <channel>", {
     summary: "Keep a channel anchored, and deliver its deposits and withdrawals",
     details: DETAILS,

@@ -1,4 +1,5 @@
-import { equalBytes, type Id } from "@touchmark/core";
+import { InputError } from "@touchmark/client";
+import { closestMatch, equalBytes, type Id } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import {
@@ -45,8 +46,17 @@ export async function findChannel(
 ): Promise<{ readonly id: Id<"chan">; readonly saved: string | undefined }> {
   const { names } = session.channels;
   if (names.includes(text)) return { id: savedChannelId(session, text), saved: text };
-  const id = await resolveChannel(client, text);
-  return { id, saved: names.find((it) => equalBytes(savedChannelId(session, it), id)) };
+  const id = await resolveChannel(client, text).catch((error: unknown) => {
+    const similar = error instanceof InputError && error.code === "NOT_FOUND" && closestMatch(text, names);
+    throw similar
+      ? usageError(`unknown channel ${text} (did you mean ${similar}?)`, "See `touchmark channel list`.")
+      : error;
+  });
+  return { id, saved: savedChannelName(session, id) };
+}
+
+export function savedChannelName(session: Session, id: Id<"chan">): string | undefined {
+  return session.channels.names.find((it) => equalBytes(savedChannelId(session, it), id));
 }
 
 /** Only the genesis names the founders. The main chain knows just their validator keys. */

@@ -1,27 +1,35 @@
 /** The shared behaviour of task commands, which parse their flags, call a workflow and print its result. */
 
+import { randomUUID } from "node:crypto";
+import { rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { TransactionError } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
-import { directorySpool, KeyFileError, NATIVE_CRYPTO, Journal } from "@touchmark/client/native";
+import { directorySpool, Journal, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
-import { resolveParticipant, type Summary, type TaskReport, WorkflowClient, type WorkflowOptions, DryRunStop } from "@touchmark/tasks";
+import {
+  DryRunStop,
+  resolveParticipant,
+  type Summary,
+  type TaskReport,
+  WorkflowClient,
+  type WorkflowOptions,
+} from "@touchmark/tasks";
 import { type Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, commandPath, parseDuration, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
+import { type ChipFlags, loadChips } from "./chips.ts";
+import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
+import { savedChannelName } from "./find-channel.ts";
 import { refusalError } from "./refusals.ts";
 import { RENAMED } from "./renamed.ts";
 import { type Session, type SessionOf } from "./session.ts";
 import { suggestedCommand } from "./suggestions.ts";
-import { randomUUID } from "node:crypto";
-import { rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
-import { type ChipFlags, loadChips } from "./chips.ts";
 
 export interface SigningFlags extends ChipFlags {
   readonly as?: string;
@@ -54,11 +62,14 @@ export class Invocation {
   private readonly progress: ProgressLine;
   private readonly spoolDirectory: string;
   private readonly finished = new Set<string>();
+  /** The invocations of one command, by channel name. They share this map, and the main chain's key is undefined. */
+  private chains = new Map<string | undefined, Invocation>();
 
   constructor(session: Session, flags: SigningFlags, options: Pick<WorkflowOptions, "trusted" | "for">) {
     const { io, home, journalHome, keys, apis, timeoutMs } = session;
     this.session = session;
     this.flags = flags;
+    this.chains.set(session.channel, this);
     this.progress = new ProgressLine(io);
     this.spoolDirectory = session.isDryRun
       ? join(tmpdir(), `touchmark-${randomUUID()}`)
@@ -74,6 +85,10 @@ export class Invocation {
       },
       localKey: (publicKey) => this.signerIfUnlocked(publicKey),
       chips: () => loadChips(session, flags),
+      clientOn: async (id) => {
+        const name = id && savedChannelName(session, id);
+        return id !== undefined && name === undefined ? undefined : (await this.on(session.on(name))).client;
+      },
       store: {
         open: (name) => Journal.workflow(journalHome, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),
@@ -91,8 +106,24 @@ export class Invocation {
     });
   }
 
+  static async open(session: Session, flags: SigningFlags): Promise<Invocation> {
+    const trusted = await session.requireTrusted();
+    const actor =
+      flags.for === undefined
+        ? undefined
+        : await new Invocation(session, {}, { trusted }).participant(flags.for);
+    return new Invocation(session, flags, { trusted, for: actor });
+  }
+
+  /** The same command on another chain. The first call for a chain decides its session. */
+  async on(session: Session): Promise<Invocation> {
+    const other = this.chains.get(session.channel) ?? (await Invocation.open(session, this.flags));
+    other.chains = this.chains.set(session.channel, other);
+    return other;
+  }
+
   get out(): Output {
-    this.progress.clear();
+    for (const it of this.chains.values()) it.progress.clear();
     return this.session.out;
   }
 
@@ -196,11 +227,14 @@ export class Invocation {
 
   /** Deletes finished runs only after the output is written. Otherwise the next run reports the result again. */
   async close(): Promise<void> {
-    const { io, journalHome } = this.session;
-    this.progress.clear();
-    if (this.session.isDryRun) rmSync(this.spoolDirectory, { recursive: true, force: true });
-    if ((await io.flush()) !== undefined) return;
-    for (const name of this.finished) Journal.workflow(journalHome, name).remove();
+    const all = [...this.chains.values()];
+    for (const { progress, session, spoolDirectory } of all) {
+      progress.clear();
+      if (session.isDryRun) rmSync(spoolDirectory, { recursive: true, force: true });
+    }
+    if ((await this.session.io.flush()) !== undefined) return;
+    for (const { session, finished } of all)
+      for (const name of finished) Journal.workflow(session.journalHome, name).remove();
   }
 
   async publicKey(name: string): Promise<Uint8Array> {
@@ -306,12 +340,7 @@ export async function withInvocation<T>(
   use: (cli: Invocation) => Promise<T>,
 ): Promise<T> {
   if (flags.once !== undefined) checkName("--once key", flags.once, ONCE_KEY_MAX);
-  const trusted = await session.requireTrusted();
-  const actor =
-    flags.for === undefined
-      ? undefined
-      : await new Invocation(session, {}, { trusted }).participant(flags.for);
-  const cli = new Invocation(session, flags, { trusted, for: actor });
+  const cli = await Invocation.open(session, flags);
   try {
     return await use(cli);
   } catch (error) {

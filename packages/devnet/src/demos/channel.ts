@@ -1,16 +1,13 @@
 /** A manufacturer and two suppliers trade in a private channel, and disclose one finished unit. */
+
 import { randomBytes } from "node:crypto";
 import { NodePassportSource, readDisclosure, reportOf } from "@touchmark/client/light";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { balances, channelPools } from "@touchmark/state";
+import { WorkflowClient } from "@touchmark/tasks";
 import { issueCertificate } from "@touchmark/tasks/certification";
-import {
-  type ChannelClients,
-  depositToChannel,
-  disclose,
-  withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+import { depositToChannel, disclose, linkClients, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
 import {
   acceptLot,
@@ -49,12 +46,13 @@ const EXPECTED: Readonly<Record<Member, readonly [main: number, channel: number]
 
 /** The participants' clients on both chains. */
 interface Chains {
+  readonly id: Id<"chan">;
   readonly main: Actors;
   readonly channel: Actors;
 }
 
-async function clientsOf({ main, channel }: Chains, name: string): Promise<ChannelClients> {
-  return { main: await main.as(name), channel: await channel.as(name) };
+async function clientOf({ main, channel }: Chains, name: string): Promise<WorkflowClient> {
+  return linkClients({ main: await main.as(name), channel: await channel.as(name) });
 }
 
 export async function runChannelDemo(demo: Demo): Promise<void> {
@@ -69,7 +67,7 @@ export async function runChannelDemo(demo: Demo): Promise<void> {
     demo.channel.start(),
     giveMoney(main, payers, Amount.of(DEPOSITS.mia)),
   ]);
-  const chains = { main, channel };
+  const chains = { id: demo.channel.id, main, channel };
   const before = await readBalances(chains);
   await moveMoney(chains, depositToChannel, DEPOSITS);
   out.note(
@@ -97,7 +95,8 @@ async function moveMoney(
   amounts: Partial<Record<Member, number>>,
 ): Promise<void> {
   const transfers = Object.entries(amounts).map(async ([name, amount]) => {
-    const { status } = await send(await clientsOf(chains, name), {
+    const { status } = await send(await clientOf(chains, name), {
+      channel: chains.id,
       amount: Amount.of(amount),
       currency: CURRENCY,
     });
@@ -212,7 +211,11 @@ async function checkBalances({ out, channel }: Demo, chains: Chains, before: Bal
 
 async function discloseWinch({ out }: Demo, chains: Chains, unit: Id<"unit">): Promise<void> {
   const subject = { kind: "unit", id: unit } as const;
-  const { id, url } = await disclose(await clientsOf(chains, "mia"), { subject, title: "Winch" });
+  const { id, url } = await disclose(await clientOf(chains, "mia"), {
+    channel: chains.id,
+    subject,
+    title: "Winch",
+  });
   const { api, light } = await chains.main.as("cy");
   const { name, result, vouchers, reasons } = reportOf(
     await readDisclosure(new NodePassportSource(api, light), id),

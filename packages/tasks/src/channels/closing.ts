@@ -1,24 +1,24 @@
-/** Closing a channel. These workflows need only the main chain. */
+/** Closing a channel. It needs only the main chain. */
 
 import { InputError, op } from "@touchmark/client";
-import { durationInWords } from "@touchmark/client/text";
-import { equalBytes, type Id } from "@touchmark/core";
-import { anchorExpiry, type Channel, channelAnchors, channels } from "@touchmark/state";
+import { durationInWords, timeToText } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { anchorExpiry, type Channel, channelAnchors, channels, type Op } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { participantName } from "../records/names.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { channelField, mainChainOf } from "./channel-field.ts";
+import { Relayer } from "./relayer.ts";
 import { readChannelPools } from "./summary.ts";
 
 export function requireChannelStatus(
   { name, status }: Channel,
   ...allowed: readonly Channel["status"][]
 ): void {
-  requireStatus(
-    `channel ${name}`,
-    status,
-    allowed,
-    `\`touchmark channel show ${name}\` shows the next step.`,
-  );
+  requireStatus(`channel ${name}`, status, allowed, "The channel's details show the next step.");
 }
 
 async function poolLines(
@@ -30,59 +30,121 @@ async function poolLines(
   return await Promise.all(pools.map((it) => moneyLine(main, "In the pool", it.amount, it.currency.code)));
 }
 
-/** Votes to close a channel, or withdraws the vote. Returns the channel's record afterwards. */
-export async function voteToCloseChannel(
-  main: WorkflowClient,
-  input: { readonly channel: Id<"chan">; readonly approves: boolean },
-): Promise<Channel> {
-  const { channel, approves } = input;
-  await main.submit("channel.close", input, async () => {
-    const record = await main.require(channels, channel);
-    requireChannelStatus(record, "OPEN", "CLOSING");
-    const members = record.members.map((it) => it.account);
-    await requireActingAs(main, members, `vote to close channel ${record.name}`);
-    const me = await main.me();
-    if (record.closeVotes.some((it) => equalBytes(it, me)) === approves)
-      throw new InputError(
-        `you have ${approves ? "already" : "not"} voted to close channel ${record.name}`,
-        `See \`touchmark channel show ${record.name}\`.`,
-        "DUPLICATE",
-      );
-    if (approves)
-      await main.confirm({
-        title: `Vote to close channel ${record.name}`,
-        lines: await poolLines(main, channel, record),
-        notes: [
-          "The channel closes for good when every member has voted.",
-          "Withdraw your money first. Afterwards, the members or the arbiter must divide the pool.",
-        ],
-      });
-    return op("channel.close", input);
-  });
-  return await main.require(channels, channel);
+async function closingVote(main: WorkflowClient, channel: Id<"chan">, approves: boolean): Promise<Op> {
+  const record = await main.require(channels, channel);
+  requireChannelStatus(record, "OPEN", "CLOSING");
+  const members = record.members.map((it) => it.account);
+  await requireActingAs(main, members, `vote to close channel ${record.name}`);
+  const me = await main.me();
+  if (record.closeVotes.some((it) => equalBytes(it, me)) === approves)
+    throw new InputError(
+      `you have ${approves ? "already" : "not"} voted to close channel ${record.name}`,
+      "",
+      "DUPLICATE",
+      { fix: suggest("channel.show", idToText("chan", channel)) },
+    );
+  if (approves)
+    await main.confirm({
+      title: `Vote to close channel ${record.name}`,
+      lines: await poolLines(main, channel, record),
+      notes: [
+        "The channel closes for good when every member has voted.",
+        "Withdraw your money first. Afterwards, the members or the arbiter must divide the pool.",
+      ],
+    });
+  return op("channel.close", { channel, approves });
 }
 
-/** H-11: starts the grace period of a channel that has stopped anchoring. Returns its record afterwards. */
-export async function requestChannelClosure(main: WorkflowClient, channel: Id<"chan">): Promise<Channel> {
-  await main.submit("channel.requestClose", { channel }, async () => {
-    const record = await main.require(channels, channel);
-    requireChannelStatus(record, "OPEN");
-    await requireActingAs(main, record.accounts, `request the closure of channel ${record.name}`);
-    const anchor = await main.get(channelAnchors, channel);
-    const until = anchor && anchorExpiry(record, anchor);
-    if (until !== undefined && main.now() <= until)
-      throw new InputError(
-        `the anchor timeout of channel ${record.name} has not passed`,
-        `Try again after ${formatDeadline(until)}, or ask every member to run \`touchmark channel close ${record.name}\`.`,
-        "STILL_WAITING",
-      );
-    const grace = durationInWords(await main.parameter("channelGrace"));
-    await main.confirm({
-      title: `Request the closure of channel ${record.name}`,
-      lines: await poolLines(main, channel, record),
-      notes: [`Deposits stop now. The channel closes in ${grace}, unless a recent block is anchored first.`],
-    });
-    return op("channel.requestClose", { channel });
+/** H-11: starts the grace period of a channel that has stopped anchoring. */
+async function closureRequest(main: WorkflowClient, channel: Id<"chan">): Promise<Op> {
+  const record = await main.require(channels, channel);
+  requireChannelStatus(record, "OPEN");
+  await requireActingAs(main, record.accounts, `request the closure of channel ${record.name}`);
+  const anchor = await main.get(channelAnchors, channel);
+  const until = anchor && anchorExpiry(record, anchor);
+  if (until !== undefined && main.now() <= until)
+    throw new InputError(
+      `the anchor timeout of channel ${record.name} has not passed`,
+      `Try again after ${formatDeadline(until)}, or ask every member to vote for the closure.`,
+      "STILL_WAITING",
+    );
+  const grace = durationInWords(await main.parameter("channelGrace"));
+  await main.confirm({
+    title: `Request the closure of channel ${record.name}`,
+    lines: await poolLines(main, channel, record),
+    notes: [`Deposits stop now. The channel closes in ${grace}, unless a recent block is anchored first.`],
   });
-  return await main.require(channels, channel);
+  return op("channel.requestClose", { channel });
 }
+
+/** A closed channel accepts payments until it has a proof of its closure. A failure here is only a warning. */
+export async function relayClosure(main: WorkflowClient, id: Id<"chan">): Promise<void> {
+  const relay = async () => {
+    const channel = await main.options.clientOn?.(id);
+    if (channel === undefined) return true;
+    const relayer = Relayer.connect({ main, channel }, id);
+    const first = await relayer.round();
+    if (first.executed.some((it) => it.kind === "closure")) return true;
+    // Another relayer may have been faster.
+    const { state } = first.superseded > 0 ? await relayer.round() : first;
+    return state.channel?.link.isClosed === true;
+  };
+  // An error without a code is a bug, or the end of a dry run.
+  const isDone = await relay().catch((error: unknown) =>
+    error instanceof Error && "code" in error ? false : Promise.reject(error),
+  );
+  if (!isDone)
+    main.warn(
+      "The closure could not be confirmed in the channel. If its nodes still run, they accept payments until a member runs the channel's relayer.",
+    );
+}
+
+async function describeVote(client: WorkflowClient, record: Channel, approves: boolean): Promise<string> {
+  const { name, status, members, closeVotes } = record;
+  if (status === "SETTLED") return `Closed channel ${name}. Its pool was empty.`;
+  if (status === "CLOSED") return `Closed channel ${name}. The members must now divide its pool.`;
+  if (!approves) return `Cancelled your vote to close channel ${name}.`;
+  const missing = members.filter(({ account }) => !closeVotes.some((it) => equalBytes(it, account)));
+  const names = await Promise.all(missing.map((it) => participantName(client, it.account)));
+  const waitsFor = names.length === 0 ? "a new member to join and vote" : names.join(", ");
+  return `Voted to close channel ${name}. Waiting for ${waitsFor}.`;
+}
+
+export const closeChannel = task({
+  name: "channel.close",
+  title: "Close the channel",
+  summary: "Vote to close a channel, or request the closure of one that has stopped",
+  details:
+    "A channel closes when every member has voted. Withdraw your money first. If the channel has anchored no block within its anchor timeout, one member can request its closure. This needs only the main chain.",
+  examples: ["supply --as mia", "supply --request --as mia"],
+  input: {
+    channel: channelField(["OPEN", "CLOSING"], ["member", "former member"]),
+    cancel: field.flag("Cancel your vote"),
+    request: field.flag(
+      "Request the closure",
+      "Close a stopped channel after a grace period, without the other members",
+    ),
+  },
+  inbox: ["channel.close"],
+  signsOn: mainChainOf,
+  async execute(main, { channel, cancel, request }, run) {
+    if (cancel && request)
+      throw new InputError(
+        "a request for the closure cannot be cancelled",
+        "Either cancel your vote or request the closure.",
+      );
+    await run.submitOnly(() =>
+      request ? closureRequest(main, channel) : closingVote(main, channel, !cancel),
+    );
+    const record = await main.require(channels, channel);
+    if (record.closure !== undefined) await relayClosure(main, channel);
+    return record;
+  },
+  report: async ({ client, input, result }) => ({
+    message: input.request
+      ? `Requested the closure of channel ${result.name}.`
+      : await describeVote(await mainChainOf(client), result, !input.cancel),
+    fields: { status: result.status, closesAt: result.closesAt && timeToText(result.closesAt) },
+    next: [suggest("channel.show", idToText("chan", input.channel))],
+  }),
+});

@@ -97,7 +97,7 @@ function requireDistinct(requests: readonly ChannelRequest[]): void {
   );
   requireUnique(
     "address",
-    "One of them must make its request with another --port-base.",
+    "One of them must make its request with another base port.",
     (it) => it.node?.address,
   );
   const members = requests.filter((it) => it.node !== undefined);
@@ -105,7 +105,7 @@ function requireDistinct(requests: readonly ChannelRequest[]): void {
   if (local.length > 0 && local.length < members.length)
     throw new InputError(
       `members on other hosts cannot reach the loopback address of ${local.map(nameOf).join(", ")}`,
-      "Each member must pass --host with a name or address that the others can reach.",
+      "Each member must give a host name or address that the others can reach.",
     );
 }
 
@@ -148,7 +148,7 @@ async function requireArbiter(
   );
   if (dependent === undefined) return;
   const message = `the arbiter ${name} is not independent of the member ${await participantName(main, dependent.account)}`;
-  throw new InputError(message, "Choose another --arbiter.", "NOT_INDEPENDENT");
+  throw new InputError(message, "Choose another arbiter.", "NOT_INDEPENDENT");
 }
 
 async function anchorTimeoutOf(main: WorkflowClient, { anchorTimeout }: ChannelPlan): Promise<Duration> {

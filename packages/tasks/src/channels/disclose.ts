@@ -4,6 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import type { VerifiedDisclosure } from "@touchmark/client/light";
 import {
+  DISCLOSURE_EXTRAS,
   type DisclosureReport,
   type DisclosureRequest,
   disclosureProofOf,
@@ -17,7 +18,7 @@ import {
   revealedRecalls,
 } from "@touchmark/client/light";
 import { formatSize, timeToText } from "@touchmark/client/text";
-import { equalBytes, type Id, type Json, must } from "@touchmark/core";
+import { equalBytes, type Id, idToText, type Json, must } from "@touchmark/core";
 import {
   certificates,
   channels,
@@ -27,13 +28,17 @@ import {
   disclosures,
   type Op,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { storeFile } from "../files/store-file.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot, resolveUnit, type UnitPreference } from "../records/production-names.ts";
 import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import { type FieldContext } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { channelClientOf, channelField, mainChainOf, memberField } from "./channel-field.ts";
 import type { ChannelClients } from "./relayer.ts";
-import { ownChannelId } from "./transfers.ts";
+import { ownChannelId, verifiedClientsOf } from "./transfers.ts";
 
 export interface PublishedDisclosure {
   readonly id: Id<"dscl">;
@@ -42,7 +47,7 @@ export interface PublishedDisclosure {
 }
 
 /** Finds a lot or a certificate by its id or an id prefix, and a unit also by its serial number. */
-export async function resolveDisclosureSubject(
+async function resolveDisclosureSubject(
   channel: WorkflowClient,
   text: string,
   preference?: UnitPreference,
@@ -68,7 +73,7 @@ function rowText([label, value]: ReportRow): string {
 /** A disclosure cannot be taken back, so its author must first see the result that readers will get. */
 function resultNotes({ result, reasons, warnings }: DisclosureReport): readonly string[] {
   const failure = [
-    `WARNING: readers will see "${result}", and \`unit verify\` will advise them not to rely on this record:`,
+    `WARNING: readers will see "${result}", and the passport will advise them not to rely on this record:`,
     ...reasons.map((it) => `- ${it}`),
   ];
   return [...(result === "vouched" ? [] : failure), ...warnings.map((it) => `Readers will be warned: ${it}`)];
@@ -108,20 +113,17 @@ async function requirePublishable(main: WorkflowClient, { channel, id, height }:
   const { members, closure } = await main.require(channels, channel.id);
   const me = await main.me();
   if (closure !== undefined)
-    throw new InputError(
-      `the channel ${channel.name} is closed`,
-      "Write a proof file with --out FILE instead.",
-    );
+    throw new InputError(`the channel ${channel.name} is closed`, "Write a proof file instead.");
   if (!members.some((it) => equalBytes(it.account, me)))
     throw new InputError(
       `you are not a member of the channel ${channel.name}`,
-      "Ask a member to publish it, or write a proof file with --out FILE.",
+      "Ask a member to publish it, or write a proof file.",
       "NOT_A_MEMBER",
     );
   if (height <= ((await main.get(disclosures, id))?.height ?? 0))
     throw new InputError(
       "this state of the record is already published",
-      "To replace the disclosure, repeat the command after the channel's next block, within a minute.",
+      "To replace the disclosure, repeat the request after the channel's next block, within a minute.",
       "DUPLICATE",
     );
 }
@@ -134,7 +136,7 @@ async function publication(main: WorkflowClient, run: Run, prepared: PreparedDis
   if (bytes.length > EVIDENCE_BYTES_MAX)
     throw new InputError(
       `the proofs need ${formatSize(bytes.length)}, and the limit is ${formatSize(EVIDENCE_BYTES_MAX)}`,
-      "Include less, or write a proof file with --out FILE.",
+      "Include less, or write a proof file.",
     );
   await requirePublishable(main, verified);
   await main.confirm(disclosureSummary(prepared, "everyone"));
@@ -153,20 +155,75 @@ async function publication(main: WorkflowClient, run: Run, prepared: PreparedDis
   return op("channel.disclose", { channel: channel.id, subject, ...entry, file: file.id });
 }
 
-/** Publishes the subject's current state on the main chain. It replaces an earlier disclosure, under the same id. */
-export async function disclose(
-  { main, channel }: ChannelClients,
-  request: DisclosureRequest,
-): Promise<PublishedDisclosure> {
-  const id = await disclosureIdIn({ main, channel }, request.subject);
-  // The evidence is collected within the step, so that a refused certificate is not used again.
-  await main.run("channel.disclose", { id, request }, (run) =>
-    run.submit("disclose", async () =>
-      publication(main, run, await prepareDisclosure(main, channel, request, main.options.crypto)),
-    ),
-  );
-  return { id, url: disclosureUrl(main.api.url, id) };
-}
+const disclosingChannel = channelField(["OPEN", "CLOSING"]);
+const channelOf = async (context: FieldContext) =>
+  channelClientOf(context.client, await context.valueOf(disclosingChannel));
+const makerOfUnit = memberField(
+  "Maker",
+  "The unit's maker. Different makers can use the same serial number",
+  channelOf,
+)
+  .optional()
+  .hiddenBy("subject");
+
+export const disclose = task({
+  name: "channel.disclose",
+  title: "Disclose",
+  summary: "Prove one unit, lot or certificate of a channel to outsiders",
+  details:
+    "Publishes the record on the main chain, with a link to its passport. You first see what is revealed, which is never an order, a price or a file. Repeat it to publish the current state under the same link.",
+  examples: [
+    'supply WINCH-1 --title "Winch" --as mia',
+    "supply WINCH-1 --include inspections --include materials --out winch.json --as mia",
+  ],
+  input: {
+    channel: disclosingChannel,
+    subject: field
+      .parsed<DisclosureSubject>(
+        "Subject",
+        "A unit's serial number, or the id of a unit, lot or certificate",
+        {
+          parse: async (text, context) =>
+            resolveDisclosureSubject(await channelOf(context), text, {
+              maker: await context.valueOf(makerOfUnit),
+            }),
+        },
+      )
+      .positional(),
+    title: field.text("Title", "A name for the product, which readers see as unverified").optional(),
+    include: field
+      .choice(
+        "Also reveal",
+        "A unit's inspections, its material lots, or the other units that it refers to",
+        DISCLOSURE_EXTRAS,
+      )
+      .list()
+      .optional(),
+    maker: makerOfUnit,
+  },
+  signsOn: mainChainOf,
+  async execute(main, { channel: channelId, subject, title, include }, run): Promise<PublishedDisclosure> {
+    const { channel } = await verifiedClientsOf(main, channelId);
+    // The evidence is collected within the step, so that a refused certificate is not used again.
+    await run.submit("disclose", async () =>
+      publication(
+        main,
+        run,
+        await prepareDisclosure(main, channel, { subject, title, include }, main.options.crypto),
+      ),
+    );
+    const id = disclosureIdOf(main.light.chain, channelId, subject);
+    return { id, url: disclosureUrl(main.api.url, id) };
+  },
+  report({ input, result }) {
+    const disclosure = idToText("dscl", result.id);
+    return {
+      message: `Published the ${input.subject.kind} on the main chain.`,
+      fields: { disclosure, passport: result.url },
+      next: [suggest("channel.disclosure.show", disclosure)],
+    };
+  },
+});
 
 /** Returns a proof file for a third party. It publishes and signs nothing. */
 export async function exportDisclosure(

@@ -1,5 +1,6 @@
 export * from "./channel-nodes.ts";
-export { requestChannelClosure, voteToCloseChannel } from "./closing.ts";
+export { channelClientOf, clientsOf, linkClients } from "./channel-field.ts";
+export { closeChannel } from "./closing.ts";
 export { confirmRecovery } from "./confirm-recovery.ts";
 export * from "./create.ts";
 export * from "./disclose.ts";

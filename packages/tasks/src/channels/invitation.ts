@@ -84,7 +84,7 @@ export interface ChannelInvitation {
 }
 
 const ASK_AGAIN =
-  "Ask a member for the file that `touchmark channel create` or `touchmark channel add` wrote.";
+  "Ask a member for the invitation file that it got when it created the channel or added you.";
 
 /** Undefined unless the file is the genesis of a channel. Its signatures are not checked. */
 export function channelGenesisOf(json: Json): ChannelGenesis | undefined {
@@ -149,7 +149,7 @@ export async function openInvitation(
   }
   throw new InputError(
     "the invitation is not addressed to your node's keys",
-    `Use the home in which you made your request, or send a new one from \`touchmark channel join ${genesis.body.name}\`.`,
+    `Use the home in which you made your request, or send a new request to join ${genesis.body.name}.`,
     "INVITATION_INVALID",
   );
 }

@@ -96,7 +96,7 @@ async function claim(
   const claimant = await main.get(channelValidators, key);
   if (claimant !== undefined && !equalBytes(claimant, me)) {
     const message = `${await participantName(main, claimant)} has claimed this node's key`;
-    throw new InputError(message, "Sign with that account's key, using --as.", "NOT_YOURS");
+    throw new InputError(message, "Sign with that account's key.", "NOT_YOURS");
   }
   await main.run("channel.join", key, async (run) => {
     if (claimant !== undefined && !(await run.isSigned("join"))) return;
@@ -118,7 +118,7 @@ async function requirePinnedMainChain(main: WorkflowClient, genesis: ChannelGene
   )
     throw new InputError(
       `the channel belongs to the main chain ${genesis.mainChainId}, not ${main.chainId}`,
-      "Choose that chain with --network.",
+      "Choose the network of that chain.",
       "WRONG_CHAIN",
     );
   // The stored set may be newer than the one to check. `formerValidatorWarnings` reports that case.

@@ -6,6 +6,7 @@ import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Channel, channels } from "@touchmark/state";
 import { type Found, resolve } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
 
 /** Stops a malicious node from serving pages forever. */
 const PAGES_MAX = 100;
@@ -51,7 +52,7 @@ export async function resolveChannel(main: WorkflowClient, text: string): Promis
   const [only] = named;
   const name = JSON.stringify(text);
   if (only === undefined)
-    throw new InputError(`no channel is named ${name}`, "See `touchmark channel list --all`.", "NOT_FOUND");
+    throw new InputError(`no channel is named ${name}`, "", "NOT_FOUND", { fix: suggest("channel.list") });
   if (named.length === 1) return only.id;
   const choices = named.map(({ id, record }) => `${idToText("chan", id)}  ${record.status}`);
   throw new InputError(

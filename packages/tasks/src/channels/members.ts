@@ -20,6 +20,8 @@ import { openProposal, type Tally, tallyProposal, waitForProposal } from "../gov
 import { voteOnProposal } from "../governance/votes.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { channelClientOf, channelField, memberField } from "./channel-field.ts";
 import { FAULT_TOLERANT_MEMBERS_MIN } from "./join.ts";
 import { type ChannelRequest, memberRequestOf } from "./request.ts";
 
@@ -36,11 +38,9 @@ export interface NodeReplacement {
 async function membersOf(channel: WorkflowClient): Promise<ChannelLink["members"]> {
   const link = await channel.get(channelLink, SINGLETON_KEY);
   if (link !== undefined) return link.members;
-  throw new InputError(
-    `${channel.chainId} is not a channel`,
-    "See `touchmark channel list`.",
-    "CHANNEL_ONLY",
-  );
+  throw new InputError(`${channel.chainId} is not a channel`, "", "CHANNEL_ONLY", {
+    fix: suggest("channel.list"),
+  });
 }
 
 /** `request` is from `verifyChannelRequest`. Invite the organisation only if the result is not `voting`. */
@@ -52,7 +52,7 @@ export async function addChannelMember(
   if (node === undefined)
     throw new InputError(
       "this is a guest's request, and guests can be added only when a channel is created",
-      "A registrar of the channel can register the guest with `touchmark participant approve`.",
+      "A registrar of the channel can register the guest as a participant.",
     );
   const member = (await membersOf(channel)).find((it) => equalBytes(it.account, account) && !it.isRemoved);
   const validator = await channel.get(validators, node.key);
@@ -61,7 +61,7 @@ export async function addChannelMember(
   if ((await channel.get(keys, node.key)) !== undefined)
     throw new InputError(
       "the node key in this request has been used in the channel before",
-      `The organisation must run \`touchmark recover key --channel ${request.channel}\`, and send a new request.`,
+      `The organisation must give its node a new key, and send a new request.`,
       "KEY_USED",
     );
   if (member !== undefined) {
@@ -88,7 +88,7 @@ async function requireChannelKey(
   if (!equalBytes(key, request.participant.key))
     throw new InputError(
       `the request is not signed with the key that ${name} has in the channel`,
-      `If ${name} has replaced its key on the main chain, it must first run \`touchmark participant rotate --channel ${request.channel}\`.`,
+      `If ${name} has replaced its key on the main chain, it must first rotate its key in the channel too.`,
       "KEY_MISMATCH",
     );
   if (status !== "VERIFIED")
@@ -117,29 +117,67 @@ async function confirmReplacement(
   }
   throw new InputError(
     `${name} is a member, but has no active validator to replace`,
-    "Remove the member with `touchmark channel remove`, and add it again.",
+    "Remove the member, and add it again.",
     "WRONG_STATUS",
   );
 }
 
-/** `id` is the member's participant in the channel, or its main-chain account. */
-export async function removeChannelMember(
+/** Tells a member how many more must vote. */
+export async function reportVotes(
   channel: WorkflowClient,
-  id: Id<"acct">,
-): Promise<MembershipChange> {
-  const members = await membersOf(channel);
-  const member = members.find((it) => equalBytes(it.participant, id) || equalBytes(it.account, id));
-  if (member === undefined) {
-    const message = `${await participantName(channel, id)} is not a member of the channel`;
-    throw new InputError(message, "`touchmark channel show` lists the members.", "NOT_A_MEMBER");
-  }
-  if (member.isRemoved) return { kind: "done" };
-  if (members.filter((it) => !it.isRemoved).length === FAULT_TOLERANT_MEMBERS_MIN)
-    channel.warn(
-      "With three members, the channel stops while any node is down, and for good if one loses its disk.",
-    );
-  return await support(channel, { kind: "member.remove", participant: member.participant });
+  { proposal, tally }: Extract<MembershipChange, { kind: "voting" }>,
+): Promise<TaskReport> {
+  const missing = tally.needed - tally.inFavour.length;
+  const names = await Promise.all(tally.notVoted.map((it) => participantName(channel, it)));
+  return {
+    message: `Recorded your vote. ${missing} more ${missing === 1 ? "member" : "members"} must make the same request.`,
+    fields: {
+      status: "VOTING",
+      proposal: idToText("prop", proposal),
+      notVoted: names.toSorted((a, b) => a.localeCompare(b)).join(", "),
+    },
+  };
 }
+
+const openChannel = channelField(["OPEN"]);
+
+export const removeChannelMember = task({
+  name: "channel.remove",
+  title: "Remove a member",
+  summary: "Vote to remove a member",
+  details:
+    "A quorum of the members must make this request. The member loses access, and its free balances are withdrawn to its main-chain account.",
+  examples: ["supply sue --as mia"],
+  input: {
+    channel: openChannel,
+    member: memberField("Member", "The member's name or id", async (context) =>
+      channelClientOf(context.client, await context.valueOf(openChannel)),
+    ).positional(),
+  },
+  signsOn: (client, { channel }) => channelClientOf(client, channel),
+  // The proposal and the vote have their own runs. A repeat reads from the ledger which of them is still needed.
+  async execute(channel, { member: id }): Promise<MembershipChange> {
+    const members = await membersOf(channel);
+    const member = members.find((it) => equalBytes(it.participant, id) || equalBytes(it.account, id));
+    if (member === undefined) {
+      const message = `${await participantName(channel, id)} is not a member of the channel`;
+      throw new InputError(message, "The channel's details list the members.", "NOT_A_MEMBER");
+    }
+    if (member.isRemoved) return { kind: "done" };
+    if (members.filter((it) => !it.isRemoved).length === FAULT_TOLERANT_MEMBERS_MIN)
+      channel.warn(
+        "With three members, the channel stops while any node is down, and for good if one loses its disk.",
+      );
+    return await support(channel, { kind: "member.remove", participant: member.participant });
+  },
+  report: async ({ client, input, shown, result }) =>
+    result.kind === "voting"
+      ? await reportVotes(await channelClientOf(client, input.channel), result)
+      : {
+          message: `Removed ${shown.member}. The relayer pays its balances out on the main chain.`,
+          fields: { status: "REMOVED" },
+        },
+});
 
 /** Opens the proposal, or votes for it if it is open. Waits for its execution if it has passed. */
 async function support(channel: WorkflowClient, action: Action): Promise<MembershipChange> {
@@ -160,8 +198,9 @@ async function voteFor(channel: WorkflowClient, proposal: Id<"prop">, action: Ac
   if (!equalBytes(encode(actionSchema, record.action), encode(actionSchema, action)))
     throw new InputError(
       "the members are voting on a different request for this account",
-      `See \`touchmark proposal show ${idToText("prop", proposal)}\`. Vote against it if it is not the right one.`,
+      "Vote against that proposal if it is not the right one.",
       "DUPLICATE",
+      { fix: suggest("governance.proposal.show", idToText("prop", proposal)) },
     );
   const me = await channel.me();
   const hasVoted = record.votes.some((it) => it.approves && equalBytes(it.participant, me));

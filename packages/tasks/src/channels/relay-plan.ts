@@ -205,7 +205,7 @@ class Planner {
       });
     const height = this.sets[to].recovery?.certificate.height;
     if (height === undefined) return;
-    const message = `it was recovered at height ${height}, so transfers are paused until the members run \`touchmark channel confirm-recovery\``;
+    const message = `it was recovered at height ${height}, so transfers are paused until the members confirm the recovery`;
     this.problems.push({ chain: from, message });
   }
 

@@ -137,7 +137,7 @@ export async function requireChannelHost(main: WorkflowClient): Promise<void> {
   if ((await main.get(channelLink, SINGLETON_KEY)) !== undefined)
     throw new InputError(
       `${main.chainId} is a channel, and cannot have channels of its own`,
-      "Choose the main chain with --network.",
+      "Choose the network of the main chain.",
       "MAIN_CHAIN_ONLY",
     );
 }
@@ -213,7 +213,7 @@ export async function verifyChannelRequest(
   channel: string,
   json: unknown,
 ): Promise<ChannelRequest> {
-  const advice = `Ask the organisation for a new request from \`touchmark channel join ${channel}\`.`;
+  const advice = `Ask the organisation for a new request to join ${channel}.`;
   const file = fromJson(requestFile, json);
   if (isRejection(file)) throw new InputError(`this is not a channel request (${file})`, advice);
   const { request } = file;

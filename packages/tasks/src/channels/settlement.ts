@@ -1,8 +1,8 @@
 /** Dividing the pool of a closed channel (H-13). */
 
 import { InputError, ignoreDenial, op } from "@touchmark/client";
-import { formatMoney, timeToText } from "@touchmark/client/text";
-import { equalBytes, type Id } from "@touchmark/core";
+import { formatMoney, parseMoney, timeToText } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Channel,
   type ChannelPayouts,
@@ -10,16 +10,22 @@ import {
   payoutProposals,
   payoutsByDeposits,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { lookUpId } from "../fields/records.ts";
 import { requireActingAs } from "../records/checks.ts";
-import { participantName } from "../records/names.ts";
+import { participantName, resolveParticipant } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values } from "../runtime/field.ts";
+import { splitAmount } from "../runtime/input.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { requireChannelStatus } from "./closing.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { channelClientOf, channelField, mainChainOf, memberField, onlyCurrencyOf } from "./channel-field.ts";
+import { relayClosure, requireChannelStatus } from "./closing.ts";
 import { channelRole } from "./lookup.ts";
 import { lastStateOf, readPoolClaims } from "./pool-claims.ts";
 import { type ChannelPoolSummary, readChannelPools } from "./summary.ts";
 
-export type PoolDivision =
+type PoolDivision =
   | { readonly by: "amounts"; readonly payouts: ChannelPayouts }
   /** The same as this member's proposal. */
   | { readonly by: "proposal"; readonly member: Id<"acct"> }
@@ -35,33 +41,103 @@ interface Subject {
   readonly pools: readonly ChannelPoolSummary[];
 }
 
-/** A member proposes a division, and the arbiter rules on one. Returns the channel's record afterwards. */
-export async function settleChannel(
-  main: WorkflowClient,
-  { channel: id, division }: { readonly channel: Id<"chan">; readonly division: PoolDivision },
-): Promise<Channel> {
-  const input = { id, division: division.by === "balances" ? division.by : division };
-  await main.submit("channel.settle", input, async () => {
-    const record = await main.require(channels, id);
-    requireChannelStatus(record, "CLOSED");
-    const isRuling = await isArbiter(main, record);
-    const subject = { main, id, record, pools: await readChannelPools(main, id, record) };
-    const payouts = (await payoutsOf(subject, division)).filter((it) => it.amount > 0);
-    await requireWholePool(subject, payouts);
-    const lines = payouts.map(async ({ account, amount, currency }) =>
-      moneyLine(main, await participantName(main, account), amount, currency),
+const closedChannel = channelField(["CLOSED"], ["member", "arbiter"]);
+
+const payoutField = field.parsed<ChannelPayouts[number]>("Shares", "One member's share, such as mia=300EUR", {
+  argument: "member=amount",
+  async parse(text, context) {
+    const [, member, money] = /^(.+)=([^=]+)$/.exec(text) ?? [];
+    if (member === undefined || money === undefined)
+      throw new InputError(
+        `invalid share ${JSON.stringify(text)}`,
+        "Write MEMBER=AMOUNT, such as mia=300EUR.",
+      );
+    const [main, { number, code }] = [await mainChainOf(context.client), splitAmount(money)];
+    const currency = await main.currency(
+      code ?? (await onlyCurrencyOf(main, await context.valueOf(closedChannel))),
     );
-    await main.confirm({
-      title: `${isRuling ? "Rule on" : "Agree to"} this division of the pool of channel ${record.name}`,
-      lines: await Promise.all(lines),
-      notes: [
-        `The pool is paid out ${isRuling ? "at once" : "when every member agrees"}. This cannot be undone.`,
-      ],
-    });
-    return op(isRuling ? "channel.rule" : "channel.settle", { channel: id, payouts });
-  });
-  return await main.require(channels, id);
+    const account = await lookUpId(context, "acct", member, () => resolveParticipant(main, member));
+    return { account, currency: currency.code, amount: parseMoney(number, currency) };
+  },
+});
+
+const SETTLEMENT_FIELDS = {
+  channel: closedChannel,
+  pay: payoutField.list().optional(),
+  accept: memberField("Proposal of", "Use this member's proposal", ({ client }) =>
+    mainChainOf(client),
+  ).optional(),
+  byDeposits: field.flag("By deposits", "Divide in proportion to net deposits"),
+  byBalances: field.flag(
+    "By balances",
+    "Divide by the members' balances in the channel. This needs a node of the channel",
+  ),
+};
+
+async function divisionOf(
+  main: WorkflowClient,
+  { channel, pay, accept, byDeposits, byBalances }: Values<typeof SETTLEMENT_FIELDS>,
+): Promise<PoolDivision> {
+  if ([pay, accept, byDeposits, byBalances].filter(Boolean).length !== 1)
+    throw new InputError(
+      "choose one way to divide the pool",
+      "Give the shares, accept a member's proposal, or divide by deposits or by balances.",
+    );
+  if (pay !== undefined) return { by: "amounts", payouts: pay };
+  if (accept !== undefined) return { by: "proposal", member: accept };
+  return byDeposits ? { by: "deposits" } : { by: "balances", client: await channelClientOf(main, channel) };
 }
+
+export const settleChannel = task({
+  name: "channel.settle",
+  title: "Divide the pool",
+  summary: "Divide the pool of a closed channel",
+  details:
+    "The pool is paid out when every member has agreed to the same division. If they do not agree in time, the arbiter rules in the same way. Without a ruling, the pool is divided by net deposits.",
+  examples: ["supply --accept max --as mia", "supply --pay mia=300EUR --pay max=200EUR --as mia"],
+  input: SETTLEMENT_FIELDS,
+  inbox: ["channel.settle", "channel.rule"],
+  signsOn: mainChainOf,
+  async execute(main, input, run) {
+    const [id, division] = [input.channel, await divisionOf(main, input)];
+    await run.submitOnly(async () => {
+      const record = await main.require(channels, id);
+      requireChannelStatus(record, "CLOSED");
+      await relayClosure(main, id);
+      const isRuling = await isArbiter(main, record);
+      const subject = { main, id, record, pools: await readChannelPools(main, id, record) };
+      const payouts = (await payoutsOf(subject, division)).filter((it) => it.amount > 0);
+      await requireWholePool(subject, payouts);
+      const lines = payouts.map(async ({ account, amount, currency }) =>
+        moneyLine(main, await participantName(main, account), amount, currency),
+      );
+      await main.confirm({
+        title: `${isRuling ? "Rule on" : "Agree to"} this division of the pool of channel ${record.name}`,
+        lines: await Promise.all(lines),
+        notes: [
+          `The pool is paid out ${isRuling ? "at once" : "when every member agrees"}. This cannot be undone.`,
+        ],
+      });
+      return op(isRuling ? "channel.rule" : "channel.settle", { channel: id, payouts });
+    });
+    return await main.require(channels, id);
+  },
+  async report({ client, input, result: { name, status } }) {
+    const [main, id] = [await mainChainOf(client), idToText("chan", input.channel)];
+    if (status === "SETTLED")
+      return {
+        message: `Paid out the pool of channel ${name}.`,
+        fields: { status },
+        next: [suggest("channel.show", id)],
+      };
+    const accept = await participantName(main, await main.me());
+    return {
+      message: `Recorded your proposal. The other members must accept the proposal of ${accept}.`,
+      fields: { status },
+      next: [{ ...suggest("channel.settle", id, { accept }), by: "the other members" }],
+    };
+  },
+});
 
 /** Throws unless the caller may divide the pool now. */
 async function isArbiter(main: WorkflowClient, record: Channel): Promise<boolean> {
@@ -78,7 +154,7 @@ async function isArbiter(main: WorkflowClient, record: Channel): Promise<boolean
 }
 
 async function payoutsOf(subject: Subject, division: PoolDivision): Promise<ChannelPayouts> {
-  const { main, id, record, pools } = subject;
+  const { main, id, pools } = subject;
   if (division.by === "amounts") return division.payouts;
   if (division.by === "deposits") return pools.flatMap((it) => payoutsByDeposits(it.currency.code, it));
   if (division.by === "balances") return await payoutsByBalances(subject, division.client);
@@ -86,8 +162,9 @@ async function payoutsOf(subject: Subject, division: PoolDivision): Promise<Chan
   if (proposal !== undefined) return proposal;
   throw new InputError(
     `${await participantName(main, division.member)} has not proposed a division`,
-    `\`touchmark channel show ${record.name}\` lists the proposals.`,
+    "The channel's details list the proposals.",
     "NOT_FOUND",
+    { fix: suggest("channel.show", idToText("chan", id)) },
   );
 }
 
@@ -101,7 +178,7 @@ async function payoutsByBalances({ main, id, record, pools }: Subject, client: W
     ignoreDenial(error);
     throw new InputError(
       "the channel's node shows other members' balances only to its operator",
-      `Run \`touchmark admin api-key issue NAME --channel ${record.name}\`, save the key in a file, and pass it with --channel-api-key-file.`,
+      "Read the channel with an API key of your node, or divide the pool in another way.",
       "ACCESS_DENIED",
     );
   };
@@ -114,7 +191,10 @@ async function payoutsByBalances({ main, id, record, pools }: Subject, client: W
     const total = claims.reduce((sum, it) => sum + it.net, 0);
     const [owned, pool] = [total, amount].map((it) => formatMoney(it, currency));
     if (total === 0)
-      throw new InputError(`no member has ${currency.code} in the channel`, `Divide the ${pool} with --pay.`);
+      throw new InputError(
+        `no member has ${currency.code} in the channel`,
+        `Give each member's share of the ${pool}.`,
+      );
     if (total !== amount)
       main.warn(
         `The members have ${owned} in the channel, but the pool is ${pool}. It is divided in proportion. Other participants of the channel cannot be paid from the pool.`,

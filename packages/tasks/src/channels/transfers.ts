@@ -1,59 +1,122 @@
 /** Deposits and withdrawals, from the first signature to the proven outcome. */
 
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
-import { durationInWords } from "@touchmark/client/text";
-import { Amount, Duration, equalBytes, HOUR, type Id, type Nanos, type Txid } from "@touchmark/core";
-import { type Channel, channelLink, channels, receivedTransfers, type SentTransfer, SINGLETON_KEY, sentTransfers } from "@touchmark/state";
-import { requireFunds } from "../payments/payments.ts";
+import { durationInWords, timeToText } from "@touchmark/client/text";
+import { bytesToHex, equalBytes, type Id, idToText, type Nanos, type Txid } from "@touchmark/core";
+import {
+  type Channel,
+  channelLink,
+  channels,
+  receivedTransfers,
+  type SentTransfer,
+  SINGLETON_KEY,
+  sentTransfers,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { MONEY_FIELDS, requireFunds } from "../payments/payments.ts";
 import { type WorkflowClient } from "../runtime/client.ts";
+import { Field, type Values } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { channelClientOf, channelField, clientsOf, mainChainOf } from "./channel-field.ts";
 import { requireChannelStatus } from "./closing.ts";
 import { deliveryObstacle } from "./delivery-obstacle.ts";
 import { type ChainName, otherChain, transferNoun } from "./relay-chain.ts";
 import { describeTransfer, type TransferRef, transientMessage } from "./relay-plan.ts";
 import { type ChannelClients, Relayer } from "./relayer.ts";
 
-export interface ChannelTransferInput {
-  readonly amount: Amount;
-  readonly currency: string;
-  /** After this long, a transfer that has not arrived is refunded. The default is 30 minutes. */
-  readonly deadlineIn?: Duration | undefined;
-  /**
-   * `relay`, the default, delivers the transfer and waits for its outcome. `wait` leaves the delivery to a
-   * relayer, and so signs only once. `send` returns as soon as the money has left.
-   */
-  readonly mode?: "relay" | "wait" | "send" | undefined;
-}
-
 export interface ChannelTransfer {
   readonly txid: Txid;
   readonly seq: number;
   readonly deadline: Nanos;
-  /** Proven. It is PENDING only in the mode `send`. */
+  /** Proven. It is PENDING only with `sendOnly`. */
   readonly status: SentTransfer["status"];
 }
 
-/** Below the lowest possible `transferTermMax`. */
-const DEADLINE_DEFAULT = Duration.of(HOUR / 2n);
 const WAIT_MS_DEFAULT = 120_000;
 const POLL_MS = 500;
 const MEMBER_ADVICE =
-  "Choose another key with --as. A new member must run `touchmark channel join`, and wait for the relayer.";
+  "Check which key you are using. A new member must join the channel, and wait for the relayer.";
+const DETAILS =
+  "You deliver the transfer yourself, and wait for the proven outcome. If you are interrupted, repeat the request: it continues with the same transfer. A transfer that has not arrived by its deadline is refunded.";
 
-/** Moves the caller's money from the main chain into a channel. */
-export function depositToChannel(
-  clients: ChannelClients,
-  input: ChannelTransferInput,
-): Promise<ChannelTransfer> {
-  return sendTransfer(clients, "main", input);
+/** A repeat with other options must resume the same transfer, so the options do not identify the request. */
+function option<V>({ kind, options }: Field<V, false>): Field<V, false> {
+  return new Field<V, false>({ ...kind, identify: () => undefined }, options).under("Delivery");
 }
 
-/** Moves the caller's money from a channel to its main-chain account. */
-export function withdrawFromChannel(
-  clients: ChannelClients,
-  input: ChannelTransferInput,
-): Promise<ChannelTransfer> {
-  return sendTransfer(clients, "channel", input);
+const TRANSFER_FIELDS = {
+  ...MONEY_FIELDS,
+  // The default is below the lowest possible `transferTermMax`.
+  deadline: option(
+    field.duration("Deadline", "Refund the transfer if it has not arrived after this long").default("30m"),
+  ),
+  sendOnly: option(field.flag("Only send", "Leave the delivery to a relayer")),
+};
+
+type TransferInput = Values<typeof TRANSFER_FIELDS> & { readonly channel: Id<"chan"> };
+
+export const depositToChannel = task({
+  name: "channel.deposit",
+  title: "Deposit",
+  summary: "Move your money from the main chain into a channel",
+  details: DETAILS,
+  examples: ["supply 500 EUR --as mia"],
+  input: { channel: channelField(["OPEN"]), ...TRANSFER_FIELDS },
+  signsOn: mainChainOf,
+  execute: (client, input, run) => sendTransfer(client, "main", input, run),
+  report: ({ shown, result }) =>
+    reportTransfer("main", shown, result, `Deposited ${shown.amount} to channel ${shown.channel}.`),
+});
+
+export const withdrawFromChannel = task({
+  name: "channel.withdraw",
+  title: "Withdraw",
+  summary: "Move your money from a channel to your main-chain account",
+  details: DETAILS,
+  examples: ["supply 20 EUR --as max"],
+  input: { channel: channelField(["OPEN", "CLOSING"]), ...TRANSFER_FIELDS },
+  signsOn: (client, { channel }) => channelClientOf(client, channel),
+  execute: (client, input, run) => sendTransfer(client, "channel", input, run),
+  report: ({ shown, result }) =>
+    reportTransfer(
+      "channel",
+      shown,
+      result,
+      `Withdrew ${shown.amount} from channel ${shown.channel} to the main chain.`,
+    ),
+});
+
+function reportTransfer(
+  from: ChainName,
+  shown: { readonly amount: string; readonly channel: string },
+  { seq, status, txid, deadline }: ChannelTransfer,
+  delivered: string,
+): TaskReport {
+  const [subject, show] = [
+    `${transferNoun(from)} ${seq} of ${shown.amount}`,
+    suggest("channel.show", shown.channel),
+  ];
+  const fields = { transfer: seq, status, txid: bytesToHex(txid) };
+  if (status === "DELIVERED") return { message: delivered, fields, next: [show] };
+  if (status === "PENDING")
+    return {
+      message: `Sent ${subject}. A relayer must deliver it.`,
+      fields: { ...fields, deadline: timeToText(deadline) },
+      next: [suggest("channel.relay", shown.channel)],
+    };
+  const [message, advice] =
+    status === "REFUNDED"
+      ? [
+          `${subject} did not arrive by its deadline, and was refunded`,
+          "You have the money back. Check the channel before you send it again.",
+        ]
+      : [
+          `the channel closed before ${subject} was confirmed`,
+          "The money is in the channel's pool, and counts as your deposit.",
+        ];
+  return { message, failure: new InputError(message, advice, status, { fix: show }) };
 }
 
 /** The id of the channel that this client is connected to. */
@@ -70,37 +133,49 @@ export async function ownChannelId(channel: WorkflowClient): Promise<Id<"chan">>
   );
 }
 
+/** The run lasts until the outcome is known. */
 async function sendTransfer(
-  clients: ChannelClients,
+  source: WorkflowClient,
   from: ChainName,
-  input: ChannelTransferInput,
+  input: TransferInput,
+  run: Run,
 ): Promise<ChannelTransfer> {
-  const { amount, currency, mode = "relay" } = input;
-  const source = clients[from];
-  const id = await ownChannelId(clients.channel);
-  const name = from === "main" ? "channel.deposit" : "channel.withdraw";
-  // The run lasts until the outcome is known. Its input omits the options, so a repeat with others resumes it too.
-  return await source.run(name, { id, amount, currency }, async (run) => {
-    const { txid, events } = await run.submit(name, async () => {
-      const deadline = await prepare(clients, from, id, input);
-      return op(name, { channel: id, amount, currency, deadline });
+  const { channel: id, amount, currency } = input;
+  const clients = await verifiedClientsOf(source, id);
+  const { txid, events } = await run.submitOnly(async () => {
+    const deadline = await prepare(clients, from, input);
+    return op(from === "main" ? "channel.deposit" : "channel.withdraw", {
+      channel: id,
+      amount,
+      currency,
+      deadline,
     });
-    const seq = events.find((it) => it.kind === "channel.transferSent")?.["seq"];
-    const sent = typeof seq === "number" ? await source.get(sentTransfers, { channel: id, seq }) : undefined;
-    if (typeof seq !== "number" || sent === undefined)
-      throw new ClientError("EVENTS_WITHHELD", "channel.transferSent", "the transaction succeeded");
-    const isKnown = mode === "send" || sent.status !== "PENDING";
-    const status = isKnown ? sent.status : await awaitOutcome(clients, id, { from, seq }, mode === "relay");
-    return { txid, seq, deadline: sent.deadline, status };
   });
+  const seq = events.find((it) => it.kind === "channel.transferSent")?.["seq"];
+  const sent = typeof seq === "number" ? await source.get(sentTransfers, { channel: id, seq }) : undefined;
+  if (typeof seq !== "number" || sent === undefined)
+    throw new ClientError("EVENTS_WITHHELD", "channel.transferSent", "the transaction succeeded");
+  const isKnown = input.sendOnly || sent.status !== "PENDING";
+  const status = isKnown ? sent.status : await awaitOutcome(clients, id, { from, seq });
+  return { txid, seq, deadline: sent.deadline, status };
+}
+
+/** Like `clientsOf`, but also proves that the channel's node belongs to this channel. */
+export async function verifiedClientsOf(client: WorkflowClient, id: Id<"chan">): Promise<ChannelClients> {
+  const clients = await clientsOf(client, id);
+  if (equalBytes(await ownChannelId(clients.channel), id)) return clients;
+  throw new InputError(
+    `${clients.channel.api.url} is a node of another channel`,
+    "Check the node's URL.",
+    "WRONG_CHAIN",
+  );
 }
 
 /** Checks both chains, asks for confirmation and returns the deadline. */
 async function prepare(
   clients: ChannelClients,
   from: ChainName,
-  id: Id<"chan">,
-  { amount, currency, deadlineIn = DEADLINE_DEFAULT }: ChannelTransferInput,
+  { channel: id, amount, currency, deadline: deadlineIn }: TransferInput,
 ): Promise<Nanos> {
   const [source, to] = [clients[from], otherChain(from)];
   const record = await clients.main.require(channels, id);
@@ -115,8 +190,9 @@ async function prepare(
   if (obstacle !== undefined)
     throw new InputError(
       `the ${transferNoun(from)} could not be delivered: ${obstacle}`,
-      `Nothing was sent. See \`touchmark channel show ${record.name}\`.`,
+      "Nothing was sent.",
       "UNDELIVERABLE",
+      { fix: suggest("channel.show", idToText("chan", id)) },
     );
   const risk = "A quorum of the channel's validators controls all money in the channel.";
   await source.confirm({
@@ -155,11 +231,10 @@ async function awaitOutcome(
   clients: ChannelClients,
   id: Id<"chan">,
   transfer: TransferRef,
-  relays: boolean,
 ): Promise<SentTransfer["status"]> {
   const [source, destination] = [clients[transfer.from], clients[otherChain(transfer.from)]];
   const key = { channel: id, seq: transfer.seq };
-  let relayer = relays ? Relayer.connect(clients, id, transfer) : undefined;
+  let relayer: Relayer | undefined = Relayer.connect(clients, id, transfer);
   // The money has left already. If the user declines to sign a relayed step, another relayer can still send it.
   const relay = () =>
     relayer?.round().catch((error: unknown) => {
@@ -193,7 +268,7 @@ function stillPending(transfer: TransferRef, reason: string, deadline: Nanos | u
   const time = deadline === undefined ? "its deadline" : formatDeadline(deadline);
   return new InputError(
     `${describeTransfer(transfer)} was sent, and is still pending: ${reason}`,
-    `Repeat the command to keep waiting. It sends no money again. If the transfer has not arrived by ${time}, the command or a relayer refunds it.`,
+    `Repeat the request to keep waiting. It sends no money again. If the transfer has not arrived by ${time}, the repeated request or a relayer refunds it.`,
     "OUTCOME_PENDING",
   );
 }

@@ -66,6 +66,8 @@ export interface WorkflowOptions {
   readonly localKey?: ((publicKey: Uint8Array) => Promise<AsyncSigner | undefined>) | undefined;
   /** The seal chips that the host can scan. The default is none. */
   readonly chips?: (() => Promise<readonly SealChip[]>) | undefined;
+  /** The same user's client in a channel or, without an id, on the main chain. Undefined if the host has no node of that chain. */
+  readonly clientOn?: ((channel: Id<"chan"> | undefined) => Promise<WorkflowClient | undefined>) | undefined;
   /** The participant to act for, under a delegation. */
   readonly for?: Id<"acct"> | undefined;
   /** The default is in memory, so an interrupted process cannot resume and loses its bid salts. */

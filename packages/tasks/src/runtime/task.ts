@@ -18,6 +18,8 @@ export interface TaskReport {
   /** New ids and other results, which are the output with --json. The id of the task's record is added. */
   readonly fields?: Readonly<Record<string, Json | undefined>>;
   readonly next?: readonly Suggestion[];
+  /** The task has ended without its intended effect. The error is thrown after the run, so a repeat is a new request. */
+  readonly failure?: InputError | undefined;
 }
 
 export interface TaskOutcome<F, Result> {
@@ -49,6 +51,8 @@ export interface AnyTask {
 
 interface Declaration<F extends Fields, Result> extends AnyTask {
   readonly input: F;
+  /** The client of the chain on which `run` signs, if that need not be the caller's. `execute` receives this client. */
+  signsOn?(client: WorkflowClient, input: Values<F>): Promise<WorkflowClient>;
   /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
   execute(client: WorkflowClient, input: Values<F>, run: Run): Promise<Result>;
   readonly report:
@@ -106,8 +110,8 @@ async function runTask<T>(
   input: TaskInput,
   finish: (result: unknown, values: UntypedValues) => Promise<T>,
 ): Promise<T> {
-  const { client } = input;
   const values = await input.all();
+  const client = (await declaration.signsOn?.(input.client, values)) ?? input.client;
   try {
     return await client.run(declaration.name, await input.identity(), async (run) =>
       finish(await declaration.execute(client, values, run), values),
@@ -150,7 +154,7 @@ export async function performTask(
   assert(declaration !== undefined, `${task.name} was not declared with task()`);
   const inputWith = (names: Map<string, string>) =>
     new TaskInput(client, task.input, { given, entries, names });
-  return await withSavedNames(client, { task: task.name, entries, inputWith }, (input) =>
+  const performed = await withSavedNames(client, { task: task.name, entries, inputWith }, (input) =>
     runTask(declaration, input, async (result, values) => {
       const { report: write } = declaration;
       const written =
@@ -161,6 +165,8 @@ export async function performTask(
       return { result, report: { ...report, fields: { ...recordOf(task, values), ...report.fields } } };
     }),
   );
+  if (performed.report.failure !== undefined) throw performed.report.failure;
+  return performed;
 }
 
 /** Names a task or a command that the user can run next. `record` is an id as text, and `values` are by field name. */

@@ -10,14 +10,12 @@ import { type Chain } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
 import { useConnection } from "./account.ts";
-import { type Connection, nodeApi, tokensOf } from "./connection.ts";
+import { mainChain, savedChannel } from "../network/chains.ts";
+import { connect, type Connection, nodeApi, tokensOf } from "./connection.ts";
 import { ownerOn } from "./database.ts";
 import { databaseSpool } from "./spool.ts";
 import { sessionSigner, unlockKey } from "./stored-keys.ts";
 import { type Review, type StepChain, type TaskKeys, TaskSigner } from "./task-signer.ts";
-
-/** Gives a task that spans two chains a client on either of them. */
-export type ClientOn = (connection: Connection) => WorkflowClient;
 
 export interface Action<T> {
   /** For example "Accept the order". */
@@ -25,7 +23,7 @@ export interface Action<T> {
   /** For example "You accepted the order." */
   readonly success: string | ((result: T) => string);
   /** Parse the form here too, so that an `InputError` appears in the dialog. */
-  readonly run: (client: WorkflowClient, clientOn: ClientOn) => Promise<T>;
+  readonly run: (client: WorkflowClient) => Promise<T>;
   readonly onDone?: ((result: T) => void) | undefined;
 }
 
@@ -89,7 +87,8 @@ class Task {
   private readonly stopped = new AbortController();
   private signed: readonly Op[] = [];
   private isAsking = false;
-  private readonly clients = new Map<Connection, WorkflowClient>();
+  /** By chain id. */
+  private readonly clients = new Map<string, WorkflowClient>();
 
   constructor(title: string, actor: string) {
     this.title = title;
@@ -121,10 +120,12 @@ class Task {
     return isApproved;
   }
 
-  private clientOn(connection: Connection, signer: TaskSigner): WorkflowClient {
-    const client = this.clients.get(connection) ?? this.newClient(connection, signer);
-    this.clients.set(connection, client);
-    return client;
+  /** Undefined if the app has no node of the chain, or the key is not registered or not signed in there. */
+  private async clientOn(chain: Chain | undefined, { key }: Connection, signer: TaskSigner): Promise<WorkflowClient | undefined> {
+    const known = chain && this.clients.get(chain.trusted.chainId);
+    if (chain === undefined || known !== undefined) return known;
+    const connection = await connect(key, chain);
+    return connection && this.newClient(connection, signer);
   }
 
   private newClient(connection: Connection, signer: TaskSigner): WorkflowClient {
@@ -135,8 +136,9 @@ class Task {
       ask: (it) => this.ask(it, chain),
     };
     const ownTokens = tokensOf(chain, () => signer.participantKey);
-    return new WorkflowClient({
+    const created = new WorkflowClient({
       ...client.options,
+      clientOn: (channel) => this.clientOn(channel === undefined ? mainChain() : savedChannel(channel), connection, signer),
       apis: [nodeApi(chain, async (need) => (await tokens(need)) ?? (await ownTokens(need)))],
       key: { publicKey: () => client.publicKey(), signer: () => signer.signer(on) },
       spool: databaseSpool(ownerOn(chain.trusted.chainId, idToText("acct", id))),
@@ -155,13 +157,15 @@ class Task {
       onProgress: (progress) => this.progress(progress),
       onWarning: (message) => showToast(message, "warning"),
     });
+    this.clients.set(chain.trusted.chainId, created);
+    return created;
   }
 
   async run<T>(connection: Connection, work: Action<T>["run"], unlocked?: AsyncSigner): Promise<T> {
     const signer = new TaskSigner(keysOf(connection, unlocked), (it) => this.ask(it, connection.chain));
     const start = (): Promise<T> => {
       this.progress({ message: "Preparing" });
-      return work(this.clientOn(connection, signer), (other) => this.clientOn(other, signer));
+      return work(this.newClient(connection, signer));
     };
     this.progress({ message: "Preparing" });
     try {

@@ -1,12 +1,16 @@
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import type { ChannelAnchor } from "@touchmark/state";
+import { channels } from "@touchmark/state";
+import { type AnyTask, tasksIn } from "@touchmark/tasks";
 import type { ChannelAccount, ChannelPoolSummary } from "@touchmark/tasks/channels";
+import * as channelTasks from "@touchmark/tasks/channels";
 import { useRoute } from "preact-iso";
 import { useConnection } from "../account/account.ts";
 import { addressOn } from "../network/address.ts";
 import { type Chain, savedChannels } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -30,6 +34,14 @@ import { ChannelBadge, WithMainChain } from "./parts.tsx";
 import { StatusNotice } from "./status-notice.tsx";
 
 const BACK = { href: "/channels", label: "Channels" };
+/** Transfers and disclosures have their buttons next to the money or the record. A recovery is too rare for a button. */
+const PLACED_ELSEWHERE: readonly AnyTask[] = [
+  channelTasks.depositToChannel,
+  channelTasks.withdrawFromChannel,
+  channelTasks.disclose,
+  channelTasks.confirmRecovery,
+];
+const PAGE_TASKS = tasksIn(channelTasks).filter((it) => !PLACED_ELSEWHERE.includes(it));
 
 interface ViewProps {
   readonly view: ChannelView;
@@ -149,6 +161,7 @@ function LoadedChannel({ view }: ViewProps) {
       badge={<ChannelBadge status={record.status} />}
       description="A private channel. Only its members can read its records."
       back={BACK}
+      actions={<RecordTasks tasks={PAGE_TASKS} entity={channels} id={summary.id} record={record} />}
     >
       <StatusNotice summary={summary} />
       <div class="with-aside">

@@ -18,8 +18,8 @@ export interface ChannelView {
   readonly mainChain: Chain;
   /** Undefined until the user has connected a node. */
   readonly channelChain: Chain | undefined;
-  /** Undefined unless the user is signed in on both chains. */
-  readonly connections: { readonly main: Connection; readonly channel: Connection } | undefined;
+  /** Whether the user is signed in on both chains. */
+  readonly isSignedIn: boolean;
   /** Why the channel's node could not be read. */
   readonly nodeError: string | undefined;
   readonly disclosed: Listing<DisclosureRow>;
@@ -48,7 +48,7 @@ export async function readChannelView(
     summary,
     mainChain,
     channelChain,
-    connections: main && channel && { main, channel },
+    isSignedIn: main !== undefined && channel !== undefined,
     nodeError,
     disclosed,
   };

@@ -1,7 +1,7 @@
 /** The user's balances on both chains, the forms that move money between them, and the pending transfers. */
 
-import { InputError } from "@touchmark/client";
-import { type CurrencyFormat, parseMoney } from "@touchmark/client/text";
+import { type CurrencyFormat } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import {
   type ChainSummary,
   depositToChannel,
@@ -9,31 +9,16 @@ import {
   withdrawFromChannel,
 } from "@touchmark/tasks/channels";
 import { ArrowDownToLine, ArrowUpFromLine } from "lucide-preact";
-import { useState } from "preact/hooks";
-import type { ClientOn } from "../account/action.tsx";
-import { ActionPrompt } from "../account/action-controls.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { accountName, type ChannelView, moneyText } from "./channel-view.ts";
 
 const DIRECTIONS = {
-  deposit: {
-    label: "Deposit",
-    icon: ArrowDownToLine,
-    send: depositToChannel,
-    from: "main",
-    success: "The deposit has arrived in the channel.",
-  },
-  withdrawal: {
-    label: "Withdraw",
-    icon: ArrowUpFromLine,
-    send: withdrawFromChannel,
-    from: "channel",
-    success: "The withdrawal has arrived on the main chain.",
-  },
+  deposit: { task: depositToChannel, icon: ArrowDownToLine, from: "main" },
+  withdrawal: { task: withdrawFromChannel, icon: ArrowUpFromLine, from: "channel" },
 } as const;
 
 function balanceText({ summary }: ChannelView, chain: ChainSummary | undefined, code: string): string {
@@ -49,64 +34,36 @@ interface TransferProps {
   readonly direction: keyof typeof DIRECTIONS;
 }
 
-/** The task delivers the transfer itself, and succeeds only with a proof that it has arrived. */
-function TransferPrompt({ view, currency, direction }: TransferProps) {
-  const [text, setText] = useState("");
-  const { label, icon, send, from, success } = DIRECTIONS[direction];
-  const { connections, summary } = view;
-  if (connections === undefined) return null;
-  const run = async (_: unknown, clientOn: ClientOn) => {
-    const amount = parseMoney(text.trim(), currency);
-    if (amount === 0) throw new InputError("the amount is zero", "Enter a positive amount.");
-    const clients = { main: clientOn(connections.main), channel: clientOn(connections.channel) };
-    const { status } = await send(clients, { amount, currency: currency.code });
-    if (status === "DELIVERED") return;
-    throw status === "REFUNDED"
-      ? new InputError(`the ${direction} did not arrive in time`, "Its money has been refunded to you.")
-      : new InputError(
-          `the channel closed before the ${direction} arrived`,
-          "It counts towards your share of the pool.",
-        );
-  };
+function TransferButton({ view, currency: { code }, direction }: TransferProps) {
+  const { task, icon, from } = DIRECTIONS[direction];
   return (
-    <ActionPrompt
+    <TaskButton
+      task={task}
       icon={icon}
-      buttonLabel={label}
-      label={`${label} ${currency.code}`}
-      title={`${label} ${currency.code}`}
-      success={success}
-      run={run}
-      onDone={() => setText("")}
-    >
-      <TextField
-        label="Amount"
-        required
-        inputMode="decimal"
-        unit={currency.code}
-        hint={`You have ${balanceText(view, summary[from], currency.code)}.`}
-        value={text}
-        onChange={setText}
-      />
-    </ActionPrompt>
+      label={`${task.title} ${code}`}
+      fixed={{ channel: idToText("chan", view.summary.id), currency: code }}
+      currency={code}
+      note={<p>You have {balanceText(view, view.summary[from], code)}.</p>}
+    />
   );
 }
 
 export function BalanceCard({ view, currency }: Omit<TransferProps, "direction">) {
-  const { summary, connections } = view;
+  const { summary, isSignedIn } = view;
   const { status } = summary.record;
   const actions = (
     <>
-      {status === "OPEN" && <TransferPrompt view={view} currency={currency} direction="deposit" />}
+      {status === "OPEN" && <TransferButton view={view} currency={currency} direction="deposit" />}
       {(status === "OPEN" || status === "CLOSING") && (
-        <TransferPrompt view={view} currency={currency} direction="withdrawal" />
+        <TransferButton view={view} currency={currency} direction="withdrawal" />
       )}
     </>
   );
   return (
     <Card
       title={`Your ${currency.code}`}
-      description={connections === undefined && "Connect your node and sign in to the channel to move money."}
-      actions={connections && actions}
+      description={!isSignedIn && "Connect your node and sign in to the channel to move money."}
+      actions={isSignedIn && actions}
     >
       <Details
         items={[

@@ -4,7 +4,15 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Io, run } from "@touchmark/cli";
 import { Amount, type Id } from "@touchmark/core";
-import { Actors, type Devnet, DevnetChannel, giveMoney, NodeProcesses, openDevnet } from "@touchmark/devnet";
+import {
+  Actors,
+  apiUrl,
+  type Devnet,
+  DevnetChannel,
+  giveMoney,
+  NodeProcesses,
+  openDevnet,
+} from "@touchmark/devnet";
 import { claimPorts } from "../../../support/ports.ts";
 
 const NODE_BINARY = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
@@ -57,6 +65,11 @@ export class ChannelNetwork {
       await network.close();
       throw error;
     }
+  }
+
+  /** The URL of the first main-chain node. */
+  get url(): string {
+    return apiUrl(this.main.devnet, 0);
   }
 
   get id(): Id<"chan"> {
