@@ -1,11 +1,10 @@
 /** The web app in a channel with one member, whose main chain is in members mode. */
 import { join } from "node:path";
 import { DevnetChannel } from "@touchmark/devnet";
-import { Amount, bytesToHex, idToText, toId, must } from "@touchmark/core";
 import { bytesSource } from "@touchmark/client/files";
-import { createDesign } from "@touchmark/tasks/designs";
-import { finishJob, openAndStartJob, registerMachine } from "@touchmark/tasks/production";
-import { activateSeals, attachSeals, issueSeals } from "@touchmark/tasks/units";
+import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
+import { finishJob, startJob, createMachine } from "@touchmark/tasks/production";
+import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import { type Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
@@ -17,6 +16,7 @@ import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { balanceOf, memoryChip } from "./support/devnet.ts";
 import { hideDevnetService, NEW_PASSPHRASE_FIELDS } from "./support/membership.ts";
 import { CHANNEL_PAGES, PAGES, readPage } from "./support/pages.ts";
+import { createDesign } from "@touchmark/tasks/designs";
 
 const TITLE = "Confidential winch";
 const SERIAL = "WINCH-1";
@@ -39,21 +39,20 @@ async function makeUnit() {
     price: Amount.of(0),
   });
   const machineKeys = () => actors.signer("printer");
-  const { machine } = await registerMachine(mia, {
+  const { machine } = await createMachine(mia, {
     type: "fabricator",
     model: "MK4",
     serial: "printer",
     newKey: machineKeys,
   });
-  const { job } = await openAndStartJob(mia, {
-    purpose: { kind: "stock", version },
+  const { job } = await startJob(mia, {
+    target: { version }, type: "stock",
     qty: 1,
     machine,
-    machineKeys,
   });
-  const { unit } = must((await finishJob(mia, { job, machineKeys, serials: [SERIAL] })).units[0], "a unit");
+  const { unit } = must((await finishJob(mia, { job, serials: [SERIAL] })).units[0], "a unit");
   const sealed = { units: [unit], chips: [memoryChip().chip] };
-  await issueSeals(await actors.as("sealer"), { chips: sealed.chips });
+  await createSeals(await actors.as("sealer"), { chips: sealed.chips });
   await attachSeals(mia, { ...sealed, slot: "body" });
   await activateSeals(await actors.as("ivo"), sealed);
   return { unit, version };

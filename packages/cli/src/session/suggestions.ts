@@ -28,7 +28,8 @@ function wordsOf(name: string, field: AnyField | undefined, value: string | unde
     return [(value === undefined ? control.choices : [value]).map((it) => `--${it}`).join("|")];
   if (control?.kind === "flag") return [`--${flag}`];
   const missing = control?.kind === "file" || control?.kind === "participant" ? field?.kind.argument : flag;
-  const word = value === undefined ? `${missing}`.toUpperCase() : shellQuote(value);
+  const placeholder = control?.kind === "choice" ? control.choices.join("|") : `${missing}`.toUpperCase();
+  const word = value === undefined ? placeholder : shellQuote(value);
   return field?.options.isPositional ? [word] : [`--${flag}`, word];
 }
 
@@ -55,6 +56,6 @@ export async function withFix(error: CliError, cause: unknown): Promise<CliError
     (it) => it instanceof InputError || it instanceof TransactionError,
   )?.fix;
   if (fix === undefined) return error;
-  const advice = `${error.advice}\nRun \`touchmark ${await suggestedCommand(fix)}\`.`.trim();
+  const advice = `${error.advice}\n${fix.by === undefined ? "Run" : `${fix.by} must run`} \`touchmark ${await suggestedCommand(fix)}\`.`.trim();
   return new CliError(error.code, error.exit, error.message, advice, error.cause);
 }

@@ -1,10 +1,10 @@
 /** Small designs and inspected stock units, for demos that begin where manufacturing ends. */
 import { randomBytes } from "node:crypto";
-import { Amount, type Id } from "@touchmark/core";
 import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
+import { Amount, type Id } from "@touchmark/core";
 import { type DesignOptions, type PublishedDesign, createDesign } from "@touchmark/tasks/designs";
-import { finishJob, inspectUnits, openAndStartJob, serialPrefixOf } from "@touchmark/tasks/production";
+import { finishJob, inspectUnits, startJob, serialPrefixOf } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { addGauge, addPrinter, MATERIAL, setUpProgramme, setUpStandard, supplyMaterial } from "../equipment.ts";
@@ -102,15 +102,14 @@ export async function makeStock(
   { qty = 1, maker = "mia", lots }: StockInput = {},
 ): Promise<Stock> {
   const [client, { machine, gauge, lot }] = await Promise.all([actors.as(maker), equipMaker(actors, maker)]);
-  const machineKeys = () => actors.signer(`${maker}-printer`);
   const prefix = `${serialPrefixOf(metadata.title)}-${uniqueTag()}`;
   const serials = Array.from({ length: qty }, (_, at) => `${prefix}-${at + 1}`);
-  const { job } = await openAndStartJob(client, {
-    ...{ purpose: { kind: "stock", version }, qty, machine, machineKeys, lots: lots ?? [lot] },
+  const { job } = await startJob(client, {
+    ...{ target: { version }, type: "stock", qty, machine, lots: lots ?? [lot] },
     // Identical requests would share one run, and so one job.
     settings: await digestOfSource(sampleFile("settings.ini", prefix).source),
   });
-  const units = (await finishJob(client, { job, serials, machineKeys })).units.map((it) => it.unit);
+  const units = (await finishJob(client, { job, serials, })).units.map((it) => it.unit);
   await inspectUnits(client, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   return { job, machine, units, serials };
 }

@@ -1,15 +1,20 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
-import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { digestOfSource } from "@touchmark/client/files";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { type RewardWork, rewards } from "@touchmark/state";
-import { type PublishedDesign, createKit } from "@touchmark/tasks/designs";
-import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
+import { createKit, type PublishedDesign } from "@touchmark/tasks/designs";
+import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
-import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
+import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
-import { COMMUNITY_CURRENCY, communityBalance, issueCommunityCurrency, formatCommunityMoney as money } from "./community-currency.ts";
+import {
+  COMMUNITY_CURRENCY,
+  communityBalance,
+  issueCommunityCurrency,
+  formatCommunityMoney as money,
+} from "./community-currency.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
 
@@ -110,15 +115,14 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
 
 async function publishTestedKit(actors: Actors, { version }: PublishedDesign): Promise<Id<"kit">> {
   const [otto, { machine, gauge, lot }] = await Promise.all([actors.as("otto"), equipMaker(actors, "otto")]);
-  const machineKeys = () => actors.signer("otto-printer");
   const settings = sampleFile("bracket.ini", `; ${Date.now()}\nlayer_height = 0.2\n`);
-  const { job } = await openAndStartJob(otto, {
-    ...{ purpose: { kind: "test", version }, machine, lots: [lot], machineKeys },
+  const { job } = await startJob(otto, {
+    ...{ target: { version }, type: "test", machine, lots: [lot] },
     settings: await digestOfSource(settings.source),
   });
-  const units = (await finishJob(otto, { job, machineKeys })).units.map((it) => it.unit);
+  const units = (await finishJob(otto, { job })).units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
-  await endJob(otto, { job, action: "close" });
+  await closeJob(otto, { job });
   return (await createKit(otto, { job, settings, fee: Amount.of(0) })).kit;
 }
 
@@ -126,7 +130,7 @@ async function repairAndRecycle(actors: Actors, unit: Id<"unit">): Promise<void>
   const [max, moe, sue] = await Promise.all([actors.as("max"), actors.as("moe"), actors.as("sue")]);
   await authoriseService(max, { units: [unit], organisation: actors.account("moe"), validFor: DAY });
   await recordService(moe, { unit, work: "repair", summary: "Bonded a cracked clamp" });
-  await offerUnit(max, { unit, what: "both", to: actors.account("sue"), expiresIn: DAY });
+  await transferUnit(max, { unit, to: actors.account("sue"), expires: DAY });
   await acceptUnit(sue, { unit });
   await recycleUnit(sue, { unit, yields: [] });
 }

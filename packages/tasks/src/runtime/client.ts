@@ -169,8 +169,9 @@ export class WorkflowClient {
     if (this.account !== undefined) return this.account;
     throw new InputError(
       "your key is not registered on this network",
-      "Run `touchmark participant request`, and ask a registrar to approve the request.",
+      "Request admission, and ask a registrar to approve the request.",
       "UNKNOWN_SENDER",
+      { fix: { task: "participant.request" } },
     );
   }
 
@@ -332,7 +333,7 @@ export class WorkflowClient {
       if (idempotencyKey === undefined) await this.store.remove(id);
       return result;
     } catch (error) {
-      if (!(await run.hasEffects())) await this.store.remove(id);
+      if (run.isEnded ? idempotencyKey === undefined : !(await run.hasEffects())) await this.store.remove(id);
       throw error;
     }
   }

@@ -3,23 +3,22 @@
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { JOB_UNITS_MAX, kits, type Lot } from "@touchmark/state";
+import { kits, type Lot } from "@touchmark/state";
 import type { Found, WorkflowClient } from "@touchmark/tasks";
 import {
+  createJob,
   materialKindsOf,
   type OrderProduction,
-  openAndStartJob,
-  openJob,
+  startJob,
   usableLots,
 } from "@touchmark/tasks/production";
 import { ownFabricators } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
-import { ActionPrompt } from "../account/action-controls.tsx";
-import { hasMachineKey, machineKeys } from "../account/machine-keys.ts";
+import { hasMachineKey } from "../account/machine-keys.ts";
 import { useLoad } from "../network/use-load.ts";
-import { Checkbox, Select, TextField } from "../ui/forms/fields.tsx";
-import { parseCount } from "../ui/forms/form-input.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
+import { Checkbox, Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { machineOption, quantityText } from "../units/labels.tsx";
@@ -92,32 +91,28 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
   const { order, production, machines, lots, first } = props;
   const { materials } = production.version;
   const [machineId, setMachineId] = useState("");
-  const [qty, setQty] = useState(`${props.qty}`);
-  const [spare, setSpare] = useState("0");
   const [ticks, setTicks] = useState<Readonly<Record<string, boolean>>>({});
   const machine = machines.find((it) => idToText("mach", it.id) === machineId) ?? first;
   const isChosen = (lot: Found<"lot", Lot>) =>
     ticks[idToText("lot", lot.id)] ??
     (materials.length > 0 && lots.find((it) => it.record.class === lot.record.class) === lot);
-  const run = (client: WorkflowClient) => {
-    const chosen = lots.filter(isChosen);
-    const unchosen = materials.find(
-      (it) => it.min > 0 && !chosen.some((lot) => lot.record.class === it.class),
-    );
+  const unchosen = materials.find(
+    (it) => it.min > 0 && !lots.some((lot) => isChosen(lot) && lot.record.class === it.class),
+  );
+  // Without a chosen lot, the task would choose one itself.
+  const provide = () => {
     if (unchosen !== undefined)
       throw new InputError(`no lot of ${unchosen.class} is selected`, "Select one.");
-    const input = {
-      purpose: { kind: "order", order },
-      machine: machine.id,
-      lots: chosen.map((it) => it.id),
-      qty: parseCount("Units to make", qty, 1, props.qty),
-      spare: parseCount("Spare pieces", spare, 0, JOB_UNITS_MAX),
-    } as const;
-    return machine.hasKey ? openAndStartJob(client, { ...input, machineKeys }) : openJob(client, input);
+    return {};
   };
-  const success = machine.hasKey ? "The job is running." : "The job is open. Its machine must start it.";
-  return (
-    <ActionPrompt variant="primary" buttonLabel="Start a job" title="Start a job" success={success} run={run}>
+  const fixed = {
+    target: idToText("ordr", order),
+    type: "",
+    machine: idToText("mach", machine.id),
+    lots: lots.filter(isChosen).map((it) => idToText("lot", it.id)),
+  };
+  const controls = (
+    <>
       <Select
         label="Machine"
         hint={
@@ -128,7 +123,6 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
         onChange={setMachineId}
         options={machines.map(machineOption)}
       />
-      <TextField label="Units to make" inputMode="numeric" required value={qty} onChange={setQty} />
       {(materials.length > 0 ? materials : materialKindsOf(lots.map((it) => it.record))).map((material) => (
         <LotChoice
           material={material}
@@ -137,15 +131,19 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
           onChange={(lot, value) => setTicks({ ...ticks, [idToText("lot", lot)]: value })}
         />
       ))}
-      <TextField
-        label="Spare pieces"
-        hint="Reserves extra material for pieces that fail."
-        inputMode="numeric"
-        required
-        value={spare}
-        onChange={setSpare}
-      />
-    </ActionPrompt>
+    </>
+  );
+  return (
+    <TaskButton
+      variant="primary"
+      task={machine.hasKey ? startJob : createJob}
+      fixed={fixed}
+      initial={{ qty: `${props.qty}` }}
+      note={controls}
+      provide={provide}
+    >
+      Start a job
+    </TaskButton>
   );
 }
 

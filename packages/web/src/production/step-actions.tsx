@@ -1,22 +1,10 @@
 /** The controls for one production step of the viewer. */
 
-import { InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
-import { textDocument } from "@touchmark/tasks/files";
-import type { OrderProduction, ProductionStep, SealedUnit } from "@touchmark/tasks/production";
-import {
-  assembleOrder,
-  deliverOrder,
-  receiveOrder,
-  settlesOnCustody,
-  shipOrder,
-} from "@touchmark/tasks/trade";
-import { activateSeals, disposeOfUnit, reworkUnit } from "@touchmark/tasks/units";
-import { useState } from "preact/hooks";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
-import { chipsInReach } from "../account/chips.ts";
-import { TextArea } from "../ui/forms/fields.tsx";
+import { type OrderProduction, type ProductionStep, type SealedUnit } from "@touchmark/tasks/production";
+import { assembleOrder, deliverOrder, receiveOrder, settlesOnCustody, shipOrder } from "@touchmark/tasks/trade";
+import { activateSeals, reworkUnit, scrapUnit } from "@touchmark/tasks/units";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { AttachSeals, WithChips } from "../units/seal-actions.tsx";
 import { InspectUnits } from "./inspect-units.tsx";
 import { JobActions } from "./job-actions.tsx";
@@ -36,7 +24,13 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
     case "finishJob":
       return <JobActions job={step.job} />;
     case "assemble":
-      return <Assemble order={order} />;
+      return (
+        <TaskButton
+          variant="primary"
+          task={assembleOrder}
+          fixed={{ order: idToText("ordr", order), parts: [] }}
+        />
+      );
     case "inspect":
       return <InspectUnits variant={variant} units={step.units} version={production.version} />;
     case "replace":
@@ -53,27 +47,9 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
     case "activateSeals":
       return <ActivateSeals units={step.units} />;
     case "ship":
-      return (
-        <ActionButton
-          variant="primary"
-          title="Ship the order"
-          success="You shipped the order."
-          run={(it) => shipOrder(it, { order })}
-        >
-          Ship the order
-        </ActionButton>
-      );
+      return <TaskButton variant="primary" task={shipOrder} fixed={{ order: idToText("ordr", order) }} />;
     case "deliver":
-      return (
-        <ActionButton
-          variant={variant}
-          title="Mark as delivered"
-          success="You reported the delivery."
-          run={(it) => deliverOrder(it, { order })}
-        >
-          Mark as delivered
-        </ActionButton>
-      );
+      return <TaskButton variant={variant} task={deliverOrder} fixed={{ order: idToText("ordr", order) }} />;
     case "receive":
       return <Receive order={order} production={production} />;
     case "takeCustody":
@@ -81,60 +57,13 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
   }
 }
 
-function Assemble({ order }: Pick<OrderProps, "order">) {
-  const run = async (client: WorkflowClient): Promise<void> => {
-    const { installed, missing } = await assembleOrder(client, { order });
-    if (installed > 0) return;
-    throw new InputError(
-      "you have no further parts to install",
-      missing.length === 0
-        ? "Remove the parts that have failed, or that the bill does not list."
-        : `Order or make ${missing.map((it) => `${it.qty} × ${it.title}`).join(", ")}.`,
-    );
-  };
-  return (
-    <ActionButton
-      variant="primary"
-      title="Install the parts"
-      success="You installed the available parts."
-      run={run}
-    >
-      Install the parts
-    </ActionButton>
-  );
-}
-
-function ReplaceUnit({ unit: { id: unit, record } }: { readonly unit: SealedUnit }) {
-  const [note, setNote] = useState("");
+function ReplaceUnit({ unit: { id, record } }: { readonly unit: SealedUnit }) {
+  const unit = idToText("unit", id);
   return (
     <div class="row">
       <bdi>{record.serial}</bdi>
-      {record.quality === "FAIL" && (
-        <ActionPrompt
-          small
-          buttonLabel="Record rework"
-          title={`Record the rework of ${record.serial}`}
-          success="You recorded the rework. The unit must be inspected again."
-          run={(it) => reworkUnit(it, { unit, document: textDocument(note) })}
-        >
-          <TextArea
-            label="What you did"
-            hint="The buyer and the design's owner can read this."
-            required
-            value={note}
-            onChange={setNote}
-          />
-        </ActionPrompt>
-      )}
-      <ActionButton
-        small
-        variant="danger"
-        title={`Scrap ${record.serial}`}
-        success="You scrapped the unit. Start a job to replace it."
-        run={(it) => disposeOfUnit(it, { unit, how: "destroyed", action: "scrap" })}
-      >
-        Scrap
-      </ActionButton>
+      {record.quality === "FAIL" && <TaskButton small task={reworkUnit} fixed={{ unit }} />}
+      <TaskButton small variant="danger" task={scrapUnit} fixed={{ unit, how: "destroyed" }} />
     </div>
   );
 }
@@ -142,16 +71,11 @@ function ReplaceUnit({ unit: { id: unit, record } }: { readonly unit: SealedUnit
 function ActivateSeals({ units }: { readonly units: readonly SealedUnit[] }) {
   return (
     <WithChips seals={units.flatMap((it) => it.seals).filter((it) => it.record.status === "BOUND")}>
-      <ActionButton
+      <TaskButton
         variant="primary"
-        title="Activate the seals"
-        success="You activated the seals."
-        run={async (client) =>
-          activateSeals(client, { units: units.map((it) => it.id), chips: await chipsInReach() })
-        }
-      >
-        Scan and activate
-      </ActionButton>
+        task={activateSeals}
+        fixed={{ units: units.map((it) => idToText("unit", it.id)) }}
+      />
     </WithChips>
   );
 }
@@ -162,14 +86,13 @@ function Receive({ order, production }: OrderProps) {
   return (
     <div class="row">
       <WithChips seals={seals}>
-        <ActionButton
+        <TaskButton
           variant="primary"
-          title="Receive the order"
-          success="You received the order."
-          run={async (client) => receiveOrder(client, { order, chips: await chipsInReach() })}
+          task={receiveOrder}
+          fixed={{ order: idToText("ordr", order), isCustodyOnly: "" }}
         >
           {seals.length === 0 ? "Receive and pay" : "Scan, receive and pay"}
-        </ActionButton>
+        </TaskButton>
       </WithChips>
       {received.length < units.length && !settlesOnCustody(terms) && <TakeCustody order={order} />}
     </div>
@@ -178,12 +101,8 @@ function Receive({ order, production }: OrderProps) {
 
 function TakeCustody({ order }: Pick<OrderProps, "order">) {
   return (
-    <ActionButton
-      title="Take custody without releasing the payment"
-      success="You have custody of the units."
-      run={(client) => receiveOrder(client, { order, chips: [], isCustodyOnly: true })}
-    >
+    <TaskButton task={receiveOrder} fixed={{ order: idToText("ordr", order), isCustodyOnly: "true" }}>
       Take custody only
-    </ActionButton>
+    </TaskButton>
   );
 }

@@ -2,19 +2,19 @@
 
 import { randomUUID } from "node:crypto";
 import { listBlocks } from "@touchmark/api";
-import { type Actors } from "@touchmark/devnet";
 import { bytesSource } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { type Actors } from "@touchmark/devnet";
 import { advances, type Order, orders, rfqs } from "@touchmark/state";
 import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
-import { registerLot } from "@touchmark/tasks/production";
-import { openRecall } from "@touchmark/tasks/recalls";
+import { createLot } from "@touchmark/tasks/production";
+import { createRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
-import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
+import { acceptOrder, approveOrderChange, proposeOrderChange, createOrder } from "@touchmark/tasks/trade";
 import { type Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
@@ -97,11 +97,11 @@ export const CHANNEL_PAGES: readonly string[] = ["/channels/:channel"];
 async function financedOrder(version: Id<"vers">, actors: Actors) {
   const [cy, max, financier] = await Promise.all([actors.as("cy"), actors.as("max"), actors.as("financier")]);
   const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
-  const { order } = await placeOrder(cy, deal);
+  const { order } = await createOrder(cy, deal);
   await acceptOrder(max, { order });
   const loan = { financier: await financier.me(), amount: Amount.of(1_000), repayment: Amount.of(1_020) };
   const { advance } = await createAdvance(max, { order, ...loan });
-  await proposeOrderChange(max, { order, change: { kind: "cancel" } });
+  await proposeOrderChange(max, { order, isCancellation: true });
   await acceptAdvance(financier, { advance });
   await consentToChange(financier, { advance });
   await approveOrderChange(cy, { order });
@@ -156,9 +156,9 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     async recall() {
       // No unit is made from this lot, so other tests see no recall.
       const sue = await actors.as("sue");
-      const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
-      const { recall } = await openRecall(sue, {
-        source: { kind: "lot", id: lot },
+      const { lot } = await createLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
+      const { recall } = await createRecall(sue, {
+        lot,
         reason: "Wrong hardness",
       });
       return idToText("rcll", recall);
