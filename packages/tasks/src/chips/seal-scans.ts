@@ -80,6 +80,7 @@ interface Scan {
 async function submitScans(
   client: WorkflowClient,
   run: Run,
+  step: string,
   scans: readonly Scan[],
   purpose: ProofPurpose,
 ): Promise<StepReceipt> {
@@ -93,7 +94,6 @@ async function submitScans(
       ops.push(await proveSeal(client.chainId, chip, { seal, height, block, by, purpose }));
     return ops;
   };
-  const step = `scan ${purpose.kind} ${scans.map((it) => bytesToHex(it.seal))}`;
   return await run.submit(step, build).catch((error: unknown) => {
     if (error instanceof TransactionError && LATE_CODES.includes(error.code)) return run.submit(step, build);
     throw error;
@@ -112,12 +112,23 @@ function requireSound(found: readonly UnitSeal[]): void {
   );
 }
 
-async function isScanDue(client: WorkflowClient, { seal, record }: UnitSeal, purpose: ProofPurpose) {
+async function isScanDue(client: WorkflowClient, { seal, record }: Omit<UnitSeal, "serial">, purpose: ProofPurpose) {
   if (record.profile === "attested") return false;
   if (record.status !== (purpose.kind === "activate" ? "BOUND" : "ACTIVE")) return false;
   if (purpose.kind !== "receive") return true;
   const { receivedFor } = await client.require(seals, seal);
   return receivedFor === undefined || !equalBytes(receivedFor, purpose.order);
+}
+
+/** An earlier attempt's transaction does not cover the seals that have become due since. */
+async function scanRemaining(client: WorkflowClient, run: Run, scans: readonly Scan[], purpose: ProofPurpose) {
+  const left: Scan[] = [];
+  for (const it of scans) {
+    const record = await client.get(publicSeals, it.seal);
+    if (record !== undefined && (await isScanDue(client, { seal: it.seal, record }, purpose))) left.push(it);
+  }
+  const step = `remaining ${purpose.kind} ${left.map((it) => bytesToHex(it.seal))}`;
+  if (left.length > 0) await submitScans(client, run, step, left, purpose);
 }
 
 export interface ScanSealsInput {
@@ -144,11 +155,19 @@ export async function scanSeals(
   const scans: Scan[] = [];
   for (const it of found)
     if (await isScanDue(client, it, purpose)) scans.push({ seal: it.seal, chip: chipOf(it, chips) });
-  if (scans.length === 0) return [];
-  client.progress({ message: "Scanning the seals" });
-  for (const batch of batchesOf(scans)) await submitScans(client, run, batch, purpose);
-  requireSound(await sealsOnUnits(client, units));
-  return scans.map((it) => it.seal);
+  const scanned: Id<"seal">[] = [];
+  // A step is named after all seals of its batch, so that a retry finds it after some have changed their status.
+  for (const batch of batchesOf(found.filter((it) => it.record.profile !== "attested").map((it) => it.seal))) {
+    const [step, due] = [`scan ${purpose.kind} ${batch.map((it) => bytesToHex(it))}`, scans.filter((it) => batch.includes(it.seal))];
+    const wasSigned = await run.isSigned(step);
+    if (due.length === 0 && !wasSigned) continue;
+    client.progress({ message: "Scanning the seals" });
+    await submitScans(client, run, step, due, purpose);
+    if (wasSigned) await scanRemaining(client, run, due, purpose);
+    scanned.push(...(due.length === 0 ? batch : due.map((it) => it.seal)));
+  }
+  if (scanned.length > 0) requireSound(await sealsOnUnits(client, units));
+  return scanned;
 }
 
 async function challengeSeal(client: WorkflowClient, scan: Scan): Promise<ChipChallenge> {
@@ -156,7 +175,7 @@ async function challengeSeal(client: WorkflowClient, scan: Scan): Promise<ChipCh
   const nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
   try {
     const { height } = await client.run("seal.scan", nonce, (run) =>
-      submitScans(client, run, [scan], { kind: "check" }),
+      submitScans(client, run, "check", [scan], { kind: "check" }),
     );
     return { kind: "executed", height };
   } catch (error) {

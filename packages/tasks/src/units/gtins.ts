@@ -168,11 +168,12 @@ export const assignUnitGtins = task({
     const planned = [];
     for (const [at, unit] of ids.entries())
       planned.push(await planUnit(client, gtin, unit, first && serialAfter(first, at)));
-    const missing = planned.filter((it) => !it.isAssigned).map(({ unit, serial }) => ({ unit, serial }));
-    for (const batch of batchesOf(missing, JOB_UNITS_MAX))
-      await run.submit(`assign ${batch.map((it) => it.serial).join(" ")}`, () =>
-        op("gtin.assignUnits", { gtin, units: batch }),
-      );
+    for (const batch of batchesOf(planned, JOB_UNITS_MAX)) {
+      const step = `assign ${batch.map((it) => it.serial).join(" ")}`;
+      const missing = batch.filter((it) => !it.isAssigned).map(({ unit, serial }) => ({ unit, serial }));
+      if (missing.length > 0 || (await run.isSigned(step)))
+        await run.submit(step, () => op("gtin.assignUnits", { gtin, units: missing }));
+    }
     return { gtin, serials: planned.map((it) => it.serial) };
   },
   report: ({ result: { gtin, serials } }) => ({

@@ -176,7 +176,7 @@ async function relayUse(client: WorkflowClient, input: CodeInput, run: Run): Pro
   if (!equalBytes(signerOfCode(client.light.chain, unit, input.code).publicKey, before.key))
     return { result: "wrong code", firstUsedAt: undefined };
   const nonce = await run.remember("nonce", () => randomBytes(CODE_NONCE_BYTES));
-  if (before.firstUse === undefined)
+  if (before.firstUse === undefined || (await run.isSigned("code.use")))
     await run
       .submit("code.use", () => op("code.use", signCodeUse(client.light.chain, input, nonce)))
       .catch(ignoreLostRace);

@@ -116,27 +116,23 @@ export const attachSeals = task({
     const all = await selectedUnits(client, input, run);
     const sealIn = async (unit: Id<"unit">) =>
       (await client.get(sealSlots, unit))?.find((it) => it.slot === slot)?.seal;
-    const unsealed: Id<"unit">[] = [];
+    const unsealed = new Set<Id<"unit">>();
     for (const unit of all) {
       const { owner, serial } = await client.require(units, unit);
       await requireActingAs(client, [owner], `seal ${serial}`);
-      if ((await sealIn(unit)) === undefined) unsealed.push(unit);
+      if ((await sealIn(unit)) === undefined) unsealed.add(unit);
     }
-    if (unsealed.length < all.length)
-      client.warn(
-        `Units that already have a seal in the slot "${slot}" keep it: ${all.length - unsealed.length}.`,
-      );
-    const blanks = (await blankSeals(client, chips, unsealed.length)).flatMap((blank, at) => {
-      const unit = unsealed[at];
-      return unit === undefined ? [] : [{ ...blank, unit }];
-    });
-    for (const group of batchesOf(blanks)) {
-      const build = () =>
-        Promise.all(
-          group.map(({ seal, chip, unit }) => bindSeal(client.chainId, chip, { seal, unit, slot })),
-        );
-      await run.submit(`attach ${group.map((it) => bytesToHex(it.unit))}`, build);
+    const blanks = await blankSeals(client, chips, unsealed.size);
+    const bindings = [...unsealed].flatMap((unit, at) => blanks.slice(at, at + 1).map((it) => ({ ...it, unit })));
+    let kept = 0;
+    for (const [at, batch] of batchesOf(all).entries()) {
+      const [step, due] = [`attach ${at}`, bindings.filter((it) => batch.includes(it.unit))];
+      const isSigned = await run.isSigned(step);
+      if (!isSigned) kept += batch.length - due.length;
+      if (isSigned || due.length > 0)
+        await run.submit(step, () => Promise.all(due.map(({ seal, chip, unit }) => bindSeal(client.chainId, chip, { seal, unit, slot }))));
     }
+    if (kept > 0) client.warn(`Units that already have a seal in the slot "${slot}" keep it: ${kept}.`);
     const seals: Id<"seal">[] = [];
     const byMaker: Id<"unit">[] = [];
     let activator: keyof typeof ACTIVATORS | undefined;
