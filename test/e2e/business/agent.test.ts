@@ -1,18 +1,18 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
 
-import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
-import { publishProduct } from "@touchmark/devnet";
+import { Amount, DAY, Duration, type Id, idToText, SECOND, must } from "@touchmark/core";
 import { Api, ApiError } from "@touchmark/client";
-import { Amount, DAY, Duration, type Id, idToText, must, SECOND } from "@touchmark/core";
-import { numberOfKey, orders, rfqs } from "@touchmark/state";
+import { orders, numberOfKey, rfqs } from "@touchmark/state";
+import { publishProduct } from "@touchmark/devnet";
 import { memoryStore } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { repriceDesign } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
-import { cancelRfq, type OrderInput, placeOrder, publishRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
+import { cancelRfq, createOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { afterAll, expect, test, vi } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { provenBalance, waitFor } from "./support/agent.ts";
+import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
 
 const LIMITS = "limits: { per-order: 50.00, per-day: 100.00, open-orders: 3 }";
 /** Only the clock can close bidding that has a winner. An agent needs a small part of this time for its bid. */
@@ -58,7 +58,7 @@ async function design(title: string, ...parts: readonly Id<"vers">[]): Promise<I
 async function order(
   version: Id<"vers">,
   cents: number,
-  changes: Partial<OrderInput> = {},
+  changes: Partial<Parameters<typeof createOrder>[1]> = {},
 ): Promise<Id<"ordr">> {
   const deal = {
     version,
@@ -67,7 +67,7 @@ async function order(
     currency: "EUR",
     unitPrice: Amount.of(cents),
   };
-  return (await placeOrder(await actors.as("cy"), { ...deal, ...changes })).order;
+  return (await createOrder(await actors.as("cy"), { ...deal, ...changes })).order;
 }
 
 /** Ends Mia's open RFQ without a winner, so that the test need not wait for its deadline. */
@@ -106,8 +106,8 @@ test("an agent skips orders that are too cheap, too urgent, too risky or need a 
 test("an agent reveals its sealed bid, waits for its machine's reports, and sees its payment", async () => {
   const [version, cy, mia] = [await design("Knob"), await actors.as("cy"), await actors.as("mia")];
   const agent = await agentOf("mia", [version], LIMITS);
-  await publishRfq(cy, {
-    ...{ version, qty: 1, currency: "EUR", maxUnitPrice: Amount.of(500), bidding: { kind: "sealed" } },
+  await createRfq(cy, {
+    ...{ version, qty: 1, currency: "EUR", maxUnitPrice: Amount.of(500), isSealed: true },
     ...{ dueIn: Duration.of(9n * DAY), closesIn: Duration.of(BIDDING_SECONDS * SECOND) },
   });
   await agent.runUntil("book");
@@ -122,7 +122,7 @@ test("an agent reveals its sealed bid, waits for its machine's reports, and sees
   await startJob(mia, job);
   await finishJob(mia, job);
   await agent.run();
-  await receiveOrder(cy, { order: id, chips: [] });
+  await receiveOrder(cy, { order: id });
   await agent.run();
   await agent.run();
   expect(agent.actions().slice(4)).toEqual(["ship", "paid"]);

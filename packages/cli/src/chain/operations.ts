@@ -1,12 +1,15 @@
 import { createHash } from "node:crypto";
-import { fingerprintOf, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
-import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
 import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
+import { fingerprintOf, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
 import { type Op } from "@touchmark/state";
+import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
+import { Journal } from "@touchmark/client/native";
+import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
+import { reportDryRun } from "../session/dry-run.ts";
 import { fullId } from "../session/ids.ts";
-import { Journal } from "@touchmark/client/native";
+import { withInvocation } from "../session/invocation.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
 import { type Session, type SessionOf } from "../session/session.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";
@@ -15,9 +18,6 @@ import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration, parseId, parseInteger, requiredOption, withExample } from "../terminal/flags.ts";
 import { describeNoun, group } from "../terminal/groups.ts";
 import { printProofOutcome } from "./proof-outcome.ts";
-import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
-import { reportDryRun } from "../session/dry-run.ts";
-import { withInvocation } from "../session/invocation.ts";
 
 /** Generates one command per ledger operation from its schema. */
 
@@ -144,7 +144,7 @@ function parseOperation(name: string, texts: Readonly<Record<string, string>>, n
   const expected = want ?? (declared && `${declared.format}, such as ${declared.sample}`);
   throw usageError(
     `invalid field "${field}" in ${name}: ${expected === undefined ? cause : `expected ${expected}`}`,
-    `Run \`touchmark op ${name.replace(".", " ")} --help\` to see its fields.`,
+    `Run \`touchmark chain op ${name.replace(".", " ")} --help\` to see its fields.`,
   );
 }
 
@@ -190,7 +190,7 @@ function addVerb(
   const samples = fields.flatMap((it) =>
     it.isOptional ? [] : [`${flagOf(command, it)} ${quoted(it.sample)}`],
   );
-  withExample(command, ["op", name.replace(".", " "), ...samples].join(" "));
+  withExample(command, ["chain op", name.replace(".", " "), ...samples].join(" "));
 }
 
 /** Quotes a value for the shell if necessary. */

@@ -109,7 +109,7 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
   );
 }
 
-interface RecordTasksProps<K, V> extends StartOptions {
+interface RecordTasksProps<K, V> extends StartOptions, Pick<TaskFieldsOptions, "choices"> {
   /** The candidates, usually `tasksIn(DOMAIN)` of one or more domains. */
   readonly tasks: readonly AnyTask[];
   readonly entity: Entity<K, V>;
