@@ -8,27 +8,22 @@ export function firstClaim({ holder, unpaid, pledge, recourse }: Receivable) {
 
 export interface ContractStep {
   readonly by: "provider" | "customer" | "arbiter";
-  /** Without "touchmark". `ID` stands for the contract. */
-  readonly command: string;
   /** What happens at the contract's deadline, as a sentence. */
   readonly otherwise: string;
 }
 
 const STEPS: Readonly<Partial<Record<Contract["status"], ContractStep>>> = {
-  OFFERED: { by: "customer", command: "trade contract accept ID", otherwise: "The offer expires." },
+  OFFERED: { by: "customer", otherwise: "The offer expires." },
   SUSPENDED: {
     by: "customer",
-    command: "trade contract fund ID",
     otherwise: "The period is charged, although the unit may not be used.",
   },
   ENDED: {
     by: "customer",
-    command: "trade contract return ID",
     otherwise: "The arbiter decides on the deposit.",
   },
   RETURNED: {
     by: "provider",
-    command: "trade contract close ID",
     otherwise: "The return counts as accepted, and the deposit is refunded.",
   },
 };
@@ -37,5 +32,5 @@ const STEPS: Readonly<Partial<Record<Contract["status"], ContractStep>>> = {
 export function nextContractStep({ status, account }: Contract): ContractStep | undefined {
   if (status !== "DISPUTED") return STEPS[status];
   const otherwise = `The deposit goes to the ${account?.returnedAt === undefined ? "provider" : "customer"}.`;
-  return { by: "arbiter", command: "trade contract rule ID --winner PARTY --reason TEXT", otherwise };
+  return { by: "arbiter", otherwise };
 }

@@ -15,10 +15,11 @@ test("a rental is offered and accepted, and gives a right-of-use file that verif
   );
   const unit = must(units[0], "a unit");
   const page = await visit("/contracts/new", "mia");
-  await page.getByLabel("Product", { exact: true }).selectOption({ label: must(serials[0], "a serial") });
+  await page.getByLabel("Unit", { exact: true }).selectOption({ label: must(serials[0], "a serial") });
   await page.getByLabel("Customer").fill("cy");
   await page.getByLabel("Price per period").fill("12");
-  await press(page, "Review the offer");
+  await page.getByLabel("Arbiter", { exact: true }).fill("arbiter");
+  await press(page, "Offer a contract");
   await page.getByText("Waiting for the customer to accept").waitFor();
 
   await actAs(page, "cy");

@@ -30,8 +30,7 @@ test("a unit is remanufactured under a licence, its passport shows the warranty,
   await goTo(page, "/units", "max");
   const unitCard = page.locator(".unit-card", { hasText: serial });
   const form = page.getByRole("dialog");
-  await button(unitCard, "Record work").click();
-  await form.getByRole("radio", { name: "Remanufactured" }).first().check();
+  await button(unitCard, "Remanufacture").click();
   await form.getByLabel("Mass").first().fill("20");
   await press(form, "Continue");
   const condition = card(await openTab(passport), "Condition and warranty");
@@ -41,9 +40,9 @@ test("a unit is remanufactured under a licence, its passport shows the warranty,
   await offerUnit(await clientOf("max"), sale);
   await acceptUnit(await clientOf("sue"), { unit });
   await goTo(page, "/units", "sue");
-  await submitForm(unitCard, "Claim under warranty", { "What is wrong": "It wobbles" });
+  await submitForm(unitCard, "Claim under warranty", { Note: "It wobbles" });
   await goTo(page, "/warranties", "max");
-  await button(card(page, serial), "Answer").waitFor();
+  await button(card(page, serial), "Answer the claim").waitFor();
 });
 
 test("a designer recalls a design, and the passport of its unit shows the warning", async () => {

@@ -15,7 +15,7 @@ test("a unit with a service plan becomes overdue and is serviced, and its passpo
   const unit = must(units[0], "a unit");
   const [mia, device] = [await clientOf("mia"), signerOf(newKey())];
   const page = await visit("/maintenance", "ada");
-  const plan = { Design: title, "Maximum per day": "100000000000", "Service every": "500" };
+  const plan = { Design: title, "Maximum rate": "hours=100000000000/1d", "Service every": "hours=500" };
   await submitForm(page, "Declare a service plan", plan);
   await goTo(page, `/maintenance/${idToText("unit", unit)}`, "mia");
   await submitForm(page, "Authorise", { "Workshop or certifier": "certifier" });
@@ -27,9 +27,10 @@ test("a unit with a service plan becomes overdue and is serviced, and its passpo
     at: mia.now(),
     values: [{ meter: "hours", value: 520 }],
   });
-  await submitForm(page, "Submit readings", {
-    Readings: JSON.stringify(toJson(signedReadingSchema, reading)),
-  });
+  await button(page, "Submit readings").click();
+  const log = upload("readings.jsonl", JSON.stringify(toJson(signedReadingSchema, reading)));
+  await page.getByRole("dialog").locator("input[type=file]").setInputFiles(log);
+  await press(page, "Continue");
   await card(page, "Limits").getByText("Overdue").waitFor();
   await submitForm(page, "Record service", { Summary: "New cable" });
   await card(page, "Limits").getByText("520 of 1,020 hours").waitFor();

@@ -17,16 +17,14 @@ import { group } from "../terminal/groups.ts";
 import { documentJson, printDocuments } from "../trade/order-show.ts";
 import { statementColumns, statementRows } from "./contract-output.ts";
 
-export const CONTRACT_ARGUMENT = "The contract's id, or its unit's serial number";
+const CONTRACT_ARGUMENT = "The contract's id, or its unit's serial number";
 
 export function addContractShowCommands(program: Command, sessionOf: SessionOf): void {
   const noun = group(program, "trade contract");
   for (const add of [addShow, addRight, addVerify]) add(noun, sessionOf);
 }
 
-export function nextCommand(id: Id<"ctrt">, step: ContractStep | undefined): string | undefined {
-  return step?.command.replace("ID", shortId("ctrt", id));
-}
+
 
 function addShow(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show", {
@@ -59,7 +57,7 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
             record: toJson(contractStatements.value, it),
           })),
           documents: documents.map(documentJson),
-          next: next && { ...next, command: nextCommand(id, next) },
+          next: next && { ...next, command: await suggestedCommand(nextContractTask(id, contract)) },
         });
       await printContract(cli, page);
       const rows = await statementRows(client, contract.terms, statements, isCsv);
@@ -92,7 +90,7 @@ async function printContract(cli: Invocation, page: ContractPage): Promise<void>
     outage: account?.outageSince && `since ${formatDeadline(account.outageSince)}`,
     next:
       next &&
-      `${await participantName(client, terms[next.by])}: ${cli.session.commandLine(nextCommand(id, next) ?? "")}`,
+      `${await participantName(client, terms[next.by])}: ${cli.session.commandLine(await suggestedCommand(nextContractTask(id, contract)))}`,
     deadline: until && `${formatDeadline(until)}. ${next?.otherwise ?? "The current period settles."}`,
   });
   out.note("");

@@ -1,9 +1,7 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../session/session.ts";
-import { addContractCommands } from "./contract.ts";
 import { addContractShowCommands } from "./contract-show.ts";
 
 export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addContractCommands(program, sessionOf);
   addContractShowCommands(program, sessionOf);
 }

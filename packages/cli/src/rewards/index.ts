@@ -1,7 +1,96 @@
-import type { Command } from "commander";
+import { parseMoney, shortId } from "@touchmark/client/text";
+import { type Amount, idToText, toJson } from "@touchmark/core";
+import { REWARD_ACTIVITIES, type Reward, type RewardActivity, rewardClaims, rewards } from "@touchmark/state";
+import { formatDeadline, participantName, resolveVersion } from "@touchmark/tasks";
+import {
+  approveRewardClaims,
+  claimRewards,
+  type DescribedClaim,
+  findReward,
+  findRewardClaim,
+  openReward,
+  readRewardPage,
+  rejectRewardClaim,
+  resolveWork,
+} from "@touchmark/tasks/rewards";
+import { Argument, type Command } from "commander";
+import { defineCommand, type Invocation, onRead, onWrite, parsePeriod } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
-import { addRewardCommands } from "./reward.ts";
+import { optionalPeriod } from "../session/trade-flags.ts";
+import { withCsv } from "../terminal/csv.ts";
+import { collect, requiredOption } from "../terminal/flags.ts";
+import { group } from "../terminal/groups.ts";
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+
+async function claimRow(cli: Invocation, { id, record, work }: DescribedClaim, { currency }: Reward) {
+  const { claimant, amount, status, until, reason } = record;
+  return {
+    claim: cli.out.id("rwcl", id),
+    by: await participantName(cli.client, claimant),
+    work,
+    amount: await cli.amount(amount, currency),
+    currency,
+    status:
+      status === "PENDING"
+        ? `PENDING until ${cli.out.time(until, formatDeadline)}`
+        : [status, reason ?? []].flat().join(": "),
+  };
+}
 
 export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addRewardCommands(program, sessionOf);
+  const command = defineCommand(group(program, "finance reward"), "show", {
+    summary: "Show a programme's budget, terms and claims",
+    examples: ['finance reward show "Made in Bavaria" --as cy'],
+  }).argument("<reward>", "The programme's name, id or id prefix");
+  onRead(withCsv(command), sessionOf, async (cli, name: string, _: object) => {
+    const { client, out } = cli;
+    const { id, record } = await findReward(client, name);
+    const { rateLines, termNotes, claims } = await readRewardPage(client, { id, record });
+    if (cli.session.isJson)
+      return out.record({
+        id: idToText("rwrd", id),
+        isProven: true,
+        record: toJson(rewards.value, record),
+        claims: claims.map((it) => ({
+          id: idToText("rwcl", it.id),
+          record: toJson(rewardClaims.value, it.record),
+        })),
+      });
+    const money = (amount: number) => client.money(amount, record.currency);
+    out.record({
+      reward: idToText("rwrd", id),
+      name: record.name,
+      status: `${record.status} ${record.status === "OPEN" ? "until" : "at"} ${formatDeadline(record.until)}`,
+      funder: await participantName(client, record.funder),
+      budget: await money(record.budget),
+      paid: await money(record.paid),
+      pending: await money(record.reserved),
+      available: await money(record.available),
+    });
+    out.note("");
+    cli.print({ title: "Terms", lines: rateLines, notes: termNotes });
+    const rows = await Promise.all(claims.map((it) => claimRow(cli, it, record)));
+    out.list(["claim", "by", "work", "amount", "status"], rows, "No claims to show.", {
+      csvColumns: ["currency"],
+    });
+    out.note("");
+    out.verification(true);
+  });
 }

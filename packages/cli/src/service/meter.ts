@@ -18,56 +18,11 @@ import { type NoteFlags, noteOf, withNoteFlags } from "../session/unit-commands.
 
 const PUBLIC_KEY_HEX = /^[0-9a-f]{64}$/;
 
-/** The lines that `unit show` and `service meter show` have in common. */
-export function usageFields({ meters, faults, chain: [{ inspection }] }: Usage): Row {
-  return {
-    usage: formatTotals(meters.map(({ meter, total }) => ({ meter, value: total }))) || undefined,
-    "not serviceable": faults.map((it) => FAULT_TEXT[it]).join(", ") || undefined,
-    "inspect for": inspection?.reason,
-  };
-}
 
-/** Signs the values with the unit's device key, which must be in the key store. */
-export async function readingNow(
-  cli: Invocation,
-  unit: Id<"unit">,
-  texts: readonly string[],
-): Promise<SignedReading> {
-  const values = texts.map(parseMeterValue);
-  const { chain, unit: record } = await readUnitUsage(cli.client, unit);
-  const { device } = chain[0];
-  if (device === undefined)
-    throw usageError(
-      `${record.serial} has no meter device`,
-      "A certifier can bind one with `touchmark meter bind`.",
-    );
-  const signer = await cli.signerFor(device.key);
-  if (signer === undefined)
-    throw usageError(
-      `the device key of ${record.serial} is not in your key store`,
-      "Run `touchmark meter sign` on the device, and pass its output to `touchmark meter relay`.",
-    );
-  return await signReading(cli.client.chainId, signer, { unit, at: cli.client.now(), values });
-}
 
-function addReadingCommands(noun: Command, sessionOf: SessionOf): void {
-  const submit = defineCommand(noun, "submit <unit> <values...>", {
-    summary: "Sign a reading with the unit's device key, and submit it",
-    details:
-      "The device key must be in your key store. --as names the participant or session that sends the transaction.",
-    examples: ["service meter submit PUMP-1 hours=120 --as mia"],
-  }).addOption(makerOption());
-  onWrite(submit, sessionOf, async (cli, name: string, values: readonly string[], flags: UnitFlags) => {
-    const { id, record } = await findUnit(cli, name, flags);
-    await submitReading(cli.client, await readingNow(cli, id, values));
-    const fields = { unit: idToText("unit", id), ...usageFields(await readUnitUsage(cli.client, id)) };
-    cli.done({
-      message: `Recorded the reading of ${record.serial}.`,
-      fields,
-      next: [`service due ${shortId("unit", id)}`],
-    });
-  });
 
+
+function addSignCommand(noun: Command, sessionOf: SessionOf): void {
   const sign = defineCommand(noun, "sign <unit-id> <values...>", {
     summary: "Sign a reading on a device, and print it as one line of JSON",
     details:
@@ -88,76 +43,9 @@ function addReadingCommands(noun: Command, sessionOf: SessionOf): void {
     const signed = await signReading(flags.chain ?? (await session.chainId()), device, reading);
     session.io.out(`${JSON.stringify(toJson(signedReadingSchema, signed))}\n`);
   });
-
-  const relay = defineCommand(noun, "relay <file>", {
-    summary: "Submit readings that devices have signed",
-    details:
-      "The file has one reading per line. Use - for standard input. Readings that are not newer than a unit's last one are skipped.",
-    examples: ["service meter relay readings.jsonl --as carl"],
-  });
-  onWrite(relay, sessionOf, async (cli, file: string) => {
-    const readings = parseReadings(await readText(cli.session.io, file));
-    const submitted = await relayReadings(cli.client, readings);
-    const fields = { submitted, skipped: readings.length - submitted };
-    cli.done({
-      message: `Submitted ${submitted} of ${readings.length} readings.`,
-      fields,
-      next: ["service due"],
-    });
-  });
 }
 
-function addCertifierCommands(noun: Command, sessionOf: SessionOf): void {
-  const bind = defineCommand(noun, "bind <unit>", {
-    summary: "Bind a meter device to a unit, or replace its device, as a certifier",
-    details:
-      "The unit's owner must authorise you first, with `service authorise`. The unit's totals carry forward.",
-    examples: ["service meter bind PUMP-1 --device pump-counter --as certifier"],
-  })
-    .addOption(
-      requiredOption(
-        "--device <key>",
-        "The device's public key in hex, or the name of a key in your key store",
-      ),
-    )
-    .option("--shows <meter=value>", "What the device shows now, once for each meter (default: 0)", collect)
-    .addOption(makerOption());
-  type BindFlags = UnitFlags & { readonly device: string; readonly shows?: readonly string[] };
-  onWrite(bind, sessionOf, async (cli, name: string, flags: BindFlags) => {
-    const { id, record } = await findUnit(cli, name, flags);
-    const key =
-      (PUBLIC_KEY_HEX.test(flags.device) && hexToBytes(flags.device)) || (await cli.publicKey(flags.device));
-    await bindMeter(cli.client, { unit: id, key, values: flags.shows?.map(parseMeterValue) });
-    const next = [`service meter submit ${shortId("unit", id)} METER=VALUE`];
-    cli.done({
-      message: `Bound the device to ${record.serial}.`,
-      fields: { unit: idToText("unit", id) },
-      next,
-    });
-  });
 
-  const certify = defineCommand(noun, "certify <unit> <totals...>", {
-    summary: "Correct a unit's totals, or establish usage that is unknown, as a certifier",
-    details: "The unit's owner must authorise you first. The evidence is public.",
-    examples: ['service meter certify IMPELLER-1 hours=950 --note "From the logbook" --as certifier'],
-  }).addOption(makerOption());
-  withNoteFlags(certify, "The evidence");
-  onWrite(
-    certify,
-    sessionOf,
-    async (cli, name: string, texts: readonly string[], flags: UnitFlags & NoteFlags) => {
-      const { id, record } = await findUnit(cli, name, flags);
-      const totals = texts.map(parseMeterValue);
-      const stored = await certifyTotals(cli.client, { unit: id, totals, document: await noteOf(flags) });
-      const fields = { unit: idToText("unit", id), ...fileField(stored) };
-      cli.done({
-        message: `Certified ${record.serial} at ${formatTotals(totals)}.`,
-        fields,
-        next: [`service meter show ${shortId("unit", id)}`],
-      });
-    },
-  );
-}
 
 function addShowCommands(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show <unit>", {
@@ -194,17 +82,13 @@ function addShowCommands(noun: Command, sessionOf: SessionOf): void {
 
 export function addMeterCommands(program: Command, sessionOf: SessionOf): void {
   const noun = group(program, "service meter");
-  addReadingCommands(noun, sessionOf);
-  addCertifierCommands(noun, sessionOf);
+  addSignCommand(noun, sessionOf);
   addShowCommands(noun, sessionOf);
-  const refresh = defineCommand(noun, "refresh <part>", {
-    summary: "Apply an installed part's limits to its assemblies",
-    details: "Needed only if the part was installed before its design had a service plan.",
-    examples: ["service meter refresh IMPELLER-1 --as mia"],
-  }).addOption(makerOption());
-  onWrite(refresh, sessionOf, async (cli, name: string, flags: UnitFlags) => {
-    const { id, record } = await findUnit(cli, name, flags);
-    await refreshLimits(cli.client, { unit: id });
-    cli.done({ message: `Applied the limits of ${record.serial}.`, fields: { unit: idToText("unit", id) } });
+  addTaskCommand(program, bindMeter, sessionOf, {
+    async run(cli, entries, flags) {
+      const text = `${flags["device"]}`;
+      const device = PUBLIC_KEY_HEX.test(text) ? text : await cli.session.keys.publicKey(text);
+      await cli.report((await performTask(cli.client, bindMeter, { ...entries, device })).report);
+    },
   });
 }

@@ -35,10 +35,9 @@ interface Fleet {
   readonly fans: readonly [Part, Part, Part];
 }
 
-async function makeParts({ actors }: Demo, title: string, qty: number, meter: Partial<PlannedMeter>) {
+async function makeParts({ actors }: Demo, title: string, qty: number, terms: Omit<Parameters<typeof declareServicePlan>[1], "version">) {
   const design = await publishProduct(actors, { title });
-  const none = { maxRate: undefined, serviceInterval: undefined, lifeLimit: undefined };
-  const plan = { version: design.version, meters: [{ meter: "hours", ...none, ...meter }] } as const;
+  const plan = { version: design.version, ...terms };
   const [{ units, serials }] = await Promise.all([
     makeStock(actors, design, { qty }),
     declareServicePlan(await actors.as("ada"), { ...plan, unmeteredMax: Duration.of(5n * MINUTE) }),
@@ -58,8 +57,8 @@ async function setUp(demo: Demo): Promise<Fleet> {
     "Mia makes two engines and three fans, and operates them. Max is her workshop.",
   );
   const [engine, fan, owner, workshop, certifier] = await Promise.all([
-    makeParts(demo, "Diesel engine", 2, { maxRate: DEMO_RATE, serviceInterval: SERVICE_HOURS }),
-    makeParts(demo, "Engine fan", 3, { lifeLimit: FAN_LIFE_HOURS }),
+    makeParts(demo, "Diesel engine", 2, { maxRate: [{ meter: "hours", maxRate: DEMO_RATE }], serviceEvery: [{ meter: "hours", value: SERVICE_HOURS }] }),
+    makeParts(demo, "Engine fan", 3, { lifeLimit: [{ meter: "hours", value: FAN_LIFE_HOURS }] }),
     actors.as("mia"),
     actors.as("max", 1 % apis.length),
     actors.as("certifier", 2 % apis.length),
@@ -73,7 +72,7 @@ async function setUp(demo: Demo): Promise<Fleet> {
     ),
     ...engines.map((it, at) => installUnit(owner, { unit: fan(at).unit, into: it.unit, slot: "fan" })),
   ]);
-  await Promise.all(engines.map(({ unit, device }) => bindMeter(certifier, { unit, key: device.publicKey })));
+  await Promise.all(engines.map(({ unit, device }) => bindMeter(certifier, { unit, device: device.publicKey })));
   out.note(
     "An independent certifier binds an hour meter to each engine. The meters run fast, for this demo.",
   );
@@ -116,8 +115,8 @@ async function runAndRollBack(fleet: Fleet): Promise<void> {
     [620, 460],
   ] as const)
     await Promise.all([
-      submitReading(owner, await reading(fleet, first, a)),
-      submitReading(owner, await reading(fleet, second, b)),
+      relayReadings(owner, { readings: [await reading(fleet, first, a)] }),
+      relayReadings(owner, { readings: [await reading(fleet, second, b)] }),
     ]);
   await Promise.all([expectHours(owner, fans[0], 620), expectHours(owner, fans[1], 460)]);
   demo.out.note("The engines report 620 and 460 hours. Their fans accrue the same hours.");
@@ -140,7 +139,7 @@ async function swapAndExpire(fleet: Fleet): Promise<void> {
     recordService(workshop, {
       ...{ unit: engine.unit, work: "maintenance", summary: "Changed the oil and the fan" },
       ...{ removed: [out.unit], installed: [{ unit: into.unit, slot: "fan" }] },
-      reading: await reading(fleet, engine, hours),
+      signedReading: await reading(fleet, engine, hours),
     });
   await exchange(first, 650, old, spare);
   await exchange(second, 480, other, old);
@@ -152,7 +151,7 @@ async function swapAndExpire(fleet: Fleet): Promise<void> {
   demo.out.note(
     `Max services both engines, and moves ${old.serial} to the engine with 480 hours. It keeps its 650.`,
   );
-  await submitReading(owner, await reading(fleet, second, 830));
+  await relayReadings(owner, { readings: [await reading(fleet, second, 830)] });
   await expectHours(owner, old, 650 + (830 - 480));
   demo.out.note(`That engine runs another 350 hours, so the fan reaches its limit of ${FAN_LIFE_HOURS}.`);
   await showDue(fleet, ["service ok", "life ok", "life overdue", "service ok"]);
@@ -170,7 +169,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
   const [[, engine], [old, other]] = [engines, fans];
   await Promise.all([
     changeUnit(owner, { unit: old.unit, action: "remove" }),
-    reportDamage(owner, { unit: other.unit, reason: "Dropped in the store", needsInspection: true }),
+    reportDamage(owner, { unit: other.unit, reason: "Dropped in the store" }),
   ]);
   const fit = installUnit(owner, { unit: other.unit, into: engine.unit, slot: "fan" });
   await expectRefusal(
@@ -179,10 +178,10 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
     `Mia drops ${other.serial}, reports it, and tries to install it`,
     fit,
   );
-  const document = textDocument("The fan ran 20 hours on a test bench.");
+  const note = "The fan ran 20 hours on a test bench.";
   await Promise.all([
     recordService(workshop, { unit: other.unit, work: "inspection", summary: "No cracks" }),
-    certifyTotals(certifier, { unit: other.unit, totals: [{ meter: "hours", value: 500 }], document }),
+    certifyTotals(certifier, { unit: other.unit, totals: [{ meter: "hours", value: 500 }], note }),
   ]);
   await recordService(workshop, {
     unit: engine.unit,

@@ -7,12 +7,12 @@ import { balances, contracts, type Op, units } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import {
   acceptContract,
-  acceptContractReturn,
+  closeContract,
   acceptedAccount,
   endOutage,
   exportRightOfUse,
   type NumberedStatement,
-  offerContract,
+  createContract,
   readContractStatements,
   reportOutage,
   returnContractUnit,
@@ -67,7 +67,7 @@ async function setUp(demo: Demo): Promise<Lease> {
     makeStock(actors, design),
     declareServicePlan(await actors.as("ada"), {
       version: design.version,
-      meters: [{ ...hours, serviceInterval: undefined, lifeLimit: undefined }],
+      maxRate: [hours],
     }),
   ]);
   const [unit] = stock.units;
@@ -78,9 +78,9 @@ async function setUp(demo: Demo): Promise<Lease> {
     organisation: actors.account("certifier"),
     validFor: DAY,
   });
-  await bindMeter(await actors.as("certifier"), { unit, key: device.publicKey });
+  await bindMeter(await actors.as("certifier"), { unit, device: device.publicKey });
   const term = { period: PERIOD, periods: HOURS.length, meter: "hours", currency: CURRENCY } as const;
-  const { contract } = await offerContract(provider, {
+  const { contract } = await createContract(provider, {
     unit,
     customer: actors.account("dave"),
     ...term,
@@ -126,7 +126,7 @@ function totalAfter(periods: number): number {
 async function report({ customer, device, unit }: Lease, start: Nanos, periods: number): Promise<void> {
   const at = Nanos.of(start + BigInt(periods) * PERIOD);
   const values = [{ meter: "hours", value: totalAfter(periods) }] as const;
-  await submitReading(customer, await signReading(customer.chainId, device, { unit, at, values }));
+  await relayReadings(customer, { readings: [await signReading(customer.chainId, device, { unit, at, values })] });
 }
 
 async function waitForPeriod({ customer, contract }: Lease, number: number): Promise<void> {
@@ -210,7 +210,7 @@ export async function runPowerByTheHourDemo(demo: Demo): Promise<void> {
   );
   await report(lease, start, HOURS.length);
   await returnContractUnit(customer, { contract });
-  await acceptContractReturn(provider, { contract });
+  await closeContract(provider, { contract });
   out.note(
     "He submits it, and the hours are spread over the months that he withheld. Mia accepts the return.",
     "",

@@ -9,7 +9,7 @@ import { grantRemanufacture, type PublishedDesign } from "@touchmark/tasks/desig
 import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
-import { answerWarrantyClaim, claimWarranty, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
+import { answerWarrantyClaim, createWarrantyClaim, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
 import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
@@ -122,7 +122,7 @@ async function remanufacture(
     unit,
     instrument: gauge,
     measurements: PRODUCT_MEASUREMENTS,
-    warranty: { fee: euros(PRICES.arbiterFee) },
+    arbiterFee: euros(PRICES.arbiterFee),
   };
   await Promise.all([
     fetchFile(otto, { file, save: async (plaintext) => void (await readAllBytes(plaintext)) }),
@@ -151,7 +151,7 @@ async function exchange(demo: Demo, sold: Id<"unit">, core: Id<"unit">): Promise
   });
   const { id: deposit, record } = await resolveCoreDeposit(carol, idToText("unit", sold));
   expectEqual("the deposit", `${record.status} ${record.amount}`, `HELD ${PRICES.deposit}`);
-  await returnCore(carol, { deposit, unit: core });
+  await returnCore(carol, { deposit, core });
   await refundCoreDeposit(otto, { deposit });
   out.note(
     "",
@@ -167,16 +167,16 @@ async function claim({ actors, out }: Demo, unit: Id<"unit">): Promise<void> {
     actors.as("arbiter"),
   ]);
   const before = (await carol.get(unhonouredWarranties, actors.account("otto"))) ?? 0;
-  const { claim: id } = await claimWarranty(carol, {
+  const { claim: id } = await createWarrantyClaim(carol, {
     unit,
-    document: textDocument("A vane broke after a week."),
+    note: "A vane broke after a week.",
   });
-  await answerWarrantyClaim(otto, { claim: id, remedy: "none" });
+  await answerWarrantyClaim(otto, { claim: id, answer: "reject", note: "The pump ran dry." });
   await disputeWarrantyAnswer(carol, { claim: id });
   await ruleOnWarrantyClaim(arbiter, {
     claim: id,
-    upheld: true,
-    document: textDocument("The vane had an old crack."),
+    decision: "uphold",
+    note: "The vane had an old crack.",
   });
   const [warranty] = (await laterLifeOf(arbiter, unit)).warranties;
   expectEqual("Otto's count of unhonoured warranties", warranty?.warrantorUnhonoured, before + 1);

@@ -4,7 +4,7 @@ import { digestOfSource } from "@touchmark/client/files";
 import { type RewardWork, rewards } from "@touchmark/state";
 import { type PublishedDesign, createKit } from "@touchmark/tasks/designs";
 import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
-import { approveRewardClaims, claimRewards, openReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
+import { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
 import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
@@ -44,19 +44,16 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
     `The validators have licensed ${ISAR}. Commands on this devnet now need --currency EUR or --currency ${ISAR}.`,
   );
   const before = await freeBalances(actors);
-  const { reward } = await openReward(await actors.as("carol"), {
+  const { reward } = await createReward(await actors.as("carol"), {
     name: "Circular Bavaria",
     currency: ISAR,
     budget: Amount.of(BUDGET),
     cap: Amount.of(CAP),
-    rates: (["production", "kit", "repair", "recycling"] as const).map((activity) => ({
-      activity,
-      amount: Amount.of(RATES[activity]),
-    })),
+    production: Amount.of(RATES.production), kit: Amount.of(RATES.kit), repair: Amount.of(RATES.repair), recycling: Amount.of(RATES.recycling),
     attestors: [actors.account("ivo")],
     designs: [design.design],
     regions: ["DE-BY"],
-    endsIn: Duration.of(30n * DAY),
+    ends: Duration.of(30n * DAY),
   });
   out.note(
     `Carol escrows ${money(BUDGET)}, with a cap of ${money(CAP)} for each company. Ivo checks the claims.`,
@@ -68,8 +65,8 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
 
 async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedDesign): Promise<void> {
   const { actors, out } = demo;
-  const claim = async (name: string, ...work: readonly RewardWork[]) =>
-    (await claimRewards(await actors.as(name), { reward, work })).claims;
+  const claim = async (name: string, activity: RewardActivity, subjects: readonly RewardWork["id"][]) =>
+    (await claimRewards(await actors.as(name), { reward, activity, subjects })).claims;
   const [bavarian, dutch, kit] = await Promise.all([
     makeStock(actors, design, { qty: 4 }),
     makeStock(actors, design, { maker: "max" }),
@@ -78,32 +75,31 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
   out.note(
     "Mia makes four brackets in Bavaria, and Max one in the Netherlands. Otto publishes the first tested settings.",
   );
-  const production = (id: Id<"unit">) => ({ kind: "production", id }) as const;
-  const [local, [foreign]] = [bavarian.units.map(production), dutch.units];
+  const [local, [foreign]] = [bavarian.units, dutch.units];
   if (foreign === undefined) throw mismatchError("Max made no unit");
   const [[doubted, ...accepted], ofKit] = await Promise.all([
-    claim("mia", ...local.slice(0, 3)),
-    claim("otto", { kind: "kit", id: kit }),
+    claim("mia", "production", local.slice(0, 3)),
+    claim("otto", "kit", [kit]),
   ]);
   if (doubted === undefined) throw mismatchError("Mia made no claim");
   const attempts = [
     ["Mia claims a fourth unit", "REWARD_CAP_REACHED", "mia", local.slice(3)],
     ["Mia claims a unit again", "REWARD_CLAIMED", "mia", local.slice(0, 1)],
-    ["Max claims his unit as local", "WORK_NOT_ELIGIBLE", "max", [production(foreign)]],
+    ["Max claims his unit as local", "WORK_NOT_ELIGIBLE", "max", [foreign]],
     ["Max claims one of Mia's units", "WORK_NOT_RECORDED", "max", local.slice(3)],
   ] as const;
   for (const [text, code, name, work] of attempts)
-    await expectRefusal(demo, code, text, claim(name, ...work));
+    await expectRefusal(demo, code, text, claim(name, "production", work));
   await repairAndRecycle(actors, foreign);
   out.note("Moe repairs Max's bracket. Sue later takes it back and recycles it.");
   const later = await Promise.all([
-    claim("moe", { kind: "repair", id: foreign }),
-    claim("sue", { kind: "recycling", id: foreign }),
+    claim("moe", "repair", [foreign]),
+    claim("sue", "recycling", [foreign]),
   ]);
   const ivo = await actors.as("ivo");
   await Promise.all([
     rejectRewardClaim(ivo, { claim: doubted, reason: "Not found at the workshop" }),
-    approveRewardClaims(ivo, { claims: [...accepted, ...ofKit, ...later.flat()] }),
+    acceptRewardClaims(ivo, { claims: [...accepted, ...ofKit, ...later.flat()] }),
   ]);
   out.note("Ivo rejects one of Mia's three claims, and approves all the others.");
 }

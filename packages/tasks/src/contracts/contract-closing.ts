@@ -11,18 +11,22 @@ import type { BuildStep } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import {
   acceptedAccount,
-  type ContractInput,
   requireContractFor,
   requireRecentTotal,
-  serialOf,
 } from "./contracts.ts";
 
-export async function returnContractUnit(
-  client: WorkflowClient,
-  { contract: id }: ContractInput,
-): Promise<void> {
-  await client.submit("contract.return", { contract: id }, async () => {
-    const contract = await requireContractFor(client, id, "return the unit", ["customer"], ["ENDED"]);
+const RETURN: StepRule = { action: "return the unit", by: ["customer"], statuses: ["ENDED"] };
+
+export const returnContractUnit = task({
+  name: "trade.contract.return",
+  title: "Return the unit",
+  summary: "Declare that you have returned the unit after the term",
+  details: "A metered contract needs a final reading from after the term first.",
+  examples: ["BIKE-1 --as cy"],
+  input: { contract: contractField(RETURN) },
+  inbox: ["contract.return"],
+  execute: (client, { contract: id }, run) => run.submitOnly(async () => {
+    const contract = await requireContractFor(client, id, RETURN);
     const { terms } = contract;
     const account = acceptedAccount(contract);
     const total = await requireRecentTotal(client, terms, periodEnd(terms, account, account.periods));
@@ -33,7 +37,7 @@ export async function returnContractUnit(
         ? "Your deposit and unused funds return"
         : "The arrears are taken from your funds and deposit. Anything that is left returns";
     await client.confirm({
-      title: `Return ${await serialOf(client, terms.unit)} to ${await participantName(client, terms.provider)}`,
+      title: `Return ${await unitSerial(client, terms.unit)} to ${await participantName(client, terms.provider)}`,
       lines: [
         ...(total === undefined ? [] : [{ label: "Final reading", value: `${total} ${terms.meter}` }]),
         ...(arrears === 0
@@ -46,8 +50,9 @@ export async function returnContractUnit(
       notes: [`${refund} unless the provider opens a dispute within ${term}.`],
     });
     return op("contract.return", { contract: id });
-  });
-}
+  }),
+  report: withContractStatus("Declared the return."),
+});
 
 /** SC-11: what closing the contract pays to each party from the customer's escrow. */
 async function closingLines(client: WorkflowClient, contract: Contract, award: number, fee: number) {
@@ -61,18 +66,19 @@ async function closingLines(client: WorkflowClient, contract: Contract, award: n
   ];
 }
 
-export async function acceptContractReturn(
-  client: WorkflowClient,
-  { contract: id }: ContractInput,
-): Promise<void> {
-  await client.submit("contract.acceptReturn", { contract: id }, async () => {
+const CLOSE: StepRule = { action: "accept the return", by: ["provider"], statuses: ["RETURNED", "DISPUTED"] };
+
+export const closeContract = task({
+  name: "trade.contract.close",
+  title: "Accept the return",
+  summary: "Accept the returned unit and release the deposit",
+  examples: ["BIKE-1 --as mia"],
+  input: { contract: contractField(CLOSE, (it) => it.account?.returnedAt !== undefined) },
+  inbox: ["contract.close"],
+  execute: (client, { contract: id }, run) => run.submitOnly(async () => {
     const contract = await requireContractFor(
       client,
-      id,
-      "accept the return",
-      ["provider"],
-      ["RETURNED", "DISPUTED"],
-    );
+      id, CLOSE);
     if (acceptedAccount(contract).returnedAt === undefined)
       throw new InputError(
         "the customer has not returned the unit with a final reading",
@@ -80,70 +86,81 @@ export async function acceptContractReturn(
         "WRONG_STATUS",
       );
     await client.confirm({
-      title: `Accept the return of ${await serialOf(client, contract.terms.unit)}`,
+      title: `Accept the return of ${await unitSerial(client, contract.terms.unit)}`,
       lines: await closingLines(client, contract, 0, 0),
       notes: ["Check the unit and its meter first. You cannot claim the deposit afterwards."],
     });
     return op("contract.acceptReturn", { contract: id });
-  });
-}
+  }),
+  report: withContractStatus("Closed the contract."),
+});
 
-interface ReasonInput extends ContractInput {
-  /** Stored encrypted, for the provider, the customer and the arbiter. */
-  readonly reason: string;
-}
+const REASON = field.text("Reason", "Stored encrypted, for the provider, the customer and the arbiter", { isLong: true });
 
 /** Records the digest before the upload, so that a slow upload cannot miss the deadline. */
-function submitWithReason(
-  client: WorkflowClient,
-  name: string,
-  input: ReasonInput,
-  build: (digest: Digest) => ReturnType<BuildStep>,
-): Promise<void> {
-  return client.run(name, input, async (run) => {
+async function submitWithReason(client: WorkflowClient, run: Run, input: { readonly contract: Id<"ctrt">; readonly reason: string }, build: (digest: Digest) => ReturnType<BuildStep>): Promise<void> {
     const file = await textFile(run, input.reason);
-    await run.submit(name, () => build(file.digest));
+    await run.submit("with reason", () => build(file.digest));
     const { provider, customer, arbiter } = (await client.require(contracts, input.contract)).terms;
     await storeDocuments(client, run, [file], [provider, customer, arbiter]);
-  });
 }
 
-export function disputeContract(client: WorkflowClient, input: ReasonInput): Promise<void> {
-  const { contract: id } = input;
-  return submitWithReason(client, "contract.dispute", input, async (digest) => {
-    const isReturned = (await client.require(contracts, id)).status === "RETURNED";
-    const by = isReturned ? "provider" : "customer";
-    const { terms } = await requireContractFor(client, id, "open a dispute now", [by], ["ENDED", "RETURNED"]);
+const DISPUTE: StepRule = { action: "open a dispute now", by: ["provider", "customer"], statuses: ["ENDED", "RETURNED"] };
+
+function disputant({ status }: Contract): ContractParty {
+  return status === "RETURNED" ? "provider" : "customer";
+}
+
+export const disputeContract = task({
+  name: "trade.contract.dispute",
+  title: "Open a dispute",
+  summary: "Ask the arbiter to decide on the deposit",
+  details: "The customer can dispute before the return, and the provider after it.",
+  examples: ['BIKE-1 --reason "The frame is cracked" --as mia'],
+  input: { contract: contractField(DISPUTE, (it, { isMe }) => isMe(it.terms[disputant(it)])), reason: REASON },
+  inbox: ["contract.close"],
+  execute: (client, input, run) => submitWithReason(client, run, input, async (digest) => {
+    const { contract: id } = input;
+    const by = disputant(await client.require(contracts, id));
+const { terms } = await requireContractFor(client, id, { ...DISPUTE, by: [by] });
     const term = durationInWords(await client.parameter("rulingTerm"));
     await client.confirm({
-      title: `Dispute the contract for ${await serialOf(client, terms.unit)}`,
+      title: `Dispute the contract for ${await unitSerial(client, terms.unit)}`,
       lines: [await moneyLine(client, "The arbiter's fee, if you lose", terms.arbiterFee, terms.currency)],
       notes: [
         `${await participantName(client, terms.arbiter)} has ${term} to rule.`,
-        `Without a ruling, the deposit goes to the ${isReturned ? "customer" : "provider"}.`,
+        `Without a ruling, the deposit goes to the ${by === "provider" ? "customer" : "provider"}.`,
       ],
     });
     return op("contract.dispute", { contract: id, digest });
-  });
-}
+  }),
+  report: withContractStatus("Opened a dispute."),
+});
 
-export interface ContractRulingInput extends ReasonInput {
-  /** The other party pays the arbiter's fee. */
-  readonly winner: "provider" | "customer";
-  /** What the provider receives besides arrears. The default is the limit if it wins, and otherwise nothing. */
-  readonly award?: Amount | undefined;
-  /** Whether the provider has the unit back. The default is whether the customer has declared the return. */
-  readonly isReturned?: boolean | undefined;
-}
 
-export function ruleOnContract(client: WorkflowClient, input: ContractRulingInput): Promise<void> {
-  const { contract: id, winner } = input;
-  return submitWithReason(client, "contract.rule", input, async (digest) => {
-    const contract = await requireContractFor(client, id, "rule on this contract", ["arbiter"], ["DISPUTED"]);
+
+const RULE: StepRule = { action: "rule on this contract", by: ["arbiter"], statuses: ["DISPUTED"] };
+
+export const ruleOnContract = task({
+  name: "trade.contract.rule",
+  title: "Rule on the dispute",
+  summary: "Rule on a disputed contract and close it",
+  examples: ['BIKE-1 --winner provider --award 60 --reason "Cost of repair" --as arbiter'],
+  input: {
+    contract: contractField(RULE),
+    winner: field.choice("Winner", "The other party pays your fee", ["provider", "customer"]),
+    award: field.money("Award to the provider", "By default, a provider that wins gets the deposit, and the cap for periods without readings", { mayBeZero: true }).optional(),
+    custody: field.choice("Custody", "By default, it passes to the provider if the return was declared", ["provider", "unchanged"]).optional(),
+    reason: REASON,
+  },
+  inbox: ["contract.rule"],
+  execute: (client, input, run) => submitWithReason(client, run, input, async (digest) => {
+    const { contract: id, winner, custody } = input;
+    const contract = await requireContractFor(client, id, RULE);
     const { terms } = contract;
     const limit = awardLimit(contract);
     const { award = winner === "provider" ? limit : Amount.of(0) } = input;
-    const { isReturned = acceptedAccount(contract).returnedAt !== undefined } = input;
+    const isReturned = custody === undefined ? acceptedAccount(contract).returnedAt !== undefined : custody === "provider";
     if (award > limit)
       throw new InputError(
         `the award is above the limit of ${await client.money(limit, terms.currency)}`,
@@ -152,7 +169,7 @@ export function ruleOnContract(client: WorkflowClient, input: ContractRulingInpu
       );
     const feeFrom = winner === "provider" ? "customer" : "provider";
     await client.confirm({
-      title: `Rule for the ${winner} of ${await serialOf(client, terms.unit)}`,
+      title: `Rule for the ${winner} of ${await unitSerial(client, terms.unit)}`,
       lines: [
         ...(await closingLines(client, contract, award, feeFrom === "customer" ? terms.arbiterFee : 0)),
         await moneyLine(client, `Your fee, from the ${feeFrom}`, terms.arbiterFee, terms.currency),
@@ -160,5 +177,6 @@ export function ruleOnContract(client: WorkflowClient, input: ContractRulingInpu
       notes: [isReturned ? "Custody passes to the provider." : "Custody stays where it is."],
     });
     return op("contract.rule", { contract: id, award, feeFrom, isReturned, digest });
-  });
-}
+  }),
+  report: withContractStatus("Your ruling closed the contract."),
+});

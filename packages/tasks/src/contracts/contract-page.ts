@@ -79,6 +79,15 @@ export async function unitWarnings(client: WorkflowClient, id: Id<"unit">): Prom
   ];
 }
 
+const NEXT_TASKS: Readonly<Partial<Record<Contract["status"], string>>> = {
+  OFFERED: "accept", SUSPENDED: "fund", ENDED: "return", RETURNED: "close", DISPUTED: "rule",
+};
+
+/** The task that the contract waits for, or the command that shows it. */
+export function nextContractTask(id: Id<"ctrt">, { status }: Contract): Suggestion {
+  return suggest(`trade.contract.${NEXT_TASKS[status] ?? "show"}`, idToText("ctrt", id));
+}
+
 export interface ContractPage {
   readonly id: Id<"ctrt">;
   readonly contract: Contract;

@@ -42,44 +42,59 @@ import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { predictableOrder } from "../trade/order-terms.ts";
 import { describeContractTerms, unitWarnings } from "./contract-page.ts";
 
-const OFFER_VALID_DEFAULT = Duration.of(7n * DAY);
+
 /** With one period of funds, a contract would be suspended after every settlement. */
 const PREFUNDED_PERIODS_DEFAULT = 3;
 
-export interface ContractInput {
-  readonly contract: Id<"ctrt">;
-}
+
 
 export type ContractParty = "provider" | "customer" | "arbiter";
 
 /** Finds a contract by its id, an id prefix or its unit's serial number. An open contract comes first. */
-export async function resolveContract(
-  client: WorkflowClient,
-  text: string,
-): Promise<Found<"ctrt", Contract>> {
-  return await resolve(client, contracts, text, { where: (it) => it.until !== undefined }).catch(
-    (error: unknown) =>
-      error instanceof InputError && error.code === "NOT_FOUND"
-        ? resolve(client, contracts, text)
-        : Promise.reject(error),
-  );
+export function resolveContract(client: WorkflowClient, text: string): Promise<Found<"ctrt", Contract>> {
+  return resolvePreferred(client, contracts, text, (it) => it.until !== undefined);
 }
 
-/** `action` completes the sentence "only mia can ...". */
-export async function requireContractFor(
-  client: WorkflowClient,
-  id: Id<"ctrt">,
-  action: string,
-  by: readonly ContractParty[],
-  statuses: readonly Contract["status"][],
-): Promise<Contract> {
+/** Who may take a step, and in which statuses. The task's field and its check both follow from it. */
+export interface StepRule {
+  /** Completes the sentence "only mia can ...". */
+  readonly action: string;
+  readonly by: readonly ContractParty[];
+  readonly statuses: readonly Contract["status"][];
+}
+
+export function contractField({ by, statuses }: StepRule, fits: (contract: Contract, viewer: Viewer) => boolean = () => true) {
+  return field.record(contracts, {
+    hint: "The contract's id, or its unit's serial number",
+    where: (it, viewer) => statuses.includes(it.status) && by.some((party) => viewer.isMe(it.terms[party])) && fits(it, viewer),
+  }).positional();
+}
+
+export async function requireContractFor(client: WorkflowClient, id: Id<"ctrt">, { action, by, statuses }: StepRule): Promise<Contract> {
   const contract = await client.require(contracts, id);
-  const name = shortId("ctrt", id);
-  const allowed = by.map((it) => contract.terms[it]);
-  await requireActingAs(client, allowed, action);
-  const advice = `\`touchmark contract show ${name}\` shows the next step.`;
-  requireStatus(`contract ${name}`, contract.status, statuses, advice);
+  await requireActingAs(client, by.map((it) => contract.terms[it]), action);
+  const fix = suggest("trade.contract.show", idToText("ctrt", id));
+  requireStatus(`contract ${shortId("ctrt", id)}`, contract.status, statuses, "Check its next step.", fix);
   return contract;
+}
+
+/** Reports a message with the contract's new status, the right of use and the payouts. */
+export async function contractReport(client: WorkflowClient, id: Id<"ctrt">, message: string): Promise<TaskReport> {
+  const contract = await client.require(contracts, id);
+  const { status, outcome, terms } = contract;
+  const right = status === "ACTIVE" ? await getIfReadable(client, rightsOfUse, terms.unit) : undefined;
+  const usableUntil = right && formatDeadline(right.until);
+  const money = (amount: number) => client.money(amount, terms.currency);
+  const text = idToText("ctrt", id);
+  return {
+    message,
+    fields: { contract: text, status, usableUntil, toProvider: outcome && (await money(outcome.toProvider)), refunded: outcome && (await money(outcome.refunded)) },
+    next: [nextContractTask(id, contract)],
+  };
+}
+
+export function withContractStatus(message: string) {
+  return ({ client, input }: { client: WorkflowClient; input: { contract: Id<"ctrt"> } }) => contractReport(client, input.contract, message);
 }
 
 export function acceptedAccount({ account }: Contract): ContractAccount {
@@ -87,9 +102,7 @@ export function acceptedAccount({ account }: Contract): ContractAccount {
   throw new InputError("the contract has not started", "The customer must accept it first.", "WRONG_STATUS");
 }
 
-export async function serialOf(client: WorkflowClient, unit: Id<"unit">): Promise<string> {
-  return (await client.get(publicUnits, unit))?.serial ?? shortId("unit", unit);
-}
+
 
 /** SC-1, SC-9: the meter's proven total, if the reading is recent enough for the ledger. */
 export async function requireRecentTotal(
@@ -102,40 +115,30 @@ export async function requireRecentTotal(
   const oldest = client.now() - (await client.parameter("contractReadingAge"));
   if (reading !== undefined && reading.at >= oldest && reading.at >= (notBefore ?? oldest))
     return reading.total;
-  const serial = await serialOf(client, terms.unit);
+  const serial = await unitSerial(client, terms.unit);
   throw new InputError(
     `${serial} needs a new reading${reading === undefined ? "" : `: its last one is from ${formatDeadline(reading.at)}`}`,
-    "Submit a signed reading with `touchmark meter submit`. If the device was replaced, a certifier must certify the totals.",
-    "CONTRACT_READING_MISSING",
+    "Submit a signed reading. If the device was replaced, a certifier must certify the totals.", "CONTRACT_READING_MISSING", { fix: suggest("service.meter.submit", idToText("unit", terms.unit)) },
   );
 }
 
-export interface OfferContractInput {
-  readonly unit: Id<"unit">;
-  readonly customer: Id<"acct">;
-  readonly currency: string;
-  readonly period: Duration;
-  readonly periods: number;
-  /** Without a meter, the contract is a plain rental. */
-  readonly meter?: Meter | undefined;
-  readonly usagePrice?: Amount | undefined;
-  readonly periodPrice?: Amount | undefined;
-  /** The default is the price per period. */
-  readonly minimum?: Amount | undefined;
-  /** Required with a meter. */
-  readonly cap?: Amount | undefined;
-  readonly availabilityCredit?: Amount | undefined;
-  readonly deposit?: Amount | undefined;
-  /** The default is the first independent arbiter. */
-  readonly arbiter?: Id<"acct"> | undefined;
-  readonly arbiterFee?: Amount | undefined;
-  readonly validFor?: Duration | undefined;
-  /** The written contract, which is stored for the customer and the arbiter. */
-  readonly document?: FileInput | undefined;
+function amountField(label: string, hint: string) {
+  return field.money(label, hint, { mayBeZero: true }).optional();
 }
 
-function pricesOf(input: OfferContractInput) {
-  const zero = Amount.of(0);
+const PRICE_FIELDS = {
+  meter: field.choice("Meter", "The meter that measures usage. Without one, the contract is a rental", METERS).optional(),
+  periodPrice: amountField("Price per period", "The fixed price of a period"),
+  usagePrice: amountField("Price of usage", "The price of one unit of the meter, such as one hour").onlyIf("meter", ...METERS),
+  minimum: amountField("Minimum per period", "The lowest charge for a period. The default is the price per period").onlyIf("meter", ...METERS),
+  cap: amountField("Cap per period", "The highest charge for a period. Required with a meter").onlyIf("meter", ...METERS),
+  availabilityCredit: amountField("Availability credit", "The credit for a whole period of downtime"),
+  deposit: amountField("Deposit", "Held from the customer until the unit is returned"),
+  arbiterFee: amountField("Arbiter's fee", "Held from both parties, and paid by the one that loses a dispute"),
+};
+
+function pricesOf(input: Values<typeof PRICE_FIELDS>) {
+ const zero = Amount.of(0);
   const { meter, usagePrice = zero, periodPrice = zero, minimum = periodPrice, cap = minimum } = input;
   const { availabilityCredit = zero, deposit = zero, arbiterFee = zero } = input;
   const prices = { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit, arbiterFee };
@@ -195,19 +198,36 @@ async function warningNotes(client: WorkflowClient, unit: Id<"unit">): Promise<r
   return (await unitWarnings(client, unit)).map((it) => `WARNING: ${it}`);
 }
 
-export async function offerContract(
-  client: WorkflowClient,
-  input: OfferContractInput,
-): Promise<ContractInput> {
-  const { unit, customer, currency, period, periods, validFor = OFFER_VALID_DEFAULT } = input;
-  const { receipt } = await submitWithDocument(client, "contract.offer", input, async (digest) => {
+export const createContract = task({
+  name: "trade.contract.create",
+  title: "Offer a contract",
+  summary: "Offer a customer the use of your unit, by the hour or as a rental",
+  details: "You keep ownership, and cannot sell, pledge or scrap the unit until the contract ends.",
+  examples: [
+    "BIKE-1 --to cy --period-price 12 --period 1d --periods 7 --deposit 100 --as mia",
+    "PUMP-1 --to cy --meter hours --usage-price 2 --minimum 10 --cap 40 --period 1d --periods 30 --deposit 200 --as mia",
+  ],
+  input: {
+    ...unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner) && isFreeForContract(it)) }),
+    customer: field.participant("Customer", "Who may accept").flag("to"),
+    period: field.duration("Period", "The length of a billing period"),
+    periods: field.integer("Number of periods", undefined, 1, CONTRACT_PERIODS_MAX),
+    currency: field.currency(),
+    ...PRICE_FIELDS,
+    arbiter: field.participant("Arbiter", "Rules on disputes. The default is the first independent arbiter", "arbiter").optional(),
+    validFor: field.duration("Valid for", "How long the customer has to accept").default("7d").flag("valid"),
+    document: field.file("Document", "The written contract, which is stored for the customer and the arbiter").optional(),
+  },
+  async execute(client, input, run) {
+    const { unit, customer, currency, period, periods, validFor } = input;
+    const { receipt } = await submitWithDocument(client, run, input.document, async (digest) => {
     const provider = await client.me();
     const arbiter = input.arbiter ?? (await chooseArbiter(client, [provider, customer]));
     const termsDigest = input.document === undefined ? ZERO_DIGEST : digest;
     const fields = { unit, customer, currency, period, periods, arbiter, termsDigest, ...pricesOf(input) };
     await checkOffer(client, { ...fields, provider });
     await client.confirm({
-      title: `Offer ${await participantName(client, customer)} the use of ${await serialOf(client, unit)}`,
+      title: `Offer ${await participantName(client, customer)} the use of ${await unitSerial(client, unit)}`,
       lines: [await moneyLine(client, "Held for the arbiter's fee", fields.arbiterFee, currency)],
       notes: [
         ...(await warningNotes(client, unit)),
@@ -217,38 +237,69 @@ export async function offerContract(
     });
     const ops = op("contract.offer", { ...fields, acceptBy: client.after(validFor) });
     return { readers: [customer, arbiter], ops };
-  });
-  return { contract: receipt.id("ctrt", "contract.offered", "contract") };
+    });
+    return { contract: receipt.id("ctrt", "contract.offered", "contract") };
+  },
+  report: ({ client, result }) => contractReport(client, result.contract, "Offered the contract."),
+});
+
+export function isFreeForContract({ status, contract, lien }: Unit): boolean {
+  return status === "LIVE" && contract === undefined && lien === undefined;
 }
 
-/** Withdraws an offer as its provider, or declines it as its customer. */
-export async function cancelContract(client: WorkflowClient, { contract }: ContractInput): Promise<void> {
-  await client.submit("contract.cancel", { contract }, async () => {
-    await requireContractFor(client, contract, "cancel this offer", ["provider", "customer"], ["OFFERED"]);
+const CANCEL: StepRule = { action: "cancel this offer", by: ["provider"], statuses: ["OFFERED"] };
+const REJECT: StepRule = { action: "reject this offer", by: ["customer"], statuses: ["OFFERED"] };
+
+function endOffer(client: WorkflowClient, contract: Id<"ctrt">, rule: StepRule, run: Run) {
+  return run.submitOnly(async () => {
+    await requireContractFor(client, contract, rule);
     return op("contract.cancel", { contract });
   });
 }
 
-export interface FundContractInput extends ContractInput {
-  /** The default covers the next three periods at the cap, or the rest of the term. */
-  readonly amount?: Amount | undefined;
-}
+export const cancelContract = task({
+  name: "trade.contract.cancel",
+  title: "Cancel the offer",
+  summary: "Cancel a contract that you have offered",
+  examples: ["BIKE-1 --as mia"],
+  input: { contract: contractField(CANCEL) },
+  execute: (client, { contract }, run) => endOffer(client, contract, CANCEL, run),
+  report: withContractStatus("Cancelled the offer."),
+});
 
-export function defaultFunds(terms: ContractTerms, account: ContractAccount | undefined): Amount {
+export const rejectContract = task({
+  name: "trade.contract.reject",
+  title: "Reject the offer",
+  summary: "Reject a contract that is offered to you",
+  examples: ["BIKE-1 --as cy"],
+  input: { contract: contractField(REJECT) },
+  inbox: ["contract.accept"],
+  execute: (client, { contract }, run) => endOffer(client, contract, REJECT, run),
+  report: withContractStatus("Rejected the offer."),
+});
+
+function defaultFunds(terms: ContractTerms, account: ContractAccount | undefined): Amount {
   if (account === undefined) return Amount.of(terms.cap * Math.min(PREFUNDED_PERIODS_DEFAULT, terms.periods));
   return fundsNeeded(terms, account, Math.min(PREFUNDED_PERIODS_DEFAULT, account.periods - account.settled));
 }
 
-export async function acceptContract(client: WorkflowClient, input: FundContractInput): Promise<void> {
-  const { contract } = input;
-  await client.submit("contract.accept", input, async () => {
+const ACCEPT: StepRule = { ...REJECT, action: "accept this offer" };
+const FUNDS_HINT = "The default covers up to three periods at the cap";
+
+export const acceptContract = task({
+  name: "trade.contract.accept",
+  title: "Accept the contract",
+  summary: "Accept a contract, pay its deposit and take custody of the unit",
+  examples: ["BIKE-1 --funds 24 --as cy"],
+  input: {
+    contract: contractField(ACCEPT),
+    amount: amountField("Funds", `The amount to prefund. ${FUNDS_HINT}`).flag("funds"),
+  },
+  inbox: ["contract.accept"],
+  execute: (client, { contract, ...input }, run) => run.submitOnly(async () => {
     const { terms } = await requireContractFor(
       client,
-      contract,
-      "accept this offer",
-      ["customer"],
-      ["OFFERED"],
-    );
+      contract, ACCEPT);
     const { currency, cap, deposit, arbiterFee } = terms;
     const funds = input.amount ?? defaultFunds(terms, undefined);
     if (funds < cap)
@@ -263,7 +314,7 @@ export async function acceptContract(client: WorkflowClient, input: FundContract
     const start =
       reading === undefined ? [] : [`Billing starts at ${reading} ${terms.meter}. Check the unit's meter.`];
     await client.confirm({
-      title: `Use ${await serialOf(client, terms.unit)} from ${await participantName(client, terms.provider)}`,
+      title: `Use ${await unitSerial(client, terms.unit)} from ${await participantName(client, terms.provider)}`,
       lines: [
         await moneyLine(client, "You put in escrow", total, currency),
         await moneyLine(client, "  funds for charges", funds, currency),
@@ -278,21 +329,24 @@ export async function acceptContract(client: WorkflowClient, input: FundContract
       ],
     });
     return op("contract.accept", { contract, funds, reading });
-  });
-}
+  }),
+  report: withContractStatus("The contract has started."),
+});
 
-const RUNNING_CONTRACT: readonly Contract["status"][] = ["ACTIVE", "SUSPENDED"];
+const RUNNING: readonly Contract["status"][] = ["ACTIVE", "SUSPENDED"];
+const FUND: StepRule = { action: "add funds", by: ["customer"], statuses: RUNNING };
 
-export async function fundContract(client: WorkflowClient, input: FundContractInput): Promise<void> {
-  const { contract } = input;
-  await client.submit("contract.fund", input, async () => {
+export const fundContract = task({
+  name: "trade.contract.fund",
+  title: "Add funds",
+  summary: "Add funds, which extends the right of use",
+  examples: ["BIKE-1 --amount 36 --as cy"],
+  input: { contract: contractField(FUND), amount: field.money("Funds", `The amount to add. ${FUNDS_HINT}`).optional() },
+  inbox: ["contract.fund"],
+  execute: (client, { contract, ...input }, run) => run.submitOnly(async () => {
     const { terms, account } = await requireContractFor(
       client,
-      contract,
-      "add funds",
-      ["customer"],
-      RUNNING_CONTRACT,
-    );
+      contract, FUND);
     const amount = input.amount ?? defaultFunds(terms, account);
     if (amount === 0)
       throw new InputError(
@@ -301,50 +355,77 @@ export async function fundContract(client: WorkflowClient, input: FundContractIn
       );
     await requireFunds(client, amount, terms.currency);
     await client.confirm({
-      title: `Add funds to the contract for ${await serialOf(client, terms.unit)}`,
+      title: `Add funds to the contract for ${await unitSerial(client, terms.unit)}`,
       lines: [await moneyLine(client, "You put in escrow", amount, terms.currency)],
       notes: ["Unused funds return to you only when the contract is closed."],
     });
     return op("contract.fund", { contract, amount });
-  });
-}
+  }),
+  report: withContractStatus("Added the funds."),
+});
 
-export async function reportOutage(client: WorkflowClient, { contract }: ContractInput): Promise<void> {
-  await client.submit("contract.reportOutage", { contract }, async () => {
-    await requireContractFor(client, contract, "report an outage", ["customer"], ["ACTIVE"]);
+const REPORT_OUTAGE: StepRule = { action: "report an outage", by: ["customer"], statuses: ["ACTIVE"] };
+
+export const reportOutage = task({
+  name: "trade.contract.outage",
+  title: "Report an outage",
+  summary: "Report that the unit cannot be used, to earn the availability credit",
+  examples: ["BIKE-1 --as cy"],
+  input: { contract: contractField(REPORT_OUTAGE, (it) => it.account?.outageSince === undefined) },
+  execute: (client, { contract }, run) => run.submitOnly(async () => {
+    await requireContractFor(client, contract, REPORT_OUTAGE);
     return op("contract.reportOutage", { contract });
-  });
-}
+  }),
+  report: withContractStatus("Reported the outage."),
+});
 
-export async function endOutage(client: WorkflowClient, { contract }: ContractInput): Promise<void> {
-  await client.submit("contract.restore", { contract }, async () => {
-    const by = ["provider", "customer"] as const;
-    const { terms } = await requireContractFor(client, contract, "end an outage", by, RUNNING_CONTRACT);
+const END_OUTAGE: StepRule = { action: "end an outage", by: ["provider", "customer"], statuses: RUNNING };
+
+export const endOutage = task({
+  name: "trade.contract.restore",
+  title: "End the outage",
+  summary: "Report that an outage is over",
+  details: "A provider that has custody of the unit must hand it back first.",
+  examples: ["BIKE-1 --as mia"],
+  input: { contract: contractField(END_OUTAGE, (it) => it.account?.outageSince !== undefined) },
+  inbox: ["contract.restore"],
+  execute: (client, { contract }, run) => run.submitOnly(async () => {
+    
+    const { terms } = await requireContractFor(client, contract, END_OUTAGE);
     // Only the provider's read is certain to succeed, because the customer may have handed the unit over.
     if (equalBytes(await client.me(), terms.provider)) {
       const { custodian, serial } = await client.require(units, terms.unit);
       if (custodian !== undefined && equalBytes(custodian, terms.provider))
         throw new InputError(
           `you have custody of ${serial}, so you cannot end its outage`,
-          "Hand it back to the customer first, with `touchmark unit transfer`.",
-          "PROVIDER_HAS_CUSTODY",
+          "Hand it back to the customer first.", "PROVIDER_HAS_CUSTODY", { fix: suggest("unit.transfer", idToText("unit", terms.unit)) },
         );
     }
     return op("contract.restore", { contract });
-  });
-}
+  }),
+  report: withContractStatus("The outage is over."),
+});
+
+const TERMINATE: StepRule = { ...END_OUTAGE, action: "end this contract" };
 
 /** SC-8: `isFinal` is false if the other party still has to agree. */
-export async function terminateContract(
-  client: WorkflowClient,
-  { contract: id }: ContractInput,
-): Promise<{ readonly isFinal: boolean }> {
-  const { events } = await client.submit("contract.terminate", { contract: id }, async () => {
-    const by = ["provider", "customer"] as const;
-    const contract = await requireContractFor(client, id, "end this contract", by, RUNNING_CONTRACT);
+export const terminateContract = task({
+  name: "trade.contract.terminate",
+  title: "End early",
+  summary: "End a contract early, with the current period",
+  details: "Both parties must ask for this in the same period. The provider can do it alone while the contract is suspended, and the customer once an outage has lasted a whole period.",
+  examples: ["BIKE-1 --as cy"],
+  input: {
+    contract: contractField(TERMINATE, ({ account }, { isMe }) => account !== undefined && account.settled + 1 < account.periods && !isMe(account.terminationBy)),
+  },
+  inbox: ["contract.terminate"],
+  async execute(client, { contract: id }, run) {
+    const { events } = await run.submitOnly(async () => {
+    
+    const contract = await requireContractFor(client, id, TERMINATE);
     const isFinal = terminatesAtOnce(contract, await client.me(), client.now());
     await client.confirm({
-      title: `End the contract for ${await serialOf(client, contract.terms.unit)} with the current period`,
+      title: `End the contract for ${await unitSerial(client, contract.terms.unit)} with the current period`,
       lines: [],
       notes: [
         isFinal ? "This cannot be undone." : "The other party must agree before the current period ends.",
@@ -352,21 +433,21 @@ export async function terminateContract(
       ],
     });
     return op("contract.terminate", { contract: id });
-  });
-  return { isFinal: events.some((it) => it["endsAt"] !== undefined) };
-}
+    });
+    return { isFinal: events.some((it) => it["endsAt"] !== undefined) };
+  },
+  report: ({ client, input, result }) => contractReport(client, input.contract, result.isFinal ? "The contract ends with the current period." : "Asked the other party to end the contract."),
+});
 
 /** N-330: a file that `verifyRightOfUse` accepts. With the lock's challenge, it is signed by the customer's key. */
 export async function exportRightOfUse(
   client: WorkflowClient,
-  { contract: id, challenge }: ContractInput & { readonly challenge?: string | undefined },
+  { contract: id, challenge }: { readonly contract: Id<"ctrt">; readonly challenge?: string | undefined },
 ): Promise<{ readonly file: Json; readonly right: VerifiedRight }> {
   const { terms, status } = await client.require(contracts, id);
   const { unit, customer: holder } = terms;
-  const name = shortId("ctrt", id);
-  const advice =
-    status === "SUSPENDED" ? `Run \`touchmark contract fund ${name}\` first.` : "It grants no right of use.";
-  requireStatus(`contract ${name}`, status, ["ACTIVE"], advice);
+  const fix = status === "SUSPENDED" ? suggest("trade.contract.fund", idToText("ctrt", id)) : undefined;
+  requireStatus(`contract ${shortId("ctrt", id)}`, status, ["ACTIVE"], "It grants no right of use.", fix);
   if (challenge !== undefined) await requireActingAs(client, [holder], "answer a lock's challenge");
   const answer = challenge === undefined ? undefined : { challenge, holder, signer: await client.signer() };
   // N-150: the node must not replay an older right.

@@ -12,9 +12,10 @@ export function requireStatus<Status extends string>(
   status: Status,
   allowed: readonly Status[],
   advice: string,
+  fix?: Suggestion,
 ): void {
   if (allowed.includes(status)) return;
-  throw new InputError(`${subject} is ${status}, not ${allowed.join(" or ")}`, advice, "WRONG_STATUS");
+  throw new InputError(`${subject} is ${status}, not ${allowed.join(" or ")}`, advice, "WRONG_STATUS", { fix });
 }
 
 /** Requires the caller to be one of `parties`. `action` completes the sentence "only mia can ...". */

@@ -61,3 +61,8 @@ export async function confirmRemoval(
   if (lines.length > 0)
     await client.confirm({ title: "The usage of these parts will be unknown", lines, notes });
 }
+
+/** The unit's serial number, or its short id if the unit is not public. */
+export async function unitSerial(client: WorkflowClient, unit: Id<"unit">): Promise<string> {
+  return (await client.get(publicUnits, unit))?.serial ?? shortId("unit", unit);
+}

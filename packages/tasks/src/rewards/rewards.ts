@@ -27,28 +27,15 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { describeRewardTerms, describeWork, rewardRateLines } from "./reward-page.ts";
 
-const DEFAULT_REVIEW_DAYS = 14n;
+
 /** An ISO 3166 country or subdivision code. */
 const REGION_CODE = /^[A-Z]{2}(-[A-Z0-9]{1,3})?$/i;
 
-export interface RewardInput {
-  readonly name: string;
-  readonly currency: string;
-  readonly budget: Amount;
-  readonly rates: Reward["rates"];
-  /** The most that one legal entity can receive. */
-  readonly cap: Amount;
-  readonly attestors: readonly Id<"acct">[];
-  /** The default is every design. */
-  readonly designs?: readonly Id<"dsgn">[] | undefined;
-  /** Required with a rate for production. */
-  readonly regions?: readonly string[] | undefined;
-  readonly endsIn: Duration;
-  /** How long the attestors have to decide each claim. The default is 14 days. */
-  readonly reviewWithin?: Duration | undefined;
+function rateField(activity: RewardActivity, each: string) {
+  return field.money(REWARD_ACTIVITY_NAMES[activity], `The reward for ${each}`).optional();
 }
 
-function checkRewardInput({ rates, cap, budget, attestors, regions = [] }: RewardInput): void {
+function checkTerms({ rates, cap, budget, attestors, regions }: FieldsOf<"reward.open">): void {
   const invalid = (message: string, advice: string) =>
     new InputError(message, advice, "REWARD_TERMS_INVALID");
   if (rates.length === 0)
@@ -67,7 +54,7 @@ function checkRewardInput({ rates, cap, budget, attestors, regions = [] }: Rewar
       "Name the regions that count as local, such as DE-BY, or leave out both.",
     );
   // Unlike a search, a programme does not expand EU to its member states.
-  const unmatched = regions.find((it) => !REGION_CODE.test(it) || it.toUpperCase() === "EU");
+  const unmatched = regions.find((it) => !REGION_CODE.test(it) || it === "EU");
   if (unmatched !== undefined)
     throw invalid(
       `the region ${JSON.stringify(unmatched)} is not the code of a country or subdivision`,
@@ -75,18 +62,43 @@ function checkRewardInput({ rates, cap, budget, attestors, regions = [] }: Rewar
     );
 }
 
-export async function openReward(
-  client: WorkflowClient,
-  input: RewardInput,
-): Promise<{ readonly reward: Id<"rwrd"> }> {
-  checkRewardInput(input);
-  const { endsIn, reviewWithin, designs = [], regions = [], ...given } = input;
-  const { name, budget, currency } = given;
-  const receipt = await client.submit("reward.open", input, async () => {
-    const reviewTerm = reviewWithin ?? Duration.of(DEFAULT_REVIEW_DAYS * DAY);
+export const createReward = task({
+  name: "finance.reward.create",
+  title: "Fund a reward programme",
+  summary: "Fund a reward programme",
+  details: "Give a rate for at least one activity. The budget is held until the programme ends, and what is left then returns to you. The terms cannot change.",
+  examples: ['"Made in Bavaria" --budget 100.00 --cap 20.00 --production 2.00 --region DE-BY --attestor ivo --as cy'],
+  input: {
+    name: field.text("Name", "The programme's name").positional(),
+    currency: field.currency(),
+    budget: field.money("Budget", "The total that the programme can pay"),
+    cap: field.money("Cap for each legal entity", "The most that one legal entity can receive"),
+    ends: field.duration("Open for", "How long claims can be made").default("90d"),
+    production: rateField("production", "each unit made in one of the regions"),
+    kit: rateField("kit", "the first tested kit for a design version and machine model"),
+    repair: rateField("repair", "each repaired unit"),
+    remanufacture: rateField("remanufacture", "each remanufactured unit"),
+    recycling: rateField("recycling", "each recycled unit"),
+    regions: field.text("Local regions", "A region that counts as local, such as DE or DE-BY").list().optional().flag("region"),
+    designs: field.parsed<Id<"dsgn">>("Eligible designs", "A design's title or id. The default is every design", {
+      argument: "design",
+      parse: (text, context) => lookUpId(context, "dsgn", text, async () => (await resolveVersion(context.client, text)).record.design),
+    }).list().optional().flag("design"),
+    attestors: field.participant("Attestors", "A participant that checks claims. You can name yourself").list().flag("attestor"),
+    reviewWithin: field.duration("Time to decide a claim", "How long the attestors have to decide a claim").default("14d"),
+  },
+  async execute(client, input, run) {
+    const { name, currency, budget, cap, attestors, designs = [], reviewWithin: reviewTerm } = input;
+    const rates = REWARD_ACTIVITIES.flatMap((activity) => {
+      const amount = input[activity];
+      return amount === undefined ? [] : [{ activity, amount }];
+    });
     // Machines register their regions in uppercase, and the ledger compares them exactly.
-    const codes = regions.map((it) => it.toUpperCase());
-    const terms = { ...given, designs, regions: codes, reviewTerm, until: client.after(endsIn) };
+    const regions = (input.regions ?? []).map((it) => it.toUpperCase());
+    const receipt = await run.submitOnly(async () => {
+      const until = client.after(input.ends);
+      const terms = { name, currency, budget, cap, rates, attestors, designs, regions, reviewTerm, until };
+      checkTerms(terms);
     await requireFunds(client, budget, currency);
     await client.confirm({
       title: `Open the reward programme ${JSON.stringify(name)}`,
@@ -100,43 +112,40 @@ export async function openReward(
       ],
     });
     return op("reward.open", terms);
-  });
-  return { reward: receipt.id("rwrd", "reward.opened", "reward") };
-}
+    });
+    return { reward: receipt.id("rwrd", "reward.opened", "reward") };
+  },
+  report({ input, shown, result }) {
+    const reward = idToText("rwrd", result.reward);
+    return {
+      message: `Opened ${JSON.stringify(input.name)} with a budget of ${shown.budget}.`,
+      fields: { reward },
+      next: [{ ...suggest("finance.reward.claim", reward), by: "the participant that did the work" }, suggest("finance.reward.show", reward)],
+    };
+  },
+});
 
 /** Finds a programme by id, prefix or name. A name means an open programme, if there is one. */
-export async function findReward(client: WorkflowClient, text: string): Promise<Found<"rwrd", Reward>> {
-  try {
-    return await resolve(client, rewards, text, { where: (it) => it.status === "OPEN" });
-  } catch (error) {
-    if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
-    return await resolve(client, rewards, text);
-  }
+export function findReward(client: WorkflowClient, text: string): Promise<Found<"rwrd", Reward>> {
+  return resolvePreferred(client, rewards, text, (it) => it.status === "OPEN");
 }
 
-/** Finds a claim that waits for the caller, by id, prefix, the unit's serial number or the title of a kit's design. */
-export async function findRewardClaim(
-  client: WorkflowClient,
-  text: string,
-): Promise<Found<"rwcl", RewardClaim>> {
-  const me = await client.me();
-  const where = (it: RewardClaim) => it.status === "PENDING" && it.attestors.some((id) => equalBytes(id, me));
-  return await resolve(client, rewardClaims, text, { where, that: "that waits for your decision" });
-}
+const ACTIVITY = field.choice("Kind of work", undefined, REWARD_ACTIVITIES).positional();
 
 /** `text` names a unit by serial number or id, or one of the caller's kits by design title or id. */
-export async function resolveWork(
-  client: WorkflowClient,
-  kind: RewardActivity,
-  text: string,
-): Promise<RewardWork> {
-  const me = await client.me();
+async function parseSubject(text: string, context: FieldContext): Promise<RewardWork["id"]> {
+  const { client } = context;
+  const [me, kind] = [await client.me(), await context.valueOf(ACTIVITY)];
   if (kind === "kit") {
     const where = (it: Kit) => equalBytes(it.author, me);
-    return { kind, id: (await resolve(client, kits, text, { where, that: "of yours" })).id };
+    return await lookUpId(context, "kit", text, async () => (await resolve(client, kits, text, { where, that: "of yours" })).id);
   }
   const where = (it: PublicUnit) => kind !== "production" || equalBytes(it.maker, me);
-  return { kind, id: (await resolveUnit(client, text, { where, that: "that you made" })).id };
+  return await lookUpId(context, "unit", text, async () => (await resolveUnit(client, text, { where, that: "that you made" })).id);
+}
+
+function countOfClaims({ length }: readonly unknown[]): string {
+  return `${length} ${length === 1 ? "claim" : "claims"}`;
 }
 
 function requireOneTransaction(items: readonly unknown[]): void {
@@ -192,72 +201,105 @@ async function requireIndependentOfAttestors(client: WorkflowClient, { attestors
   );
 }
 
-/** Claims rewards for work that the caller did. If the ledger refuses one claim, none is made. */
-export async function claimRewards(
-  client: WorkflowClient,
-  input: { readonly reward: Id<"rwrd">; readonly work: readonly RewardWork[] },
-): Promise<{ readonly claims: readonly Id<"rwcl">[] }> {
-  requireOneTransaction(input.work);
-  const receipt = await client.submit("reward.claim", input, async () => {
+export const claimRewards = task({
+  name: "finance.reward.claim",
+  title: "Claim a reward",
+  summary: "Claim rewards for work that you have recorded",
+  details: "The amount is reserved for you, and paid when one of the programme's attestors accepts the claim. If the ledger refuses one claim, none is made.",
+  examples: ['"Made in Bavaria" production HUB-1 HUB-2 --as mia', '"Open settings" kit "Wheel hub" --as mia'],
+  input: {
+    reward: field.record(rewards, { where: (it, { isMe }) => it.status === "OPEN" && !it.attestors.some(isMe) }).positional(),
+    activity: ACTIVITY,
+    subjects: field.parsed<RewardWork["id"]>("Units or kits", "The serial number or id of a unit, or the design title or id of a kit", { parse: parseSubject }).list().positional(),
+  },
+  async execute(client, { activity: kind, subjects, ...input }, run) {
+    requireOneTransaction(subjects);
+    const works = subjects.map((id): RewardWork => kind === "kit" ? { kind, id: toId("kit", id) } : { kind, id: toId("unit", id) });
+    const receipt = await run.submitOnly(async () => {
     const reward = await client.require(rewards, input.reward);
     const subject = `the programme ${JSON.stringify(reward.name)}`;
     requireStatus(
       subject,
       reward.status,
       ["OPEN"],
-      "`touchmark reward list --status OPEN` shows the open ones.",
+      "Claim from an open programme.", suggest("finance.reward.list", undefined, { status: "OPEN" }),
     );
     await requireIndependentOfAttestors(client, reward);
     const lines: SummaryLine[] = [];
-    for (const work of input.work)
+    for (const work of works)
       lines.push(
         await moneyLine(client, await describeWork(client, work), rateOf(reward, work.kind), reward.currency),
       );
     const notes = ["You are paid when an attestor approves the claim. A rejection is final."];
     await client.confirm({ title: `Claim from ${JSON.stringify(reward.name)}`, lines, notes });
     return await Promise.all(
-      input.work.map(async (work) =>
+      works.map(async (work) =>
         op("reward.claim", { reward: input.reward, work, service: await serviceFor(client, reward, work) }),
       ),
     );
-  });
-  return { claims: receipt.ids("rwcl", "reward.claimed", "claim") };
-}
+    });
+    return { claims: receipt.ids("rwcl", "reward.claimed", "claim") };
+  },
+  report: ({ input, result: { claims } }) => ({
+    message: `Made ${countOfClaims(claims)}. An attestor decides next.`,
+    fields: { claims: claims.map((it) => idToText("rwcl", it)) },
+    next: [suggest("finance.reward.show", idToText("rwrd", input.reward))],
+  }),
+});
+
+const PENDING_CLAIM = field.record(rewardClaims, {
+  hint: "The claim's id or id prefix, the unit's serial number, or the title of the kit's design",
+  where: (it, { isMe }) => it.status === "PENDING" && it.attestors.some(isMe),
+  find: (text, { client }, where) => resolve(client, rewardClaims, text, { where, that: "that waits for your decision" }),
+}).positional();
 
 /** Requires the claim to wait for the caller, and describes it. */
 async function lineOfClaimToDecide(client: WorkflowClient, id: Id<"rwcl">): Promise<SummaryLine> {
   const { reward, claimant, work, amount, attestors, status } = await client.require(rewardClaims, id);
   await requireActingAs(client, attestors, "decide this claim");
-  const advice = `\`touchmark reward show ${shortId("rwrd", reward)}\` lists the claims.`;
-  requireStatus(`claim ${shortId("rwcl", id)}`, status, ["PENDING"], advice);
+  const fix = suggest("finance.reward.show", idToText("rwrd", reward));
+  requireStatus(`claim ${shortId("rwcl", id)}`, status, ["PENDING"], "Check the programme's claims.", fix);
   const { name, currency } = await client.require(rewards, reward);
   const label = `${await participantName(client, claimant)}: ${await describeWork(client, work)} (${name})`;
   return await moneyLine(client, label, amount, currency);
 }
 
-/** Pays the claimants from their programmes' budgets. */
-export async function approveRewardClaims(
-  client: WorkflowClient,
-  input: { readonly claims: readonly Id<"rwcl">[] },
-): Promise<void> {
-  requireOneTransaction(input.claims);
-  await client.submit("reward.approve", input, async () => {
+export const acceptRewardClaims = task({
+  name: "finance.reward.accept",
+  title: "Accept",
+  summary: "Accept claims as an attestor, which pays them",
+  details: "The ledger has checked its own records. Check that the work was really done.",
+  examples: ["HUB-1 --as ivo"],
+  input: { claims: PENDING_CLAIM.list() },
+  inbox: ["reward.decide"],
+  execute: (client, input, run) => run.submitOnly(async () => {
+    requireOneTransaction(input.claims);
     const lines = await Promise.all(input.claims.map((it) => lineOfClaimToDecide(client, it)));
     await client.confirm({ title: "Confirm that this work was done, and pay for it", lines });
     return input.claims.map((claim) => op("reward.approve", { claim }));
-  });
-}
+  }),
+  report: ({ input: { claims } }) => ({
+    message: `Accepted and paid ${countOfClaims(claims)}.`,
+    fields: { claims: claims.map((it) => idToText("rwcl", it)) },
+    next: [suggest("inbox")],
+  }),
+});
 
-export async function rejectRewardClaim(
-  client: WorkflowClient,
-  input: { readonly claim: Id<"rwcl">; readonly reason: string },
-): Promise<void> {
-  await client.submit("reward.reject", input, async () => {
+export const rejectRewardClaim = task({
+  name: "finance.reward.reject",
+  title: "Reject",
+  summary: "Reject a claim as an attestor",
+  details: "The same work cannot be claimed again from the programme.",
+  examples: ['HUB-2 --reason "Made elsewhere" --as ivo'],
+  input: { claim: PENDING_CLAIM, reason: field.text("Reason", "The claimant and the funder can read it") },
+  inbox: ["reward.decide"],
+  execute: (client, input, run) => run.submitOnly(async () => {
     await client.confirm({
       title: "Reject this claim",
       lines: [await lineOfClaimToDecide(client, input.claim)],
       notes: ["The same work cannot be claimed again from this programme."],
     });
     return op("reward.reject", input);
-  });
-}
+  }),
+  report: () => ({ message: "Rejected the claim.", next: [suggest("inbox")] }),
+});

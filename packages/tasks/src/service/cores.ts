@@ -1,4 +1,4 @@
-/** Core deposits (RM-5, RM-6). `offerUnit` asks for one, and `acceptUnit` pays it. */
+/** Core deposits (RM-5, RM-6). The offer of a unit can ask for one, and the buyer pays it on accepting. */
 
 import { InputError, op } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
@@ -21,8 +21,17 @@ interface DepositInput {
 export function resolveCoreDeposit(
   client: WorkflowClient,
   text: string,
+ fits?: (deposit: CoreDeposit, id: Id<"core">) => boolean | Promise<boolean>,
 ): Promise<Found<"core", CoreDeposit>> {
-  return resolveByUnit(client, coreDeposits, text, (it) => [it.sold, it.core]);
+  return resolveByUnit(client, coreDeposits, text, (it) => [it.sold, it.core], fits);
+}
+
+function depositField(where: (deposit: CoreDeposit, viewer: Viewer) => boolean) {
+  return field.record(coreDeposits, {
+    hint: "The deposit's id, or the serial number of the unit that was sold or returned",
+    where,
+    find: (text, { client }, fits) => resolveCoreDeposit(client, text, fits),
+  }).positional();
 }
 
 async function requireDeposit(
@@ -31,20 +40,28 @@ async function requireDeposit(
   ...allowed: readonly CoreDeposit["status"][]
 ): Promise<CoreDeposit> {
   const record = await client.require(coreDeposits, id);
-  const name = shortId("core", id);
-  requireStatus(`deposit ${name}`, record.status, allowed, `See \`touchmark core show ${name}\`.`);
+  const fix = suggest("service.core.show", idToText("core", id));
+  requireStatus(`deposit ${shortId("core", id)}`, record.status, allowed, "", fix);
   return record;
 }
 
-/** Gives a used unit of the same design to the seller. The default is the unit that was sold. */
-export async function returnCore(
-  client: WorkflowClient,
-  input: DepositInput & { readonly unit?: Id<"unit"> | undefined },
-): Promise<void> {
-  await client.submit("core.return", input, async () => {
+export const returnCore = task({
+  name: "service.core.return",
+  title: "Return a used unit",
+  summary: "Give a used unit to the seller, to get your deposit back",
+  examples: ["WHEEL-HUB-2 --core WHEEL-HUB-1 --as cy"],
+  input: {
+    deposit: depositField((it, { isMe }) => it.status === "HELD" && isMe(it.buyer)),
+    core: unitField({
+      label: "Used unit",
+      hint: "A unit of the same design that you own and hold. The default is the unit that you bought",
+    }).optional(),
+  },
+  inbox: ["core.return"],
+  execute: (client, input, run) => run.submitOnly(async () => {
     const { buyer, seller, sold, design, amount, currency } = await requireDeposit(client, input, "HELD");
     await requireActingAs(client, [buyer], "return a core for this deposit");
-    const { unit = sold } = input;
+    const unit = input.core ?? sold;
     const { serial, version } = await requireInHand(client, unit, "return");
     if (!equalBytes((await client.require(designVersions, version)).design, design))
       throw new InputError(
@@ -66,12 +83,26 @@ export async function returnCore(
       ],
     });
     return op("core.return", { deposit: input.deposit, unit });
-  });
-}
+  }),
+  async report({ client, input }) {
+    const { seller, sold } = await client.require(coreDeposits, input.deposit);
+    const name = await participantName(client, seller);
+    return {
+      message: `Returned ${await unitSerial(client, input.core ?? sold)} to ${name}.`,
+      next: [{ ...suggest("service.core.refund", idToText("core", input.deposit)), by: name }],
+    };
+  },
+});
 
-/** Refunds the deposit, and takes custody of the returned core if that is on offer. */
-export async function refundCoreDeposit(client: WorkflowClient, input: DepositInput): Promise<void> {
-  await client.submit("core.refund", input, async () => {
+export const refundCoreDeposit = task({
+  name: "service.core.refund",
+  title: "Refund the deposit",
+  summary: "Take custody of a returned core, and refund its deposit",
+  details: "You can also refund a deposit for which no core was returned.",
+  examples: ["WHEEL-HUB-2 --as mia"],
+  input: { deposit: depositField((it, { isMe }) => it.until !== undefined && isMe(it.seller)) },
+  inbox: ["core.review"],
+  execute: (client, input, run) => run.submitOnly(async () => {
     const { buyer, seller, core, amount, currency } = await requireDeposit(
       client,
       input,
@@ -100,35 +131,60 @@ export async function refundCoreDeposit(client: WorkflowClient, input: DepositIn
     const custody =
       core && isOffered ? [op("unit.accept", { unit: core, what: "custody", price: undefined })] : [];
     return [...custody, op("core.refund", input)];
-  });
-}
+  }),
+  async report({ client, input }) {
+    const { amount, currency, buyer, core } = await client.require(coreDeposits, input.deposit);
+    return {
+      message: `Refunded ${await client.money(amount, currency)} to ${await participantName(client, buyer)}.`,
+      next: core === undefined ? [] : [suggest("unit.remanufacture", idToText("unit", core))],
+    };
+  },
+});
 
-/** Claims that the core did not arrive or is unusable. The buyer and the arbiter can read `document`. */
-export async function disputeCore(
-  client: WorkflowClient,
-  input: DepositInput & { readonly document: FileInput },
-): Promise<DocumentResult> {
-  const { file } = await submitWithDocument(client, "core.dispute", input, async (digest) => {
+export const disputeCore = task({
+  name: "service.core.dispute",
+  title: "Dispute the core",
+  summary: "Claim the deposit, because the core did not arrive or is unusable",
+  details: "Your description is stored encrypted, for the buyer and the arbiter.",
+  examples: ['WHEEL-HUB-2 --note "The box was empty" --as mia'],
+  input: {
+    deposit: depositField((it, { isMe }) => it.status === "RETURNED" && isMe(it.seller)),
+    ...noteFields("What is wrong"),
+  },
+  inbox: ["core.review"],
+  execute: (client, input, run) => submitWithDocument(client, run, noteDocument(input), async (digest) => {
     const { buyer, seller } = await requireDeposit(client, input, "RETURNED");
     await requireActingAs(client, [seller], "dispute this core");
     return { readers: [buyer], ops: op("core.dispute", { deposit: input.deposit, digest }) };
-  });
-  return { file };
-}
+  }),
+  report: ({ input, result }) => ({
+    message: "Disputed the core. An arbiter will be drawn.",
+    fields: storedFile(result),
+    next: [suggest("service.core.show", idToText("core", input.deposit))],
+  }),
+});
 
-/** If the dispute is `upheld`, the seller receives the deposit. Otherwise the buyer does. */
-export async function ruleOnCore(
-  client: WorkflowClient,
-  input: DepositInput & { readonly upheld: boolean; readonly document: FileInput },
-): Promise<DocumentResult> {
-  const { deposit, upheld } = input;
-  const { file } = await submitWithDocument(client, "core.rule", input, async (digest) => {
+export const ruleOnCore = task({
+  name: "service.core.rule",
+  title: "Rule on the core",
+  summary: "Decide a dispute about a core",
+  examples: ['WHEEL-HUB-2 --uphold --note "The carrier confirms it" --as arbiter'],
+  input: {
+    deposit: depositField((it, { isMe }) => it.status === "DISPUTED" && isMe(it.dispute?.arbiter)),
+    ...rulingFields("the seller receives the deposit", "the buyer is refunded"),
+  },
+  inbox: ["core.rule"],
+  execute: (client, input, run) => submitWithDocument(client, run, noteDocument(input), async (digest) => {
+    const [deposit, upheld] = [input.deposit, input.decision === "uphold"];
     const { buyer, seller, dispute, amount, currency } = await requireDeposit(client, input, "DISPUTED");
     await requireActingAs(client, [dispute?.arbiter], "rule on this core");
     const label = `${await participantName(client, upheld ? seller : buyer)} receives`;
     const lines = [{ label, value: await client.money(amount, currency) }];
     await client.confirm({ title: `${upheld ? "Uphold" : "Dismiss"} the dispute`, lines });
     return { readers: [buyer, seller], ops: op("core.rule", { deposit, upheld, digest }) };
-  });
-  return { file };
-}
+  }),
+  report: ({ input, result }) => ({
+    message: input.decision === "uphold" ? "The seller received the deposit." : "The buyer was refunded.",
+    fields: storedFile(result),
+  }),
+});

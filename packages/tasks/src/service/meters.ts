@@ -48,23 +48,55 @@ export function parseReadings(text: string): readonly SignedReading[] {
     if (!isRejection(reading)) return [reading];
     throw new InputError(
       `line ${at + 1} is not a signed reading`,
-      "Expected the output of `touchmark meter sign`.",
+      "Expected one line of JSON for each reading that a device has signed.",
     );
   });
 }
 
-interface BindInput {
-  readonly unit: Id<"unit">;
-  /** The device's Ed25519 public key. */
-  readonly key: Uint8Array;
-  /** What the device shows now. A meter that is left out shows 0. */
-  readonly values?: MeterValues | undefined;
+/** Values such as "hours=1200". */
+export function meterValuesField(label: string, hint: string) {
+  return field.parsed<MeterValues[number]>(label, hint, { argument: "meter=value", parse: parseMeterValue }).list();
 }
 
-/** Binds a device to a unit, or replaces its device, as a certifier that the owner has authorised. */
-export async function bindMeter(client: WorkflowClient, input: BindInput): Promise<void> {
-  const { unit, key, values: shown = [] } = input;
-  await client.submit("meter.bind", input, async () => {
+export function isInService({ status }: PublicUnit): boolean {
+  return status !== "RETIRED" && status !== "SCRAPPED";
+}
+
+/** The lines that describe a unit's totals and faults. */
+export function usageFields({ meters, faults, chain: [{ inspection }] }: Usage) {
+  return {
+    usage: formatTotals(meters.map(({ meter, total }) => ({ meter, value: total }))) || undefined,
+    "not serviceable": faults.map((it) => FAULT_TEXT[it]).join(", ") || undefined,
+    "inspect for": inspection?.reason,
+  };
+}
+
+const PUBLIC_KEY_BYTES = 32;
+
+function parseDeviceKey(text: string): Uint8Array {
+  const key = hexToBytes(text);
+  if (key?.length === PUBLIC_KEY_BYTES) return key;
+  throw new InputError(`invalid device key ${JSON.stringify(text)}`, "Expected 64 hexadecimal digits.");
+}
+
+export const bindMeter = task({
+  name: "service.meter.bind",
+  title: "Bind a device",
+  summary: "Bind a meter device to a unit, or replace its device, as a certifier",
+  details: "The unit's owner must authorise you first. The unit's totals carry forward.",
+  examples: ["PUMP-1 --device pump-counter --as certifier"],
+  input: {
+    ...unitFields({
+      async where(it, viewer) {
+        if (!isInService(it) || !(await viewerHasRole(viewer, "certifier"))) return false;
+        const plan = await viewer.client.get(servicePlans, it.version);
+        return plan?.meters.some((meter) => meter.maxRate !== undefined) ?? false;
+      },
+    }),
+    device: field.parsed<Uint8Array>("Device key", "Its Ed25519 public key in hex. A command also takes the name of a local key", { argument: "key", parse: parseDeviceKey }),
+    shows: meterValuesField("It shows now", "Such as hours=120. A meter that is left out shows 0").optional(),
+  },
+  execute: (client, { unit, device: key, shows: shown = [] }, run) => run.submitOnly(async () => {
     await requireOwnRole(client, "certifier");
     const { plan, unit: record } = await readUnitUsage(client, unit);
     const own = (plan?.meters ?? []).filter((it) => it.maxRate !== undefined).map((it) => it.meter);
@@ -72,13 +104,16 @@ export async function bindMeter(client: WorkflowClient, input: BindInput): Promi
     if (own.length === 0 || other !== undefined)
       throw new InputError(
         `the design of ${record.serial} declares no maximum rate for ${other?.meter ?? "any meter"}`,
-        "The design's owner declares meters once, with `touchmark service plan DESIGN --max-rate hours=1/1h`.",
-        "METER_MISMATCH",
+        "The design's owner declares the rates once, in the service plan.", "METER_MISMATCH", { fix: suggest("service.plan", idToText("vers", record.version), { maxRate: "hours=1/1h" }) },
       );
     const values = own.map((meter) => shown.find((it) => it.meter === meter) ?? { meter, value: 0 });
     return op("meter.bind", { unit, key, values });
-  });
-}
+  }),
+  report: ({ input, shown }) => ({
+    message: `Bound the device to ${shown.unit}.`,
+    next: [suggest("service.meter.submit", idToText("unit", input.unit))],
+  }),
+});
 
 /** Signs a reading with the device's key. It needs no connection to a node. */
 export async function signReading(
@@ -93,68 +128,103 @@ export async function signReading(
   };
 }
 
-/** Throws unless the reading is newer and no lower than the last one, with both values in the error. */
-export async function checkReading(
-  client: WorkflowClient,
-  { unit, at, values }: SignedReading,
-): Promise<void> {
+function bindFix(unit: Id<"unit">) {
+  return { fix: suggest("service.meter.bind", idToText("unit", unit)) };
+}
+
+async function requireDevice(client: WorkflowClient, unit: Id<"unit">) {
   const device = (await client.get(unitUsage, unit))?.device;
-  if (device === undefined)
-    throw new InputError(
-      `unit ${shortId("unit", unit)} has no meter device`,
-      "A certifier can bind one with `touchmark meter bind`.",
-      "METER_NOT_BOUND",
-    );
+  if (device !== undefined) return device;
+  const message = `${await unitSerial(client, unit)} has no meter device`;
+  throw new InputError(message, "A certifier must bind one.", "METER_NOT_BOUND", bindFix(unit));
+}
+
+/** Signs the values with the unit's device key, which must be a local key. */
+export async function signReadingNow(client: WorkflowClient, unit: Id<"unit">, values: MeterValues): Promise<SignedReading> {
+  const { key } = await requireDevice(client, unit);
+  const signer = await client.options.localKey?.(key);
+  if (signer !== undefined) return await signReading(client.chainId, signer, { unit, at: client.now(), values });
+  throw new InputError(
+    `the device key of ${await unitSerial(client, unit)} is not in your key store`,
+    "Sign the reading on the device, and relay it.",
+    "NOT_FOUND",
+    { fix: suggest("service.meter.relay") },
+  );
+}
+
+/** Throws unless the reading is newer and no lower than the last one, with both values in the error. */
+export async function checkedReading(client: WorkflowClient, reading: SignedReading): Promise<Op> {
+  const { unit, at, values } = reading;
+  const device = await requireDevice(client, unit);
   const isLower = device.meters.some((last) =>
     values.some((it) => it.meter === last.meter && it.value < last.value),
   );
-  if (!isLower && at > device.at) return;
+  if (!isLower && at > device.at) return op("meter.submit", reading);
   throw new InputError(
     isLower
       ? `the meter cannot go back from ${formatTotals(device.meters)} to ${formatTotals(values)}`
       : `the reading of ${timeToText(at)} is not later than the last one, of ${timeToText(device.at)}`,
-    "If the device was reset or replaced, a certifier must bind it again with `touchmark meter bind`.",
-    "METER_ROLLBACK",
+    "If the device was reset or replaced, a certifier must bind it again.", "METER_ROLLBACK", bindFix(unit),
   );
 }
 
-export async function submitReading(client: WorkflowClient, reading: SignedReading): Promise<void> {
-  await client.submit("meter.submit", reading, async () => {
-    await checkReading(client, reading);
-    return op("meter.submit", reading);
-  });
-}
+export const submitReading = task({
+  name: "service.meter.submit",
+  title: "Sign a reading",
+  summary: "Sign a reading with the unit's device key, and submit it",
+  details: "The device key must be in your key store. Any participant or session can send the transaction.",
+  examples: ["PUMP-1 hours=120 --as mia"],
+  input: { ...unitFields(), values: meterValuesField("Values", "What the device shows, such as hours=120").positional() },
+  execute: (client, { unit, values }, run) => run.submitOnly(async () => checkedReading(client, await signReadingNow(client, unit, values))),
+  report: async ({ client, input, shown }) => ({
+    message: `Recorded the reading of ${shown.unit}.`,
+    fields: usageFields(await readUnitUsage(client, input.unit)),
+    next: [suggest("service.due", idToText("unit", input.unit))],
+  }),
+});
 
-/**
- * N-303: submits the readings that a device collected, oldest first. It skips those that are not later than the
- * unit's last reading, so the same log can be sent again. Returns how many it submitted.
- */
-export async function relayReadings(
-  client: WorkflowClient,
-  readings: readonly SignedReading[],
-): Promise<number> {
-  let submitted = 0;
-  for (const [done, reading] of readings.toSorted((a, b) => Number(a.at - b.at)).entries()) {
-    client.progress({ message: "Submitting readings", done, total: readings.length });
-    const last = (await client.get(unitUsage, reading.unit))?.device?.at;
-    if (last !== undefined && reading.at <= last) continue;
-    await submitReading(client, reading);
-    submitted++;
-  }
-  return submitted;
-}
+/** N-303: submits the oldest reading first. */
+export const relayReadings = task({
+  name: "service.meter.relay",
+  title: "Submit readings",
+  summary: "Submit readings that devices have signed",
+  details: "Readings that are not newer than a unit's last one are skipped, so you can send the same file again.",
+  examples: ["readings.jsonl --as carl"],
+  input: { readings: field.textFile("Readings", "A file with one signed reading per line", parseReadings).positional() },
+  async execute(client, { readings }, run) {
+    const submitted = new Set<string>();
+    for (const [done, reading] of readings.toSorted((a, b) => Number(a.at - b.at)).entries()) {
+      client.progress({ message: "Submitting readings", done, total: readings.length });
+      const step = `${idToText("unit", reading.unit)} ${reading.at}`;
+      const last = (await client.get(unitUsage, reading.unit))?.device?.at;
+      const isOld = last !== undefined && reading.at <= last;
+      if (submitted.has(step) || (isOld && !(await run.isSigned(step)))) continue;
+      await run.submit(step, () => checkedReading(client, reading));
+      submitted.add(step);
+    }
+    return { submitted: submitted.size, skipped: readings.length - submitted.size };
+  },
+  report: ({ input, result }) => ({
+    message: `Submitted ${result.submitted} of ${input.readings.length} readings.`,
+    fields: result,
+    next: [suggest("service.due")],
+  }),
+});
 
-interface CertifyInput {
-  readonly unit: Id<"unit">;
-  readonly totals: MeterValues;
-  /** For example the logbook. It is public, like the correction itself. */
-  readonly document: FileInput;
-}
 
-/** Corrects a unit's totals, or establishes a life that is unknown. */
-export async function certifyTotals(client: WorkflowClient, input: CertifyInput): Promise<DocumentResult> {
-  const { unit, totals } = input;
-  const { file } = await submitWithDocument(client, "meter.certify", input, async (evidence) => {
+
+export const certifyTotals = task({
+  name: "service.meter.certify",
+  title: "Certify totals",
+  summary: "Correct a unit's totals, or establish usage that is unknown, as a certifier",
+  details: "The unit's owner must authorise you first. The evidence is public.",
+  examples: ['IMPELLER-1 hours=950 --note "From the logbook" --as certifier'],
+  input: {
+    ...unitFields({ where: (it, viewer) => isInService(it) && viewerHasRole(viewer, "certifier") }),
+    totals: meterValuesField("Totals", "Such as hours=950").positional(),
+    ...noteFields("The public evidence"),
+  },
+  execute: (client, { unit, totals, ...note }, run) => submitWithDocument(client, run, noteDocument(note), async (evidence) => {
     await requireOwnRole(client, "certifier");
     const { chain, unit: record } = await readUnitUsage(client, unit);
     const lines = totals.map(({ meter, value }) => ({
@@ -164,11 +234,21 @@ export async function certifyTotals(client: WorkflowClient, input: CertifyInput)
     const notes = ["The passport shows both totals, your name and the evidence."];
     await client.confirm({ title: `Certify the totals of ${record.serial}`, lines, notes });
     return { readers: "public", ops: op("meter.certify", { unit, totals, evidence }) };
-  });
-  return { file };
-}
+  }),
+  report: ({ input, shown, result }) => ({
+    message: `Certified ${shown.unit} at ${formatTotals(input.totals)}.`,
+    fields: storedFile(result),
+    next: [suggest("service.meter.show", idToText("unit", input.unit))],
+  }),
+});
 
-/** Applies an installed part's limits to its assemblies, if its service plan is newer than the installation. */
-export async function refreshLimits(client: WorkflowClient, input: FieldsOf<"meter.refresh">): Promise<void> {
-  await client.submit("meter.refresh", input, () => op("meter.refresh", input));
-}
+export const refreshLimits = task({
+  name: "service.meter.refresh",
+  title: "Apply its limits",
+  summary: "Apply an installed part's limits to its assemblies",
+  details: "Needed only if the part was installed before its design had a service plan.",
+  examples: ["IMPELLER-1 --as mia"],
+  input: unitFields({ where: async (it, { client }) => it.parent !== undefined && (await client.get(servicePlans, it.version)) !== undefined }),
+  execute: (_, { unit }, run) => run.submitOnly(() => op("meter.refresh", { unit })),
+  report: ({ shown }) => `Applied the limits of ${shown.unit}.`,
+});

@@ -34,29 +34,27 @@ export async function requireInHand(client: WorkflowClient, id: Id<"unit">, verb
   if (custodian === undefined || !equalBytes(custodian, await client.me()))
     throw new InputError(
       `you own ${serial}, but do not hold it`,
-      `Its holder must transfer custody to you. Then run \`touchmark unit accept ${shortId("unit", id)}\`.`,
-      "CUSTODY_MISMATCH",
+      "Its holder must transfer custody to you first.", "CUSTODY_MISMATCH", { fix: suggest("unit.accept", idToText("unit", id)) },
     );
   if (!isOffered) return unit;
-  const advice = `Cancel the offer with \`touchmark unit rescind ${shortId("unit", id)}\`.`;
-  throw new InputError(`${serial} is on offer`, advice, "WRONG_STATUS");
+  const fix = suggest("unit.cancel-transfer", idToText("unit", id));
+  throw new InputError(`${serial} is on offer`, "Cancel the offer first.", "WRONG_STATUS", { fix });
 }
 
-export interface WarrantyInput {
-  /** The default is the full term for a remanufacture, half of it for reconditioning and a quarter for a repair. */
-  readonly term?: Duration | undefined;
-  /** The defaults are the first independent arbiters on the ledger's list. */
-  readonly arbiter?: Id<"acct"> | undefined;
-  readonly backupArbiter?: Id<"acct"> | undefined;
-  /** The arbiter's fee. The default is none. */
-  readonly fee?: Price;
+/** The fields for a unit that the viewer owns and holds, and on which its role lets it work. */
+function unitInHandFields(role: Role) {
+  const isInHand = (it: Unit, { isMe }: Viewer) => it.status === "LIVE" && isMe(it.owner) && isMe(it.custodian) && it.offer === undefined && it.flag === "none";
+  return unitFields({ where: wherePrivate((it, viewer) => isInHand(it, viewer) && viewerHasRole(viewer, role)) });
 }
 
-interface WorkInput {
-  readonly unit: Id<"unit">;
-  readonly warranty?: WarrantyInput | undefined;
-  /** The report on the work. Anyone can read it, like the label. */
-  readonly document?: FileInput | undefined;
+function workFields(defaultTerm: string) {
+  return {
+    warranty: field.duration("Warranty", `The warranty that you give. The default is ${defaultTerm}`).optional(),
+    report: field.file("Report", "The report on the work. Anyone can read it").optional(),
+    arbiter: field.participant("Arbiter", "Rules on disputed claims. The default is the first independent arbiter", "arbiter").optional().under("Disputes"),
+    backupArbiter: field.participant("Backup arbiter", "Rules if the arbiter does not. The default is the next one", "arbiter").optional().under("Disputes"),
+    arbiterFee: priceField("Arbiter's fee", "What the loser of a dispute pays the arbiter").under("Disputes"),
+  };
 }
 
 type Work = "remanufactured" | "reconditioned" | "repaired";
@@ -65,7 +63,7 @@ async function warrantyTermsOf(
   client: WorkflowClient,
   { version }: PublicUnit,
   work: Work,
-  { term: chosen, fee, ...named }: WarrantyInput = {},
+  { warranty: chosen, arbiterFee, arbiter, backupArbiter }: Values<ReturnType<typeof workFields>>,
 ): Promise<WarrantyTerms> {
   const full =
     (await client.get(servicePlans, version))?.warranty ?? (await client.parameter("defaultWarranty"));
@@ -75,11 +73,12 @@ async function warrantyTermsOf(
     throw new InputError(
       `a ${work} unit of this design cannot have a warranty of ${durationInWords(term)}`,
       term < min
-        ? `Give --warranty ${durationToText(min)} or more.`
-        : `Give --warranty ${durationToText(max)} or less.`,
+        ? `Give a warranty of ${durationToText(min)} or more.`
+        : `Give a warranty of ${durationToText(max)} or less.`,
       "WARRANTY_TERM",
     );
-  return { term, fee, ...(await chooseArbiters(client, { maker: await client.me(), ...named })) };
+  const fee = arbiterFee?.amount === 0 ? undefined : arbiterFee;
+  return { term, fee, ...(await chooseArbiters(client, { maker: await client.me(), arbiter, backupArbiter })) };
 }
 
 async function warrantyLines(client: WorkflowClient, terms: WarrantyTerms): Promise<readonly SummaryLine[]> {
@@ -106,48 +105,48 @@ async function chooseLicence(client: WorkflowClient, version: Id<"vers">) {
   );
   const [chosen] = held.filter((it) => it.used < it.quota).sort((a, b) => a.royalty - b.royalty);
   if (chosen !== undefined) return chosen;
-  const grant = `\`touchmark licence grant-remanufacture ${shortId("vers", version)} --to ${shortId("acct", me)} --qty N\``;
+  const fix = suggest("design.licence.grant-remanufacture", idToText("vers", version));
   const [renewal] = held.map((it) => addNanos(it.periodStart, it.period)).sort((a, b) => Number(a - b));
   if (renewal === undefined)
     throw new InputError(
       "you have no licence to remanufacture this design",
-      `Its owner can run ${grant}.`,
-      "LICENCE_MISMATCH",
+      "Its owner can grant one.", "LICENCE_MISMATCH", { fix },
     );
   throw new InputError(
     "your remanufacturing quota for this period is used up",
-    `It renews at ${timeToText(renewal)}. The design's owner can also run ${grant}.`,
-    "REMANUFACTURE_QUOTA",
+    `It renews at ${timeToText(renewal)}. The design's owner can also grant another licence.`, "REMANUFACTURE_QUOTA", { fix },
   );
 }
 
-export interface RemanufactureInput extends WorkInput {
-  /** One for each characteristic of the design. */
-  readonly measurements: readonly NamedMeasurement[];
-  /** The default is the caller's only calibrated instrument. */
-  readonly instrument?: Id<"mach"> | undefined;
-}
 
-export async function remanufactureUnit(
-  client: WorkflowClient,
-  input: RemanufactureInput,
-): Promise<DocumentResult> {
-  const { file } = await submitWithDocument(client, "unit.remanufacture", input, async (digest) => {
+
+export const remanufactureUnit = task({
+  name: "unit.remanufacture",
+  title: "Remanufacture",
+  summary: "Record that you restored a used unit to its original specification",
+  details: "You must own and hold the unit, and have a remanufacturing licence. You pay its royalty and owe a new warranty.",
+  examples: ["WHEEL-HUB-1 --measure width=40.02mm --as mia"],
+  input: {
+    ...unitInHandFields("maker"),
+    measurements: measurementsField("Measurements", "A measured value with its unit, for each characteristic"),
+    instrument: machineField({ label: "Instrument", hint: "The default is your only calibrated instrument" }).optional(),
+    ...workFields("the design's full term"),
+  },
+  execute: (client, input, run) => submitWithDocument(client, run, input.report, async (digest) => {
     const unit = await requireInHand(client, input.unit, "remanufacture");
     await requireOwnRole(client, "maker");
     const { characteristics } = await client.require(designVersions, unit.version);
-    const results = compareWithTolerances(characteristics, input.measurements);
+    const results = compareWithTolerances(characteristics, input.measurements ?? []);
     const failed = results.find((it) => !it.isWithin);
     if (failed !== undefined)
       throw new InputError(
         `${failed.code} is ${formatMeasurement(failed.value, failed.unit)}, outside the original tolerance of ${formatTolerance(failed)}`,
-        `Rework the unit and measure it again, or run \`touchmark unit recondition ${shortId("unit", input.unit)}\`.`,
-        "OUT_OF_SPECIFICATION",
+        "Rework the unit and measure it again, or label it as reconditioned.", "OUT_OF_SPECIFICATION", { fix: suggest("unit.recondition", idToText("unit", input.unit)) },
       );
     const [{ id: licence, royalty, currency }, instrument, warranty] = await Promise.all([
       chooseLicence(client, unit.version),
       chooseInstrument(client, input.instrument),
-      warrantyTermsOf(client, unit, "remanufactured", input.warranty),
+      warrantyTermsOf(client, unit, "remanufactured", input),
     ]);
     const lines = [
       { label: "You pay a royalty of", value: await client.money(royalty, currency) },
@@ -159,20 +158,24 @@ export async function remanufactureUnit(
       readers: "public",
       ops: op("unit.remanufacture", { unit: input.unit, licence, instrument, values, digest, warranty }),
     };
-  });
-  return { file };
-}
+  }),
+  report: ({ input, shown, result }) => ({
+    message: `Remanufactured ${shown.unit}.`,
+    fields: storedFile(result),
+    next: [suggest("unit.transfer", idToText("unit", input.unit))],
+  }),
+});
 
-/** Labels a unit as reconditioned or repaired. The caller is its owner, or an authorised service organisation. */
-export async function refurbishUnit(
-  client: WorkflowClient,
-  input: WorkInput & { readonly work: Exclude<Work, "remanufactured"> },
-): Promise<DocumentResult> {
-  const { unit: id, work } = input;
-  const { file } = await submitWithDocument(client, "unit.refurbish", input, async (digest) => {
+function refurbishment(work: Exclude<Work, "remanufactured">, defaultTerm: string, help: Pick<AnyTask, "name" | "title" | "summary">) {
+  return task({
+    ...help,
+    details: `The passport labels it as ${work}, and you owe a warranty of at most half the design's term. You must own the unit, or have its owner's authorisation to service it.`,
+    examples: ["WHEEL-HUB-1 --warranty 90d --as mia"],
+    input: { ...unitInHandFields("maker"), ...workFields(defaultTerm) },
+    execute: (client, { unit: id, ...input }, run) => submitWithDocument(client, run, input.report, async (digest) => {
     // A service organisation may not read the unit's private record.
     const unit = (await client.get(publicUnits, id)) ?? (await client.require(units, id));
-    const warranty = await warrantyTermsOf(client, unit, work, input.warranty);
+    const warranty = await warrantyTermsOf(client, unit, work, input);
     const notes = ["The passport will show this work permanently."];
     await client.confirm({
       title: `Label ${unit.serial} as ${work}`,
@@ -180,9 +183,26 @@ export async function refurbishUnit(
       notes,
     });
     return { readers: "public", ops: op("unit.refurbish", { unit: id, work, digest, warranty }) };
+    }),
+    report: ({ input, shown, result }) => ({
+      message: `${shown.unit} is labelled as ${work}.`,
+      fields: storedFile(result),
+      next: [suggest("unit.show", idToText("unit", input.unit))],
+    }),
   });
-  return { file };
 }
+
+export const reconditionUnit = refurbishment("reconditioned", "half of the design's term", {
+  name: "unit.recondition",
+  title: "Recondition",
+  summary: "Record that you returned a used unit to working order",
+});
+
+export const repairUnit = refurbishment("repaired", "a quarter of the design's term", {
+  name: "unit.repair",
+  title: "Repair",
+  summary: "Record that you fixed a fault of a unit",
+});
 
 /** RM-7: the most of each material that recycling the unit can yield. */
 export async function recyclableMaterial(
@@ -193,40 +213,40 @@ export async function recyclableMaterial(
   return ((await client.get(unitMaterials, unit)) ?? []).filter((it) => it.quantity > 0);
 }
 
-export interface RecycleInput {
-  readonly unit: Id<"unit">;
-  /** The quantity recovered, by material class. A material that is left out was not recovered. */
-  readonly yields: readonly NamedMeasurement[];
-  /** For example a weighing ticket. Only the caller can read it until it grants access. */
-  readonly document?: FileInput | undefined;
-}
 
-/** Retires a unit, and returns one new lot per yield. */
-export async function recycleUnit(
-  client: WorkflowClient,
-  input: RecycleInput,
-): Promise<DocumentResult & { readonly lots: readonly Id<"lot">[] }> {
-  const { receipt, file } = await submitWithDocument(client, "unit.recycle", input, async (digest) => {
+
+export const recycleUnit = task({
+  name: "unit.recycle",
+  title: "Recycle",
+  summary: "Retire a unit, and register the material recovered from it",
+  details: "You must be a supplier, and own and hold the unit. It can yield at most its own share of the material that its batch consumed.",
+  examples: ["WHEEL-HUB-1 --yield PLA=15g --as sue"],
+  input: {
+    ...unitInHandFields("supplier"),
+    yields: measurementsField("Recovered material", "A material and the quantity recovered, which becomes a lot").flag("yield"),
+    report: field.file("Report", "For example a weighing ticket. It is stored encrypted").optional(),
+  },
+  async execute(client, input, run) {
+    const { receipt, file } = await submitWithDocument(client, run, input.report, async (digest) => {
     const { serial, children } = await requireInHand(client, input.unit, "recycle");
     await requireOwnRole(client, "supplier");
     if (children.length > 0)
       throw new InputError(
         `${serial} still has installed parts`,
-        "Take each out with `touchmark unit remove`.",
-        "UNIT_HAS_PARTS",
+        "Remove each part first.", "UNIT_HAS_PARTS", { fix: suggest("unit.remove") },
       );
     const shares = await recyclableMaterial(client, input.unit);
     const limits = shares
-      .map((it) => `--yield ${it.class}=${formatMeasurement(it.quantity, it.in)}`)
-      .join(" ");
-    const yields = input.yields.map(({ name, measurement }) => {
+      .map((it) => `${it.class}=${formatMeasurement(it.quantity, it.in)}`)
+      .join(", ");
+const yields = (input.yields ?? []).map(({ name, measurement }) => {
       const share = shares.find((it) => it.class === name);
       const quantity = share && quantityIn(measurement, share.in);
       if (share !== undefined && quantity !== undefined && quantity <= share.quantity)
         return { ...share, quantity };
       const advice =
         limits === ""
-          ? "It has no recorded material, so leave out --yield."
+          ? "It has no recorded material, so it yields nothing."
           : `It can yield at most: ${limits}`;
       throw new InputError(`${serial} does not contain that much ${name}`, advice, "YIELD_EXCEEDS_SHARE");
     });
@@ -240,6 +260,15 @@ export async function recycleUnit(
       notes: ["The unit is retired. This cannot be undone."],
     });
     return { readers: [], ops: op("unit.recycle", { unit: input.unit, yields, digest }) };
-  });
-  return { lots: receipt.ids("lot", "lot.registered", "lot"), file };
-}
+    });
+    return { lots: receipt.ids("lot", "lot.registered", "lot"), file };
+  },
+  report({ shown, result }) {
+    const lots = result.lots.map((it) => idToText("lot", it));
+    return {
+      message: `Recycled ${shown.unit}.`,
+      fields: { lots, ...storedFile(result) },
+      next: lots.map((it) => suggest("production.lot.show", it)),
+    };
+  },
+});

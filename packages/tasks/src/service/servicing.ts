@@ -32,10 +32,10 @@ import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
 import { checkReading, type SignedReading } from "./meters.ts";
 
-type Optional<T> = { readonly [Field in keyof T]?: T[Field] | undefined };
+
 
 /** Parses `temperature=2C..8C`. */
-export function parseCondition(text: string): ServicePlan["conditions"][number] {
+function parseCondition(text: string): ServicePlan["conditions"][number] {
   const [range] = text.includes("..") ? parseTolerances(text) : [];
   if (range === undefined || "micrometres" in range)
     throw new InputError(`invalid condition ${JSON.stringify(text)}`, "Write it as temperature=2C..8C.");
@@ -68,22 +68,61 @@ export async function describePlan(
   return lines.flatMap(([label, value]) => (value ? [{ label: `${label}`, value: `${value}` }] : []));
 }
 
-/** Declares a version's service plan, which can never change. `unmeteredMax` defaults to one hour. */
-export async function declareServicePlan(
-  client: WorkflowClient,
-  input: Optional<ServicePlan> & { readonly version: Id<"vers"> },
-): Promise<void> {
-  const { version, meters = [], unmeteredMax = HOUR, conditions = [], standard, warranty } = input;
-  await client.submit("service.plan", input, async () => {
+/** Parses `hours=1/1h`. */
+function parseRate(text: string): Pick<PlannedMeter, "meter" | "maxRate"> {
+  const [, name, digits, period = ""] = /^([^=]+)=(\d+)\/(.+)$/.exec(text) ?? [];
+  const [amount, per] = [Number(digits), durationFromText(period)];
+  if (name !== undefined && amount >= 1 && amount <= METER_TOTAL_MAX && per !== undefined && per > 0n)
+    return { meter: parseMeter(name), maxRate: { amount, per } };
+  throw new InputError(`invalid maximum rate ${JSON.stringify(text)}`, "Write it as hours=1/1h or kilometres=250/1h.");
+}
+
+const METER_FIELDS = {
+  maxRate: field.parsed<ReturnType<typeof parseRate>>("Maximum rate", "Lets a unit count a meter with its own device, such as hours=1/1h. A part counts the usage of its assembly", { argument: "meter=amount/period", parse: parseRate }).list().optional(),
+  serviceEvery: meterValuesField("Service every", "The usage between two services, such as hours=500").optional(),
+  lifeLimit: meterValuesField("Life limit", "The total at which a unit expires, such as hours=9000").optional(),
+  track: field.choice("Meters without limits", "A meter whose total must be known, although it has no limit", METERS).list().optional().under("More terms"),
+};
+
+function plannedMeters({ maxRate = [], serviceEvery = [], lifeLimit = [], track = [] }: Values<typeof METER_FIELDS>): readonly PlannedMeter[] {
+  const named = [...[...maxRate, ...serviceEvery, ...lifeLimit].map((it) => it.meter), ...track];
+  return METERS.filter((it) => named.includes(it)).map((meter) => ({
+    meter,
+    maxRate: maxRate.findLast((it) => it.meter === meter)?.maxRate,
+    serviceInterval: serviceEvery.findLast((it) => it.meter === meter)?.value,
+    lifeLimit: lifeLimit.findLast((it) => it.meter === meter)?.value,
+  }));
+}
+
+export const declareServicePlan = task({
+  name: "service.plan",
+  title: "Declare a service plan",
+  summary: "Declare a design version's meters, service intervals, life limits and warranty",
+  details: `The meters are ${METERS.join(", ")}. A plan cannot be changed.`,
+  examples: [
+    "Pump --max-rate hours=1/1h --service-every hours=500 --warranty 730d --as ada",
+    "Impeller --life-limit hours=9000 --as ada",
+  ],
+  input: {
+    version: versionField({
+      where: async (it, { client, isMe }, id) => isMe((await client.get(designs, it.design))?.owner) && (await client.get(servicePlans, id)) === undefined,
+    }).positional(),
+    ...METER_FIELDS,
+    warranty: field.duration("Warranty", "The warranty period of a new unit. It does not cover earlier orders or jobs").optional(),
+    unmeteredMax: field.duration("Time without readings", "After this time, the usage of a removed part is unknown").default("1h").under("More terms"),
+    conditions: field.parsed<ServicePlan["conditions"][number]>("Allowed conditions", "A sensor report outside a range, such as temperature=2C..8C, requires an inspection", { argument: "name=min..max", parse: parseCondition }).list().optional().flag("condition").under("More terms"),
+    standard: standardField({ hint: "The standard under which a workshop needs a certified machine" }).optional().under("More terms"),
+  },
+  execute: (client, input, run) => run.submitOnly(async () => {
+    const { version, unmeteredMax, conditions = [], standard, warranty } = input;
     const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
     await requireActingAs(client, [owner], "declare the service plan");
     if ((await client.get(servicePlans, version)) !== undefined)
       throw new InputError(
         "this version already has a service plan",
-        "A plan cannot change. Publish a new version with `touchmark design revise`.",
-        "DUPLICATE",
+        "A plan cannot change. Publish a new version.", "DUPLICATE", { fix: suggest("design.revise", idToText("vers", version)) },
       );
-    const plan = { meters, unmeteredMax, conditions, standard, warranty };
+    const plan = { meters: plannedMeters(input), unmeteredMax, conditions, standard, warranty };
     const notes = ["The plan cannot be changed later. It also applies to the units that already exist."];
     await client.confirm({
       title: "Declare the service plan",
@@ -91,32 +130,44 @@ export async function declareServicePlan(
       notes,
     });
     return op("service.plan", { version, ...plan });
-  });
-}
+  }),
+  report: () => ({ message: "Declared the service plan.", next: [suggest("service.authorise")] }),
+});
 
-interface AuthorisationInput {
-  readonly units: readonly Id<"unit">[];
-  readonly organisation: Id<"acct">;
-}
+const OWN_UNITS = unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner)) });
 
-/** Lets a workshop service the units and their parts, or lets a certifier bind and certify their meters. */
-export async function authoriseService(
-  client: WorkflowClient,
-  input: AuthorisationInput & { readonly validFor: Duration },
-): Promise<void> {
-  const { units, organisation, validFor } = input;
-  await client.submit("service.authorise", input, () => {
+export const authoriseService = task({
+  name: "service.authorise",
+  title: "Authorise",
+  summary: "Let a workshop service your units, or a certifier bind their meters",
+  details: "It covers the parts inside the units. Also name the spare parts that a workshop may install.",
+  examples: ["PUMP-1 IMPELLER-2 --to max --as mia"],
+  input: {
+    ...OWN_UNITS,
+    organisation: field.participant("Workshop or certifier", "Who may work on the units and their parts").flag("to"),
+    validFor: field.duration("Valid for", "How long it lasts, unless the unit is sold first").default("30d"),
+  },
+  inbox: ["unit.certifyUsage"],
+  execute: (client, { organisation, validFor, ...named }, run) => run.submitOnly(async () => {
     const until = client.after(validFor);
-    return units.map((unit) => op("service.authorise", { unit, organisation, until }));
-  });
-}
+    return (await selectedUnits(client, named, run)).map((unit) => op("service.authorise", { unit, organisation, until }));
+  }),
+  report: ({ shown }) => ({
+    message: `Authorised ${shown.organisation} for ${shown.units || "the units of the order"}.`,
+    next: ["service.record", "service.meter.bind"].map((it) => ({ ...suggest(it), by: shown.organisation })),
+  }),
+});
 
-export async function revokeService(client: WorkflowClient, input: AuthorisationInput): Promise<void> {
-  const { units, organisation } = input;
-  await client.submit("service.revoke", input, () =>
-    units.map((unit) => op("service.revoke", { unit, organisation })),
-  );
-}
+export const revokeService = task({
+  name: "service.revoke",
+  title: "Revoke",
+  summary: "End an authorisation to work on your units",
+  examples: ["PUMP-1 --from max --as mia"],
+  input: { ...OWN_UNITS, organisation: field.participant("Workshop or certifier").flag("from") },
+  execute: (client, { organisation, ...named }, run) => run.submitOnly(async () =>
+    (await selectedUnits(client, named, run)).map((unit) => op("service.revoke", { unit, organisation }))),
+  report: ({ shown }) => `Revoked the authorisation of ${shown.organisation}.`,
+});
 
 /** MT-10: a certificate under the standard for one of the caller's machines. The ledger checks its standing. */
 async function findWorkshopCertificate(client: WorkflowClient, standard: Id<"stnd">): Promise<Id<"cert">> {
@@ -137,70 +188,89 @@ async function findWorkshopCertificate(client: WorkflowClient, standard: Id<"stn
   const { code } = await client.require(standards, standard);
   throw new InputError(
     `${await participantName(client, await client.me())} has no machine that is certified under ${code}`,
-    "A certifier can certify one with `touchmark certificate issue machine SERIAL --verdict pass`.",
-    "SERVICE_NOT_CERTIFIED",
+    "A certifier must certify one first.", "SERVICE_NOT_CERTIFIED", { fix: suggest("certification.certificate.create") },
   );
 }
 
-export interface ServiceInput
-  extends Optional<Pick<FieldsOf<"service.record">, "summary" | "removed" | "installed">> {
-  readonly unit: Id<"unit">;
-  readonly work: ServiceWork;
-  /** Submitted in the same transaction, so that the removed parts carry an up-to-date total. */
-  readonly reading?: SignedReading | undefined;
-  readonly document?: FileInput | undefined;
-  /** By default the report is encrypted, and its author can share it with `file grant`. */
-  readonly isPublic?: boolean | undefined;
+
+
+/** Parses `rotor=IMPELLER-2`. */
+async function parseInstallation(text: string, context: FieldContext): Promise<Service["installed"][number]> {
+  const [, slot, part] = /^([^=]+)=(.+)$/.exec(text) ?? [];
+  if (slot !== undefined && part !== undefined) return { unit: await unitField().kind.parse([part], context), slot };
+  throw new InputError(`invalid part to install ${JSON.stringify(text)}`, "Write it as SLOT=PART.");
 }
 
-/** Records work on a unit, and removes and installs parts, in one transaction. */
-export async function recordService(
-  client: WorkflowClient,
-  input: ServiceInput,
-): Promise<DocumentResult & { readonly service: Id<"srvc"> }> {
-  const { unit, work, summary = "", removed = [], installed = [], reading, document } = input;
-  const report = await documentDigest(document);
-  // A repeated request has a newer reading, and must still resume the first one.
-  const request = { ...input, reading: reading?.values, document: report };
-  return await client.run("service.record", request, async (run) => {
-    const store = () => storeDocument(client, run, document, input.isPublic === true ? "public" : []);
+/** The certificates that the plan and a pending inspection require of the caller. */
+async function workshopCertificates(client: WorkflowClient, unit: Id<"unit">, work: ServiceWork) {
+  const { plan, chain } = await readUnitUsage(client, unit);
+  const isInspection = work === "inspection" || work === "overhaul";
+  const required = [plan?.standard, isInspection ? chain[0].inspection?.standard : undefined];
+  return await Promise.all(required.flatMap((it) => (it ? [findWorkshopCertificate(client, it)] : [])));
+}
+
+/** The reading is in the same transaction, so that the removed parts have an up-to-date total. */
+export const recordService = task({
+  name: "service.record",
+  title: "Record service",
+  summary: "Record work on a unit, and exchange its parts",
+  details: "An inspection or overhaul clears a required inspection. Maintenance or an overhaul restarts the service intervals.",
+  examples: ["PUMP-1 --work repair --remove IMPELLER-1 --install rotor=IMPELLER-2 --reading hours=950 --as max"],
+  input: {
+    ...unitFields({ where: isInService }),
+    work: field.choice("Work", "The kind of work", SERVICE_WORK),
+    summary: field.text("Summary", "What was done, in a sentence that the passport shows").optional(),
+    removed: unitField({ label: "Parts to remove", hint: "A part to take out" }).list().optional().flag("remove"),
+    installed: field.parsed<Service["installed"][number]>("Parts to install", "A slot and the part to put in, such as rotor=IMPELLER-2", { argument: "slot=part", parse: parseInstallation }).list().optional().flag("install"),
+    report: field.file("Report", "It is stored encrypted, and you can grant access later").optional(),
+    isPublic: field.flag("Public report", "Let anyone read the report").flag("public"),
+    reading: meterValuesField("Reading", "A reading to submit first, if the device key is in your key store").optional(),
+    // A repeated request has a newer reading, and must still resume the first one.
+    signedReading: field.provided<SignedReading>("Signed reading", (it) => it.values).optional(),
+  },
+  inbox: ["unit.service", "unit.inspectDamage"],
+  async execute(client, input, run) {
+    const { unit, work, summary = "", removed = [], installed = [] } = input;
+    const store = () => storeDocument(client, run, input.report, input.isPublic ? "public" : []);
     const receipt = await run.submit("service.record", async () => {
-      const { plan, chain } = await readUnitUsage(client, unit);
-      const isInspection = work === "inspection" || work === "overhaul";
-      const required = [plan?.standard, isInspection ? chain[0].inspection?.standard : undefined];
-      const held = await Promise.all(
-        required.flatMap((it) => (it ? [findWorkshopCertificate(client, it)] : [])),
-      );
-      if (reading !== undefined) await checkReading(client, reading);
+      const held = await workshopCertificates(client, unit, work);
+      const reading = input.signedReading ?? (input.reading && (await signReadingNow(client, unit, input.reading)));
+      const first = reading === undefined ? [] : [await checkedReading(client, reading)];
       await confirmRemoval(client, unit, removed, reading);
-      const fields = {
-        unit,
-        work,
-        summary,
-        removed,
-        installed,
-        report,
-        file: await store(),
-        certificates: held,
-      };
-      return [...(reading === undefined ? [] : [op("meter.submit", reading)]), op("service.record", fields)];
+      const document = { report: await documentDigest(input.report), file: await store() };
+      return [...first, op("service.record", { unit, work, summary, removed, installed, ...document, certificates: held })];
     });
     return { service: receipt.id("srvc", "service.recorded", "service"), file: await store() };
-  });
-}
+  },
+  report: ({ input, shown, result }) => ({
+    message: `Recorded the ${input.work} of ${shown.unit}.`,
+    fields: { service: idToText("srvc", result.service), ...storedFile(result) },
+    next: [suggest("service.history", idToText("unit", input.unit))],
+  }),
+});
 
-/** Reports damage or an incident. The evidence is stored encrypted. */
-export async function reportDamage(
-  client: WorkflowClient,
-  input: Omit<FieldsOf<"service.reportDamage">, "evidence"> & { readonly document?: FileInput | undefined },
-): Promise<DocumentResult> {
-  const { unit, reason, needsInspection } = input;
-  const { file } = await submitWithDocument(client, "service.reportDamage", input, async (evidence) => ({
+export const reportDamage = task({
+  name: "service.report-damage",
+  title: "Report damage",
+  summary: "Report damage or an incident, which requires an inspection",
+  details: "Until the inspection, the unit cannot be installed or certified, and its passport shows the reason.",
+  examples: ['PUMP-1 --reason "Ran dry" --as mia'],
+  input: {
+    ...unitFields({ where: isInService }),
+    reason: field.text("What happened", "A few words, which are public if an inspection is required"),
+    recordOnly: field.flag("Only record it", "Require no inspection. The unit can still be installed and certified"),
+    report: field.file("Report", "A report or photograph. It is stored encrypted").optional(),
+  },
+  execute: (client, { unit, reason, recordOnly, report }, run) => submitWithDocument(client, run, report, async (evidence) => ({
     readers: [],
-    ops: op("service.reportDamage", { unit, reason, evidence, needsInspection }),
-  }));
-  return { file };
-}
+    ops: op("service.reportDamage", { unit, reason, evidence, needsInspection: !recordOnly }),
+  })),
+  report: ({ input: { unit, recordOnly }, shown, result }) => ({
+    message: recordOnly ? `Recorded the report on ${shown.unit}.` : `${shown.unit} now requires an inspection.`,
+    fields: storedFile(result),
+    next: recordOnly ? [] : [suggest("service.record", idToText("unit", unit), { work: "inspection" })],
+  }),
+});
 
 /** The newest service records, newest first. Each names the previous one, so a node cannot omit any. */
 export async function readServiceHistory(

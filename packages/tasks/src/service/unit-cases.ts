@@ -1,4 +1,4 @@
-/** Lookups that core deposits and warranty claims share. */
+/** The lookups and fields that core deposits and warranty claims share. */
 
 import { InputError } from "@touchmark/client";
 import { type Digest, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";
@@ -22,10 +22,13 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
   entity: ListedEntity<Id<Kind>, V>,
   text: string,
   unitsOf: (record: V) => readonly (Id<"unit"> | undefined)[],
+  fits: (record: V, id: Id<Kind>) => boolean | Promise<boolean> = () => true,
 ): Promise<Found<Kind, V>> {
   if (text.startsWith(`${entity.idKind}1`)) return await resolve(client, entity, text);
   const { id: unit, record } = await resolveUnit(client, text);
-  const all = await findMine(client, entity, (it) => unitsOf(it).some((own) => own && equalBytes(own, unit)));
+  const related = await findMine(client, entity, (it) => unitsOf(it).some((own) => own && equalBytes(own, unit)));
+  const all: Found<Kind, V>[] = [];
+  for (const it of related) if (await fits(it.record, it.id)) all.push(it);
   const open = all.filter((it) => it.record.until !== undefined);
   const plural = entity.path.replace("-", " ");
   const describe = (it: Found<Kind, V>) => `${keyText(entity, it.id)}  ${it.record.status}`;
@@ -33,7 +36,7 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
   if (found !== undefined) return found;
   throw new InputError(
     `you have no ${plural} for ${record.serial}`,
-    `Run \`touchmark ${entity.noun} list\`.`,
+    "Check the serial number, or give an id.",
     "NOT_FOUND",
   );
 }
@@ -45,4 +48,22 @@ export function caseDocument(
   digest: Digest,
 ): Promise<Id<"file"> | undefined> {
   return getIfReadable(client, fileDigests, { registrant, digest });
+}
+
+/** `upheld` and `dismissed` say what each decision does. */
+export function rulingFields(upheld: string, dismissed: string) {
+  const hint = `If you uphold it, ${upheld}. If you dismiss it, ${dismissed}`;
+  return {
+    decision: field.choice("Decision", hint, ["uphold", "dismiss"], { isFlags: true }),
+    ...noteFields("Your reasons"),
+  };
+}
+
+/** The field of a report that names the stored document. */
+export function storedFile({ file }: DocumentResult) {
+  return { file: file && idToText("file", file) };
+}
+
+export async function viewerHasRole({ client, now }: Viewer, role: Role): Promise<boolean> {
+  return hasRole(await client.require(participants, await client.me()), role, now);
 }

@@ -27,8 +27,21 @@ interface ClaimInput {
 export function resolveWarrantyClaim(
   client: WorkflowClient,
   text: string,
+ fits?: (claim: WarrantyClaim, id: Id<"wclm">) => boolean | Promise<boolean>,
 ): Promise<Found<"wclm", WarrantyClaim>> {
-  return resolveByUnit(client, warrantyClaims, text, (it) => [it.unit]);
+  return resolveByUnit(client, warrantyClaims, text, (it) => [it.unit], fits);
+}
+
+function claimField(where: (claim: WarrantyClaim, viewer: Viewer) => boolean) {
+  return field.record(warrantyClaims, {
+    hint: "The claim's id, or its unit's serial number",
+    where,
+    find: (text, { client }, fits) => resolveWarrantyClaim(client, text, fits),
+  }).positional();
+}
+
+function showClaim(claim: Id<"wclm">): Suggestion {
+  return suggest("service.warranty.show", idToText("wclm", claim));
 }
 
 async function requireClaim(
@@ -37,12 +50,11 @@ async function requireClaim(
   ...allowed: readonly WarrantyClaim["status"][]
 ): Promise<WarrantyClaim> {
   const record = await client.require(warrantyClaims, id);
-  const name = shortId("wclm", id);
-  requireStatus(`claim ${name}`, record.status, allowed, `See \`touchmark warranty show ${name}\`.`);
+  requireStatus(`claim ${shortId("wclm", id)}`, record.status, allowed, "", showClaim(id));
   return record;
 }
 
-async function moneyLine(
+async function priceLines(
   client: WorkflowClient,
   label: string,
   price: Price,
@@ -65,63 +77,81 @@ export async function claimableWarranties(
     .toReversed();
 }
 
-export interface WarrantyClaimInput {
-  readonly unit: Id<"unit">;
-  /** The warranty's number. The default is the newest one in force. */
-  readonly warranty?: number | undefined;
-  /** Describes the defect. */
-  readonly document: FileInput;
-}
 
-export async function claimWarranty(
-  client: WorkflowClient,
-  input: WarrantyClaimInput,
-): Promise<DocumentResult & ClaimInput> {
-  const { unit } = input;
-  const { receipt, file } = await submitWithDocument(client, "warranty.claim", input, async (digest) => {
+
+export const createWarrantyClaim = task({
+  name: "service.warranty.create",
+  title: "Claim under warranty",
+  summary: "Claim under the warranty of a unit that you own",
+  details: "If the warrantor does not answer in time, the warranty is publicly recorded as not honoured.",
+  examples: ['WHEEL-HUB-1 --note "The rim has cracked" --as cy'],
+  input: {
+    ...unitFields({
+      where: wherePrivate(async (it, { isMe, client }, id) => it.status === "LIVE" && isMe(it.owner) && (await claimableWarranties(client, id)).length > 0),
+    }),
+    ...noteFields("The defect"),
+    warranty: field.integer("Warranty number", "The default is the newest warranty in force", 1, Number.MAX_SAFE_INTEGER).optional(),
+  },
+  async execute(client, input, run) {
+    const { unit } = input;
+    const { receipt, file } = await submitWithDocument(client, run, noteDocument(input), async (digest) => {
     const inForce = await claimableWarranties(client, unit);
     const warranty = inForce.find((it) => it.number === (input.warranty ?? it.number));
     if (warranty === undefined)
       throw new InputError(
         `the unit has no ${input.warranty === undefined ? "warranty" : `warranty ${input.warranty}`} in force that another participant owes`,
-        `\`touchmark unit show ${shortId("unit", unit)}\` lists its warranties.`,
-        "NO_WARRANTY",
+        "Check the unit's warranties.", "NO_WARRANTY", { fix: suggest("unit.show", idToText("unit", unit)) },
       );
     const open = await client.get(openWarrantyClaims, { unit, claimant: await client.me() });
     if (open !== undefined)
       throw new InputError(
         "you already have an open claim for this unit",
-        `See \`touchmark warranty show ${shortId("wclm", open)}\`.`,
-        "DUPLICATE",
+        "", "DUPLICATE", { fix: showClaim(open) },
       );
     const { number, warrantor, arbiters } = warranty;
     return {
       readers: [warrantor, ...arbiters],
       ops: op("warranty.claim", { unit, warranty: number, digest }),
     };
-  });
-  return { claim: receipt.id("wclm", "warranty.claimed", "claim"), file };
-}
+    });
+    return { claim: receipt.id("wclm", "warranty.claimed", "claim"), file };
+  },
+  async report({ client, shown, result }) {
+    const { warrantor } = await client.require(warrantyClaims, result.claim);
+    return {
+      message: `Sent the claim for ${shown.unit} to ${await participantName(client, warrantor)}.`,
+      fields: { claim: idToText("wclm", result.claim), ...storedFile(result) },
+      next: [showClaim(result.claim)],
+    };
+  },
+});
 
-export interface WarrantyAnswerInput extends ClaimInput, Pick<FieldsOf<"warranty.answer">, "remedy"> {
-  /** Required for the remedy `refund`. It is paid at once. */
-  readonly refund?: Price;
-  /** The reasons for a rejection, or how the remedy will be delivered. */
-  readonly document?: FileInput | undefined;
-}
+const REMEDIES = { repair: "repair", replace: "replacement", refund: "refund", reject: "none" } as const;
 
-export async function answerWarrantyClaim(
-  client: WorkflowClient,
-  input: WarrantyAnswerInput,
-): Promise<DocumentResult> {
-  const { claim, remedy, refund } = input;
-  const { file } = await submitWithDocument(client, "warranty.answer", input, async (digest) => {
+export const answerWarrantyClaim = task({
+  name: "service.warranty.answer",
+  title: "Answer the claim",
+  summary: "Answer a claim under a warranty that you owe",
+  details: "The arbiter's fee is held until the claim ends. A rejection needs a note or a report.",
+  examples: ["WHEEL-HUB-1 --refund --amount 5 --as mia", 'WHEEL-HUB-1 --reject --note "Overloaded" --as mia'],
+  input: {
+    claim: claimField((it, { isMe }) => it.status === "OPEN" && isMe(it.warrantor)),
+    answer: field.choice("Answer", "You promise a repair or a replacement, and pay a refund at once", ["repair", "replace", "refund", "reject"], { isFlags: true }),
+    amount: priceField("Refund", "What you pay now").onlyIf("answer", "refund"),
+    ...noteFields("Your explanation"),
+  },
+  inbox: ["warranty.answer"],
+  execute(client, input, run) {
+    const [claim, remedy, refund] = [input.claim, REMEDIES[input.answer], input.amount];
+    if (remedy === "refund" && !refund?.amount) throw new InputError("the refund has no amount", "Give a positive amount.");
+    const document = remedy === "none" || (input.note ?? input.report) !== undefined ? noteDocument(input) : undefined;
+    return submitWithDocument(client, run, document, async (digest) => {
     const { warrantor, claimant, arbiters, fee } = await requireClaim(client, input, "OPEN");
     await requireActingAs(client, [warrantor], "answer this claim");
     const name = await participantName(client, claimant);
     const lines = [
-      ...(await moneyLine(client, `You pay ${name}`, refund)),
-      ...(await moneyLine(client, "Held for the arbiter's fee", fee)),
+      ...(await priceLines(client, `You pay ${name}`, refund)),
+      ...(await priceLines(client, "Held for the arbiter's fee", fee)),
     ];
     const title = remedy === "none" ? `Reject ${name}'s claim` : `Answer ${name}'s claim with a ${remedy}`;
     if (lines.length > 0) await client.confirm({ title, lines });
@@ -129,42 +159,66 @@ export async function answerWarrantyClaim(
       readers: [claimant, ...arbiters],
       ops: op("warranty.answer", { claim, remedy, refund, digest }),
     };
-  });
-  return { file };
-}
+    });
+  },
+  report: ({ input: { claim, answer }, result }) => ({
+    message: answer === "reject" ? "Rejected the claim." : `Answered the claim with a ${REMEDIES[answer]}.`,
+    fields: storedFile(result),
+    next: [{ ...suggest("service.warranty.close", idToText("wclm", claim)), by: "the claimant" }],
+  }),
+});
 
-/** Accepts the answer, or withdraws a claim that has none yet. */
-export async function closeWarrantyClaim(client: WorkflowClient, input: ClaimInput): Promise<void> {
-  await client.submit("warranty.close", input, async () => {
+export const closeWarrantyClaim = task({
+  name: "service.warranty.close",
+  title: "Close the claim",
+  summary: "Accept the answer to your claim, or cancel a claim that has no answer",
+  details: "Close a claim only after a promised repair or replacement has been delivered.",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  input: { claim: claimField((it, { isMe }) => (it.status === "OPEN" || it.status === "ANSWERED") && isMe(it.claimant)) },
+  inbox: ["warranty.review"],
+  execute: (client, input, run) => run.submitOnly(async () => {
     const { claimant } = await requireClaim(client, input, "OPEN", "ANSWERED");
     await requireActingAs(client, [claimant], "close this claim");
     return op("warranty.close", input);
-  });
-}
+  }),
+  report: async ({ client, input }) => `Closed the claim as ${(await client.require(warrantyClaims, input.claim)).status}.`,
+});
 
-/** Returns no arbiter if the warranty names none that is eligible, so that one has to be drawn. */
-export async function disputeWarrantyAnswer(
-  client: WorkflowClient,
-  input: ClaimInput,
-): Promise<{ readonly arbiter: Id<"acct"> | undefined }> {
-  await client.submit("warranty.dispute", input, async () => {
+export const disputeWarrantyAnswer = task({
+  name: "service.warranty.dispute",
+  title: "Dispute the answer",
+  summary: "Take a rejection, or a remedy that was not delivered, to the arbiter",
+  details: "The side that loses pays the arbiter's fee.",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  input: { claim: claimField((it, { isMe }) => it.status === "ANSWERED" && isMe(it.claimant)) },
+  inbox: ["warranty.review"],
+  execute: (client, input, run) => run.submitOnly(async () => {
     const { claimant, fee } = await requireClaim(client, input, "ANSWERED");
     await requireActingAs(client, [claimant], "dispute this answer");
-    const lines = await moneyLine(client, "Held for the arbiter's fee", fee);
+    const lines = await priceLines(client, "Held for the arbiter's fee", fee);
     const notes = ["You get it back unless the arbiter rules against you."];
     if (lines.length > 0) await client.confirm({ title: "Take the claim to the arbiter", lines, notes });
     return op("warranty.dispute", input);
-  });
-  return { arbiter: (await client.require(warrantyClaims, input.claim)).arbiters[0] };
-}
+  }),
+  async report({ client, input }) {
+    const [arbiter] = (await client.require(warrantyClaims, input.claim)).arbiters;
+    const message = arbiter === undefined ? "Disputed the answer. An arbiter will be drawn." : `${await participantName(client, arbiter)} will rule on the claim.`;
+    return { message, next: [showClaim(input.claim)] };
+  },
+});
 
-/** If the claim is `upheld`, the warranty is recorded as unhonoured. */
-export async function ruleOnWarrantyClaim(
-  client: WorkflowClient,
-  input: ClaimInput & { readonly upheld: boolean; readonly document: FileInput },
-): Promise<DocumentResult> {
-  const { claim, upheld } = input;
-  const { file } = await submitWithDocument(client, "warranty.rule", input, async (digest) => {
+export const ruleOnWarrantyClaim = task({
+  name: "service.warranty.rule",
+  title: "Rule on the claim",
+  summary: "Decide a disputed warranty claim",
+  examples: ['WHEEL-HUB-1 --uphold --note "A casting defect" --as arbiter'],
+  input: {
+    claim: claimField((it, { isMe }) => it.status === "DISPUTED" && isMe(it.arbiters[0])),
+    ...rulingFields("the warranty is publicly recorded as not honoured", "the answer stands"),
+  },
+  inbox: ["warranty.rule"],
+  execute: (client, input, run) => submitWithDocument(client, run, noteDocument(input), async (digest) => {
+    const [claim, upheld] = [input.claim, input.decision === "uphold"];
     const { claimant, warrantor, arbiters, fee } = await requireClaim(client, input, "DISPUTED");
     await requireActingAs(client, [arbiters[0]], "rule on this claim");
     const loser = await participantName(client, upheld ? warrantor : claimant);
@@ -173,9 +227,12 @@ export async function ruleOnWarrantyClaim(
         ? `The warranty is publicly recorded as not honoured by ${loser}.`
         : "The warrantor's answer stands.",
     ];
-    const lines = await moneyLine(client, `${loser} pays you`, fee);
+    const lines = await priceLines(client, `${loser} pays you`, fee);
     await client.confirm({ title: `${upheld ? "Uphold" : "Dismiss"} the claim`, lines, notes });
     return { readers: [claimant, warrantor], ops: op("warranty.rule", { claim, upheld, digest }) };
-  });
-  return { file };
-}
+  }),
+  report: ({ input, result }) => ({
+    message: input.decision === "uphold" ? "The warranty is recorded as not honoured." : "The warrantor's answer stands.",
+    fields: storedFile(result),
+  }),
+});

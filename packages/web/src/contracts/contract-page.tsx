@@ -1,3 +1,4 @@
+import { Download } from "lucide-preact";
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import {
@@ -22,7 +23,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import { ContractActions } from "./contract-actions.tsx";
+import * as tasks from "@touchmark/tasks/contracts";
 import { ContractBadge } from "./contract-badge.tsx";
 import { Statements } from "./statements.tsx";
 
@@ -43,6 +44,20 @@ const HEADLINES: Readonly<Record<ContractView["contract"]["status"], string>> = 
   CLOSED: "The contract is closed",
   CANCELLED: "The offer was not accepted",
 };
+
+const TASKS = tasksIn(tasks);
+const PRIMARY = [tasks.acceptContract, tasks.fundContract, tasks.returnContractUnit, tasks.closeContract, tasks.ruleOnContract];
+
+function DownloadRight({ page: { id: contract, serial } }: PageProps) {
+  const start = useAction();
+  const save = () => start({
+    title: "Download the right of use",
+    success: "You downloaded the file. Anyone who has a copy can present it to a lock.",
+    run: (client) => tasks.exportRightOfUse(client, { contract }),
+    onDone: ({ file }) => download(`${serial.replaceAll(/[^\w-]/g, "_")}.right`, JSON.stringify(file)),
+  });
+  return <Button icon={Download} onClick={save}>Right-of-use file</Button>;
+}
 
 function Progress({ page, party }: PageProps & { readonly party: ContractParty | undefined }) {
   const { contract, usableUntil, next } = page;
@@ -72,7 +87,8 @@ function Progress({ page, party }: PageProps & { readonly party: ContractParty |
       )}
       {party && until !== undefined && (
         <div class="row">
-          <ContractActions page={page} party={party} />
+          <RecordTasks tasks={TASKS} entity={contracts} id={page.id} record={contract} primary={status === "ACTIVE" ? [] : PRIMARY} />
+{party === "customer" && status === "ACTIVE" && <DownloadRight page={page} />}
         </div>
       )}
     </Card>

@@ -15,108 +15,40 @@ import { type Bind, useForm } from "../ui/forms/use-form.ts";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 
-const ENDS_LABEL = "Open for";
-const REVIEW_LABEL = "Time to decide a claim";
 
-const INITIAL_FORM = {
-  ...{ name: "", currency: "", budget: "", cap: "", ends: inDays("90") },
-  ...{ production: "", kit: "", repair: "", remanufacture: "", recycling: "" },
-  ...{ regions: "", designs: "", attestors: "", review: inDays("14") },
-};
-type RewardForm = typeof INITIAL_FORM;
 
-async function rewardInputOf(client: WorkflowClient, form: RewardForm): Promise<RewardInput> {
-  const currency = await client.currency(form.currency);
-  const money = (text: string) => parseMoney(text.trim(), currency);
-  const rewarded = REWARD_ACTIVITIES.filter((it) => form[it].trim() !== "");
-  return {
-    name: form.name.trim(),
-    currency: currency.code,
-    budget: money(form.budget),
-    cap: money(form.cap),
-    rates: rewarded.map((activity) => ({ activity, amount: money(form[activity]) })),
-    attestors: await Promise.all(parseList(form.attestors).map((it) => resolveParticipant(client, it))),
-    designs: await Promise.all(
-      parseList(form.designs).map(async (it) => (await resolveVersion(client, it)).record.design),
-    ),
-    regions: parseList(form.regions),
-    endsIn: parseDuration(ENDS_LABEL, form.ends),
-    reviewWithin: parseDuration(REVIEW_LABEL, form.review),
-  };
-}
 
-function RatesCard({ bind }: { readonly bind: Bind<RewardForm> }) {
+
+
+
+
+
+
+
+const BUDGET = ["currency", "ends", "budget", "cap"];
+const REVIEW = ["attestors", "reviewWithin"];
+
+function NewRewardForm() {
+  const [{ route }, fields, start] = [useLocation(), useTaskFields(createReward), useStartTask()];
+  const onDone = (report: TaskReport) => route(`/rewards/${report.fields?.["reward"]}`);
   return (
-    <Card
-      title="Rewards"
-      description="The amount for each unit or kit. Leave a field empty to pay nothing for it."
-    >
-      <div class="columns">
-        {REWARD_ACTIVITIES.map((it) => (
-          <TextField
-            label={REWARD_ACTIVITY_NAMES[it]}
-            inputMode="decimal"
-            unit={bind("currency").value}
-            {...bind(it)}
-          />
-        ))}
-      </div>
-      <TextField
-        label="Local regions"
-        hint="Required for local production, with commas between them. DE includes DE-BY."
-        example="DE-BY, AT"
-        {...bind("regions")}
-      />
-      <TextField
-        label="Eligible designs"
-        hint="Their titles, with commas between them. The default is every design."
-        {...bind("designs")}
-      />
-    </Card>
-  );
-}
-
-function NewRewardForm({ currencies }: { readonly currencies: readonly string[] }) {
-  const { route } = useLocation();
-  const [form, bind] = useForm({ ...INITIAL_FORM, currency: currencies[0] ?? "" });
-  const amount = { required: true, inputMode: "decimal", unit: form.currency } as const;
-  return (
-    <ActionForm
-      submitLabel="Review the programme"
-      title="Fund a reward programme"
-      success="Your programme is open for claims."
-      run={async (client) => openReward(client, await rewardInputOf(client, form))}
-      onDone={({ reward }) => route(`/rewards/${idToText("rwrd", reward)}`)}
-    >
+    <Form onSubmit={() => start(createReward, fields.entries, { onDone })}>
       <Card title="Budget">
-        <TextField label="Name" required example="Repair bonus 2027" {...bind("name")} />
-        <div class="columns">
-          <Select
-            label="Currency"
-            options={currencies.map((it) => ({ value: it, label: it }))}
-            {...bind("currency")}
-          />
-          <DurationField label={ENDS_LABEL} required {...bind("ends")} />
-          <TextField label="Budget" {...amount} {...bind("budget")} />
-          <TextField label="Cap for each legal entity" {...amount} {...bind("cap")} />
-        </div>
+        {fields.render("name")}
+        <div class="columns">{fields.render(...BUDGET)}</div>
       </Card>
-      <RatesCard bind={bind} />
-      <Card title="Review of claims">
-        <TextField
-          label="Attestors"
-          hint="The participants that check the work, with commas between them. You can name yourself."
-          required
-          {...bind("attestors")}
-        />
-        <DurationField label={REVIEW_LABEL} required {...bind("review")} />
+      <Card title="Rewards" description="The amount for each unit or kit. Leave a field empty to pay nothing for it.">
+        <div class="columns">{fields.render(...REWARD_ACTIVITIES)}</div>
+        {fields.renderRest("name", ...BUDGET, ...REWARD_ACTIVITIES, ...REVIEW)}
       </Card>
-    </ActionForm>
+      <Card title="Review of claims">{fields.render(...REVIEW)}</Card>
+      <div><Button submit variant="primary">Review the programme</Button></div>
+    </Form>
   );
 }
 
 export function NewRewardPage() {
-  const currencies = useCurrencyCodes();
+  
   return (
     <Page
       narrow
@@ -125,7 +57,7 @@ export function NewRewardPage() {
       back={{ href: "/rewards", label: "Rewards" }}
     >
       <SignedIn to="fund a programme">
-        {() => <Loaded load={currencies}>{(codes) => <NewRewardForm currencies={codes} />}</Loaded>}
+        {() => <NewRewardForm />}
       </SignedIn>
     </Page>
   );

@@ -3,14 +3,8 @@
 import { equalBytes, idToText } from "@touchmark/core";
 import type { Reward, RewardClaim } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import {
-  approveRewardClaims,
-  claimRewards,
-  type DescribedClaim,
-  REWARD_ACTIVITY_NAMES,
-  rejectRewardClaim,
-  resolveWork,
-} from "@touchmark/tasks/rewards";
+import * as tasks from "@touchmark/tasks/rewards";
+import { type DescribedClaim, REWARD_ACTIVITY_NAMES } from "@touchmark/tasks/rewards";
 import { Gift } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useMe } from "../account/account.ts";
@@ -35,69 +29,7 @@ const STATUSES: Readonly<Record<RewardClaim["status"], readonly [label: string, 
   LAPSED: ["Lapsed", "neutral"],
 };
 
-function ClaimPrompt({ reward: { id, record } }: { readonly reward: Found<"rwrd", Reward> }) {
-  const [form, bind] = useForm({ activity: record.rates[0]?.activity ?? "repair", subjects: "" });
-  const options = record.rates.map(({ activity }) => ({
-    value: activity,
-    label: REWARD_ACTIVITY_NAMES[activity],
-  }));
-  const isKit = form.activity === "kit";
-  return (
-    <ActionPrompt
-      variant="primary"
-      buttonLabel="Claim a reward"
-      title="Claim a reward"
-      success="Your claim waits for an attestor."
-      run={async (client) => {
-        const work = await Promise.all(
-          parseList(form.subjects).map((it) => resolveWork(client, form.activity, it)),
-        );
-        return await claimRewards(client, { reward: id, work });
-      }}
-      onDone={() => bind("subjects").onChange("")}
-    >
-      <Select label="Kind of work" options={options} {...bind("activity")} />
-      <TextField
-        label={isKit ? "Kits" : "Units"}
-        hint={`${isKit ? "The titles of their designs" : "Their serial numbers"} or their ids, with commas between them.`}
-        required
-        {...bind("subjects")}
-      />
-    </ActionPrompt>
-  );
-}
-
-function Decision({ claim }: { readonly claim: DescribedClaim["id"] }) {
-  const [reason, setReason] = useState("");
-  return (
-    <div class="row">
-      <ActionButton
-        small
-        variant="primary"
-        title="Approve the claim"
-        success="The claim is paid."
-        run={(client) => approveRewardClaims(client, { claims: [claim] })}
-      >
-        Approve
-      </ActionButton>
-      <ActionPrompt
-        small
-        buttonLabel="Reject"
-        title="Reject the claim"
-        success="You rejected the claim."
-        run={(client) => rejectRewardClaim(client, { claim, reason: reason.trim() })}
-      >
-        <TextField
-          label="Reason"
-          hint="The claimant and the funder can read it."
-          required
-          value={reason}
-          onChange={setReason}
-        />
-      </ActionPrompt>
-    </div>
-  );
-}
+const TASKS = tasksIn(tasks);
 
 function ClaimStatus({ claim: { id, record } }: { readonly claim: DescribedClaim }) {
   const me = useMe();
@@ -106,7 +38,7 @@ function ClaimStatus({ claim: { id, record } }: { readonly claim: DescribedClaim
   const canDecide = status === "PENDING" && attestors.some((it) => me !== undefined && equalBytes(it, me.id));
   return (
     <>
-      {canDecide ? <Decision claim={id} /> : <Badge tone={tone}>{label}</Badge>}
+      {canDecide ? <div class="row"><RecordTasks small tasks={TASKS} entity={rewardClaims} id={id} record={record} primary={[tasks.acceptRewardClaims]} /></div> : <Badge tone={tone}>{label}</Badge>}
       {status === "PENDING" && (
         <p class="muted small">
           Lapses <Time relative value={until} />
@@ -136,9 +68,8 @@ interface RewardClaimsProps {
 }
 
 export function RewardClaims({ reward, claims }: RewardClaimsProps) {
-  const me = useMe();
-  const { status, currency, attestors } = reward.record;
-  const canClaim = status === "OPEN" && me !== undefined && !attestors.some((it) => equalBytes(it, me.id));
+  const { rates, currency } = reward.record;
+  const activity = rates.map((it) => ({ value: it.activity, label: REWARD_ACTIVITY_NAMES[it.activity] }));
   const columns: readonly Column<DescribedClaim>[] = [
     { header: "Work", cell: (it) => <WorkLink claim={it} /> },
     { header: "Claimed by", wideOnly: true, cell: ({ record }) => <ParticipantLink id={record.claimant} /> },
@@ -150,7 +81,7 @@ export function RewardClaims({ reward, claims }: RewardClaimsProps) {
     { header: "Status", cell: (it) => <ClaimStatus claim={it} /> },
   ];
   return (
-    <Card title="Claims" actions={canClaim && <ClaimPrompt reward={reward} />}>
+    <Card title="Claims" actions={<RecordTasks tasks={TASKS} entity={rewards} {...reward} primary={[tasks.claimRewards]} choices={{ activity }} />}>
       <PagedTable
         label="Claims"
         columns={columns}

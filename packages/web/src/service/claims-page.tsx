@@ -31,7 +31,7 @@ import { Time } from "../ui/time.tsx";
 import { DocumentLink, LaterLifePage, openFirst, RulingPrompt, UnitLink } from "./frame.tsx";
 
 type Row = Found<"wclm", WarrantyClaim>;
-type Remedy = WarrantyAnswerInput["remedy"];
+type Remedy = NonNullable<WarrantyClaim["answer"]>["remedy"];
 
 const STATUSES: Readonly<Record<WarrantyClaim["status"], readonly [string, Tone]>> = {
   OPEN: ["Waiting for an answer", "info"],
@@ -71,7 +71,7 @@ function Claims({ me }: { readonly me: Me }) {
         ) : (
           <>
             <Paged rows={openFirst(rows)}>
-              {(shown) => shown.map((it) => <Claim key={idToText("wclm", it.id)} {...it} me={me} />)}
+              {(shown) => shown.map((it) => <Claim key={idToText("wclm", it.id)} {...it} />)}
             </Paged>
             <DownloadCsv label="Warranty claims" columns={CSV_COLUMNS} rows={openFirst(rows)} />
           </>
@@ -93,7 +93,7 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Id", cell: (it) => idToText("wclm", it.id) },
 ];
 
-function Claim(props: Row & { readonly me: Me }) {
+function Claim(props: Row) {
   const { unit, status, claimant, warrantor, arbiters, fee, digest, answer, openedAt, until } = props.record;
   const [text, tone] = STATUSES[status];
   return (
@@ -131,89 +131,13 @@ function Claim(props: Row & { readonly me: Me }) {
       {status === "DISPUTED" && <ArbiterDraw of={{ kind: "warranty", id: props.id }} />}
       {until !== undefined && (
         <div class="row">
-          <ClaimActions {...props} />
+          <RecordTasks small tasks={SERVICE_TASKS} entity={warrantyClaims} {...props} primary={[answerWarrantyClaim, ruleOnWarrantyClaim]} />
         </div>
       )}
     </Card>
   );
 }
 
-function ClaimActions({
-  id: claim,
-  record: { status, claimant, warrantor, arbiters },
-  me,
-}: Row & { readonly me: Me }) {
-  if (status === "OPEN" && isMe(me, warrantor)) return <Answer id={claim} />;
-  if (status === "DISPUTED")
-    return isMe(me, arbiters[0]) ? (
-      <RulingPrompt
-        title="Rule on the claim"
-        upheld="The warranty is publicly recorded as not honoured, and the warrantor pays your fee."
-        dismissed="The answer stands, and the claimant pays your fee."
-        rule={(client, ruling) => ruleOnWarrantyClaim(client, { claim, ...ruling })}
-      />
-    ) : null;
-  if (!isMe(me, claimant)) return null;
-  const close = status === "OPEN" ? "Withdraw the claim" : "Accept the answer";
-  return (
-    <>
-      <ActionButton
-        small
-        title={close}
-        success="The claim is closed."
-        run={(client) => closeWarrantyClaim(client, { claim })}
-      >
-        {close}
-      </ActionButton>
-      {status === "ANSWERED" && (
-        <ActionButton
-          small
-          title="Dispute the answer"
-          success="The arbiter will rule on the claim."
-          run={(client) => disputeWarrantyAnswer(client, { claim })}
-        >
-          Dispute the answer
-        </ActionButton>
-      )}
-    </>
-  );
-}
 
-function Answer({ id: claim }: Pick<Row, "id">) {
-  const [remedy, setRemedy] = useState<Remedy>("repair");
-  const [text, setText] = useState("");
-  const amount = usePriceField("Refund", "You pay this now.");
-  const run = async (client: WorkflowClient) => {
-    const refund = remedy === "refund" ? await amount.parse(client) : undefined;
-    return await answerWarrantyClaim(client, {
-      claim,
-      remedy,
-      refund,
-      document: text.trim() === "" ? undefined : textDocument(text),
-    });
-  };
-  const options = (["repair", "replacement", "refund", "none"] as const).map((value) => ({
-    value,
-    label: REMEDIES[value],
-  }));
-  return (
-    <ActionPrompt
-      small
-      variant="primary"
-      buttonLabel="Answer"
-      title="Answer the claim"
-      success="You answered the claim."
-      run={run}
-    >
-      <RadioGroup label="Remedy" value={remedy} onChange={setRemedy} options={options} />
-      {remedy === "refund" && amount.field}
-      <TextArea
-        label="Explanation"
-        required={remedy === "none"}
-        hint="Stored encrypted, for the claimant and the arbiters."
-        value={text}
-        onChange={setText}
-      />
-    </ActionPrompt>
-  );
-}
+
+

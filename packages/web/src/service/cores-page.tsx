@@ -49,7 +49,7 @@ function Deposits({ me }: { readonly me: Me }) {
         ) : (
           <>
             <Paged rows={openFirst(rows)}>
-              {(shown) => shown.map((it) => <Deposit key={idToText("core", it.id)} {...it} me={me} />)}
+              {(shown) => shown.map((it) => <Deposit key={idToText("core", it.id)} {...it} />)}
             </Paged>
             <DownloadCsv label="Core deposits" columns={CSV_COLUMNS} rows={openFirst(rows)} />
           </>
@@ -70,7 +70,7 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Id", cell: (it) => idToText("core", it.id) },
 ];
 
-function Deposit({ id: deposit, record, me }: Row & { readonly me: Me }) {
+function Deposit({ id: deposit, record }: Row) {
   const { status, sold, core, buyer, seller, dispute, until } = record;
   const [text, tone] = STATUSES[status];
   return (
@@ -98,74 +98,13 @@ function Deposit({ id: deposit, record, me }: Row & { readonly me: Me }) {
       {status === "DISPUTED" && <ArbiterDraw of={{ kind: "core", id: deposit }} />}
       {until !== undefined && (
         <div class="row">
-          {status === "HELD" && isMe(me, buyer) && <Return id={deposit} />}
-          {isMe(me, seller) && (
-            <ActionButton
-              small
-              title="Refund the deposit"
-              success="You refunded the deposit."
-              run={(client) => refundCoreDeposit(client, { deposit })}
-            >
-              {core === undefined ? "Waive the deposit" : "Accept and refund"}
-            </ActionButton>
-          )}
-          {status === "RETURNED" && isMe(me, seller) && <Dispute id={deposit} />}
-          {isMe(me, dispute?.arbiter) && (
-            <RulingPrompt
-              title="Rule on the core"
-              upheld="The seller receives the deposit."
-              dismissed="The buyer is refunded."
-              rule={(client, ruling) => ruleOnCore(client, { deposit, ...ruling })}
-            />
-          )}
+<RecordTasks small tasks={SERVICE_TASKS} entity={coreDeposits} id={deposit} record={record} primary={[returnCore, ruleOnCore]} />
         </div>
       )}
     </Card>
   );
 }
 
-function Return({ id: deposit }: Pick<Row, "id">) {
-  const [serial, setSerial] = useState("");
-  const run = async (client: WorkflowClient) =>
-    returnCore(client, { deposit, unit: (await resolveUnit(client, serial.trim())).id });
-  return (
-    <ActionPrompt
-      small
-      variant="primary"
-      buttonLabel="Return a used unit"
-      title="Return a used unit"
-      success="The seller now owns it. Send it to the seller."
-      run={run}
-    >
-      <TextField
-        label="Serial number"
-        required
-        hint="Any unit of this design that you own and hold."
-        value={serial}
-        onChange={setSerial}
-      />
-    </ActionPrompt>
-  );
-}
 
-function Dispute({ id: deposit }: Pick<Row, "id">) {
-  const [text, setText] = useState("");
-  const run = (client: WorkflowClient) => disputeCore(client, { deposit, document: textDocument(text) });
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Dispute"
-      title="Dispute the core"
-      success="An arbiter will rule on the core."
-      run={run}
-    >
-      <TextArea
-        label="What is wrong"
-        required
-        hint="Stored encrypted, for the buyer and the arbiter."
-        value={text}
-        onChange={setText}
-      />
-    </ActionPrompt>
-  );
-}
+
+

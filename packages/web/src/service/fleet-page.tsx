@@ -13,7 +13,6 @@ import { Form, TextField } from "../ui/forms/fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
 import { DueTable } from "./due-table.tsx";
-import { DeclarePlan } from "./plan-form.tsx";
 
 export function FleetPage() {
   return (
@@ -38,7 +37,7 @@ function Fleet({ me }: { readonly me: Me }) {
   );
   return (
     <>
-      <Card title="Your units" actions={me.roles.includes("designer") && <DeclarePlan />}>
+      <Card title="Your units" actions={me.roles.includes("designer") && <TaskButton task={declareServicePlan} />}>
         <Loaded load={load}>{(it) => <DueTable {...it} empty={empty} />}</Loaded>
       </Card>
       <FindUnit />

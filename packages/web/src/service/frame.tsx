@@ -6,7 +6,7 @@ import { type Digest, type Id, idToText } from "@touchmark/core";
 import { publicUnits } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { type DocumentResult, textDocument } from "@touchmark/tasks/files";
-import { caseDocument } from "@touchmark/tasks/service";
+import * as service from "@touchmark/tasks/service";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
@@ -61,53 +61,14 @@ export function UnitLink({ id }: { readonly id: Id<"unit"> }) {
 
 export function DocumentLink({ by, digest }: { readonly by: Id<"acct">; readonly digest: Digest }) {
   const client = useClient();
-  const load = useLoad(() => caseDocument(client, by, digest), [client], { live: true });
+  const load = useLoad(() => service.caseDocument(client, by, digest), [client], { live: true });
   const file = valueOfLoad(load);
   if (file !== undefined) return <a href={`/files/${idToText("file", file)}`}>Open the document</a>;
   return <span class="muted">{load.status === "loading" ? "Loading" : "None that you can read"}</span>;
 }
 
-interface RulingPromptProps {
-  readonly title: string;
-  /** What each decision does. */
-  readonly upheld: string;
-  readonly dismissed: string;
-  readonly rule: (
-    client: WorkflowClient,
-    ruling: { readonly upheld: boolean; readonly document: FileInput },
-  ) => Promise<DocumentResult>;
-}
 
-export function RulingPrompt({ title, upheld, dismissed, rule }: RulingPromptProps) {
-  const [decision, setDecision] = useState<"uphold" | "dismiss">("dismiss");
-  const [reasons, setReasons] = useState("");
-  const run = (client: WorkflowClient) =>
-    rule(client, { upheld: decision === "uphold", document: textDocument(reasons) });
-  return (
-    <ActionPrompt
-      small
-      variant="primary"
-      buttonLabel="Rule"
-      title={title}
-      success="Your ruling is final."
-      run={run}
-    >
-      <RadioGroup
-        label="Decision"
-        value={decision}
-        onChange={setDecision}
-        options={[
-          { value: "uphold", label: "Uphold", hint: upheld },
-          { value: "dismiss", label: "Dismiss", hint: dismissed },
-        ]}
-      />
-      <TextArea
-        label="Reasons"
-        required
-        hint="Stored encrypted, for both sides."
-        value={reasons}
-        onChange={setReasons}
-      />
-    </ActionPrompt>
-  );
-}
+
+
+
+export const SERVICE_TASKS = tasksIn(service);

@@ -34,6 +34,7 @@ type Props = Found<"unit", Unit>;
 export function LaterLifeActions({ unit, me }: { readonly unit: Props; readonly me: Me }) {
   const client = useClient();
   const { id, record } = unit;
+  const fixed = { unit: idToText("unit", id) };
   const read = () => Promise.all([laterLifeOf(client, id), claimableWarranties(client, id)]);
   const [life, [warranty] = []] = valueOfLoad(useLoad(read, [client], { live: true })) ?? [];
   const isOwner = record.status === "LIVE" && isMe(me, record.owner);
@@ -54,123 +55,54 @@ export function LaterLifeActions({ unit, me }: { readonly unit: Props; readonly 
         </p>
       )}
       <div class="row">
-        {isOwner && warranty && <Claim {...unit} />}
-        {isInHand && me.roles.includes("maker") && <Restore {...unit} />}
+        {isOwner && warranty && <TaskButton small task={createWarrantyClaim} fixed={fixed} />}
+        {isInHand && me.roles.includes("maker") && (<>
+          <TaskButton small task={[repairUnit, reconditionUnit]} fixed={fixed}>Record work</TaskButton>
+          <Remanufacture {...unit} />
+        </>)}
         {isInHand && me.roles.includes("supplier") && <Recycle {...unit} />}
       </div>
     </>
   );
 }
 
-function Claim({ id: unit, record }: Props) {
-  const [text, setText] = useState("");
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Claim under warranty"
-      title={`Warranty claim for ${record.serial}`}
-      success="You sent the claim. Follow it under Warranties."
-      run={(client) => claimWarranty(client, { unit, document: textDocument(text) })}
-    >
-      <TextArea
-        label="What is wrong"
-        required
-        hint="Stored encrypted, for the warrantor and the arbiters."
-        value={text}
-        onChange={setText}
-      />
-    </ActionPrompt>
-  );
+
+
+
+
+interface Quantity {
+  readonly name: string;
+  readonly label: string;
+  readonly hint: string;
+  readonly unit: string;
 }
 
-const WORK = [
-  { value: "repaired", label: "Repaired", hint: "A fault was fixed." },
-  { value: "reconditioned", label: "Reconditioned", hint: "Returned to working order." },
-  {
-    value: "remanufactured",
-    label: "Remanufactured",
-    hint: "Restored to the original specification. Needs a licence.",
-  },
-] as const;
+/** One input for each quantity. The entries have the form "width=40.02mm". */
+function useQuantities(quantities: readonly Quantity[], required: boolean) {
+  const [values, bind] = useForm<Readonly<Record<string, string>>>({});
+  return {
+    entries: quantities.flatMap(({ name, unit }) => {
+      const text = values[name]?.trim();
+      return text ? [`${name}=${text}${unit}`] : [];
+    }),
+    controls: quantities.map(({ name, ...props }) => (
+      <TextField {...props} required={required} inputMode="decimal" {...bind(name)} value={values[name] ?? ""} />
+    )),
+  };
+}
 
-function Restore({ id: unit, record }: Props) {
+function Remanufacture({ id, record }: Props) {
   const client = useClient();
   const version = valueOfLoad(useLoad(() => client.require(designVersions, record.version), [client]));
-  const characteristics = version?.characteristics ?? [];
-  const [work, setWork] = useState<(typeof WORK)[number]["value"]>("repaired");
-  const [term, setTerm] = useState(inDays(""));
-  const [values, bind] = useForm<Readonly<Record<string, string>>>({});
-  const fee = usePriceField("Arbiter's fee (optional)", "The side that loses a disputed claim pays it.");
-  const run = async (signing: WorkflowClient) => {
-    const warranty = { term: parseOptionalDuration("Warranty", term), fee: await fee.parse(signing) };
-    if (work !== "remanufactured") return await refurbishUnit(signing, { unit, work, warranty });
-    const measurements = characteristics.map((it) => measurementOf(it, values[it.code] ?? ""));
-    return await remanufactureUnit(signing, { unit, measurements, warranty });
-  };
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Record work"
-      title={`Record work on ${record.serial}`}
-      success="The passport now shows the work and your warranty."
-      run={run}
-    >
-      <RadioGroup label="Work done" value={work} onChange={setWork} options={WORK} />
-      {work === "remanufactured" &&
-        characteristics.map((it) => (
-          <TextField
-            label={capitalize(it.code)}
-            hint={`Tolerance: ${formatTolerance(it)}`}
-            required
-            inputMode="decimal"
-            unit={familiarUnit(it.upper, it.unit)}
-            {...bind(it.code)}
-            value={values[it.code] ?? ""}
-          />
-        ))}
-      <DurationField
-        label="Warranty (optional)"
-        hint="By default the design's full term for a remanufacture, half for reconditioning and a quarter for a repair."
-        value={term}
-        onChange={setTerm}
-      />
-      {fee.field}
-    </ActionPrompt>
-  );
+  const quantities = (version?.characteristics ?? []).map((it) => ({ name: it.code, label: capitalize(it.code), hint: `Tolerance: ${formatTolerance(it)}`, unit: familiarUnit(it.upper, it.unit) }));
+  const { entries: measurements, controls } = useQuantities(quantities, true);
+  return <TaskButton small task={remanufactureUnit} fixed={{ unit: idToText("unit", id), measurements }} controls={controls} />;
 }
 
-function Recycle({ id: unit, record }: Props) {
+function Recycle({ id }: Props) {
   const client = useClient();
-  const shares = valueOfLoad(useLoad(() => recyclableMaterial(client, unit), [client])) ?? [];
-  const [values, bind] = useForm<Readonly<Record<string, string>>>({});
-  const run = (signing: WorkflowClient) => {
-    const yields = shares.flatMap(({ class: name, quantity, in: measure }) => {
-      const text = values[name]?.trim() ?? "";
-      return text === ""
-        ? []
-        : [{ name, measurement: parseMeasurement(text + familiarUnit(quantity, measure)) }];
-    });
-    return recycleUnit(signing, { unit, yields });
-  };
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Recycle"
-      title={`Recycle ${record.serial}`}
-      success="The recovered material is in your workshop."
-      run={run}
-    >
-      <p>The unit is retired. Each material that you recovered becomes a lot of recycled material.</p>
-      {shares.map((it) => (
-        <TextField
-          label={`${it.class} recovered`}
-          hint={`At most ${formatMeasurement(it.quantity, it.in)}.`}
-          inputMode="decimal"
-          unit={familiarUnit(it.quantity, it.in)}
-          {...bind(it.class)}
-          value={values[it.class] ?? ""}
-        />
-      ))}
-    </ActionPrompt>
-  );
+  const shares = valueOfLoad(useLoad(() => recyclableMaterial(client, id), [client])) ?? [];
+  const quantities = shares.map((it) => ({ name: it.class, label: `${it.class} recovered`, hint: `At most ${formatMeasurement(it.quantity, it.in)}.`, unit: familiarUnit(it.quantity, it.in) }));
+  const { entries: yields, controls } = useQuantities(quantities, false);
+  return <TaskButton small task={recycleUnit} fixed={{ unit: idToText("unit", id), yields }} controls={controls} />;
 }

@@ -25,7 +25,6 @@ import { Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { DueTable, formatCount, UnitLink } from "./due-table.tsx";
-import { Authorise, BindDevice, CertifyTotals, RecordService, ReportDamage, type Subject, SubmitReadings } from "./unit-actions.tsx";
 
 const SERVICES_SHOWN = 25;
 const CHART_STEPS = 60;
@@ -60,19 +59,20 @@ export function UnitMaintenancePage() {
   );
 }
 
-function Actions({ view: { id, unit, parts, chain, plan } }: { readonly view: UnitView }) {
-  const me = useMe();
-  const subject = { unit: id, serial: unit.serial };
-  const canAct = me !== undefined && unit.status !== "RETIRED" && unit.status !== "SCRAPPED";
-  const isCertifier = canAct && me.roles.includes("certifier");
+/** These tasks have their own buttons. A browser holds no device key, so it cannot sign a reading. */
+const OWN_BUTTONS: readonly AnyTask[] = [authoriseService, revokeService, recordService, submitReading];
+const UNIT_TASKS = SERVICE_TASKS.filter((it) => it.name.startsWith("service.") && !OWN_BUTTONS.includes(it));
+
+function Actions({ view: { id, unit, parts, chain } }: { readonly view: UnitView }) {
+  const canAct = useMe() !== undefined && unit.status !== "RETIRED" && unit.status !== "SCRAPPED";
+  const text = idToText("unit", id);
+  const removed = parts.map((it) => ({ value: idToText("unit", it.unit), label: `${it.slot}: ${it.serial}` }));
   return (
     <>
-      <ButtonLink href={`/p/${idToText("unit", id)}`}>Passport</ButtonLink>
-      {isCertifier && plan?.meters.some((it) => it.maxRate !== undefined) && <BindDevice {...subject} />}
-      {isCertifier && <CertifyTotals {...subject} />}
-      {canAct && chain[0].device !== undefined && <SubmitReadings />}
-      {canAct && <ReportDamage {...subject} />}
-      {canAct && <RecordService {...subject} parts={parts} />}
+      <ButtonLink href={`/p/${text}`}>Passport</ButtonLink>
+      <RecordTasks tasks={UNIT_TASKS} entity={namedUnits} id={id} record={unit} />
+      {canAct && chain[0].device !== undefined && <TaskButton task={relayReadings} />}
+      {canAct && <TaskButton variant="primary" task={recordService} fixed={{ unit: text, reading: [], ...(parts.length === 0 && { removed: [] }) }} initial={{ work: "maintenance" }} choices={{ removed }} />}
     </>
   );
 }
@@ -114,7 +114,7 @@ function Sections({ view }: { readonly view: UnitView }) {
         </Loaded>
       </Card>
       <History view={view} />
-      {me && <Authorisations unit={id} serial={unit.serial} me={me} />}
+      {me && <Authorisations unit={id} me={me} />}
     </>
   );
 }
@@ -216,18 +216,19 @@ function History({ view: { id, chain } }: { readonly view: UnitView }) {
 }
 
 /** Shown only to the owner of a top-level unit. */
-function Authorisations({ me, ...subject }: Subject & { readonly me: Me }) {
+function Authorisations({ me, unit }: { readonly me: Me; readonly unit: Id<"unit"> }) {
   const client = useClient();
   const read = async () => {
-    const owner = (await getIfReadable(client, units, subject.unit))?.owner;
+    const owner = (await getIfReadable(client, units, unit))?.owner;
     if (owner === undefined || !equalBytes(owner, me.id)) return undefined;
-    const entries = (await client.get(serviceAuthorisations, subject.unit)) ?? [];
+    const entries = (await client.get(serviceAuthorisations, unit)) ?? [];
     return entries.filter((it) => equalBytes(it.owner, owner) && it.until > client.now());
   };
   const entries = valueOfLoad(useLoad(read, [client], { live: true }));
   if (entries === undefined) return null;
+  const fixed = { units: idToText("unit", unit) };
   return (
-    <Card title="Who may work on it" actions={<Authorise {...subject} />}>
+    <Card title="Who may work on it" actions={<TaskButton small task={authoriseService} fixed={fixed} />}>
       {entries.length === 0 && <p class="muted small">Only you.</p>}
       {entries.map(({ organisation, until }) => (
         <div key={idToText("acct", organisation)} class="row-between">
@@ -237,14 +238,7 @@ function Authorisations({ me, ...subject }: Subject & { readonly me: Me }) {
               until <Time value={until} />
             </span>
           </span>
-          <ActionButton
-            small
-            title="Revoke the authorisation"
-            success="You revoked the authorisation."
-            run={(it) => revokeService(it, { units: [subject.unit], organisation })}
-          >
-            Revoke
-          </ActionButton>
+          <TaskButton small task={revokeService} fixed={{ ...fixed, organisation: idToText("acct", organisation) }} />
         </div>
       ))}
     </Card>

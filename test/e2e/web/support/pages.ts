@@ -8,12 +8,12 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { advances, type Order, orders, rfqs } from "@touchmark/state";
 import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
-import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
+import { cancelContract, createContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
 import { registerLot } from "@touchmark/tasks/production";
 import { openRecall } from "@touchmark/tasks/recalls";
-import { openReward } from "@touchmark/tasks/rewards";
+import { createReward } from "@touchmark/tasks/rewards";
 import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
 import { type Page } from "playwright-core";
 import { expect } from "vitest";
@@ -139,16 +139,16 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     },
     async contract() {
       const rental = { unit, customer: maker, currency: "EUR", periodPrice: amount, period: DAY, periods: 7 };
-      const { contract } = await offerContract(cy, rental);
+      const { contract } = await createContract(cy, rental);
       // Cancelled at once, so that other tests find the unit unchanged.
       await cancelContract(cy, { contract });
       return idToText("ctrt", contract);
     },
     async reward() {
-      const terms = { name: "Repairs", currency: "EUR", budget: amount, cap: amount, endsIn: DAY };
-      const { reward } = await openReward(cy, {
+      const terms = { name: "Repairs", currency: "EUR", budget: amount, cap: amount, ends: DAY };
+      const { reward } = await createReward(cy, {
         ...terms,
-        rates: [{ activity: "repair", amount }],
+        repair: amount,
         attestors: [arbiter],
       });
       return idToText("rwrd", reward);

@@ -1,0 +1,51 @@
+import * as contracts from "@touchmark/tasks/contracts";
+import { expect } from "vitest";
+import { type Story, taskStories } from "./support/story.ts";
+
+async function makeBike(story: Story): Promise<void> {
+  await story.run("design create bike.stl --title Bike --price 0 --policy open --as ada");
+  await story.run("production job start Bike --stock --qty 1 --machine mia-printer --as mia");
+  await story.run("production job finish Bike --as mia");
+}
+
+/** Cy has rented the bike for one day, and has declared its return. */
+async function returnBike(story: Story): Promise<void> {
+  await makeBike(story);
+  const terms = "--period-price 12 --period 1d --periods 1 --deposit 100 --arbiter arbiter";
+  await story.run(`trade contract create BIKE-1 --to cy ${terms} --as mia`);
+  await story.run("trade contract accept BIKE-1 --as cy");
+  story.advance("25h");
+  await story.run("trade contract return BIKE-1 --as cy");
+}
+
+taskStories("contracts", {
+  async "a rental that ends early pays for one period, and returns the rest"(story) {
+    await makeBike(story);
+    const changes = await story.watchBalances("mia", "cy");
+    await story.example(contracts.createContract);
+    await story.example(contracts.cancelContract);
+    await story.example(contracts.createContract);
+    await story.example(contracts.rejectContract);
+    await story.example(contracts.createContract);
+    await story.example(contracts.acceptContract);
+    await story.example(contracts.fundContract);
+    expect(await changes()).toEqual({ mia: 0, cy: -16_000 });
+
+    await story.example(contracts.reportOutage);
+    await story.example(contracts.endOutage);
+    await story.example(contracts.terminateContract);
+    await story.interrupted("trade contract terminate BIKE-1 --as mia");
+    story.advance("25h");
+    await story.example(contracts.returnContractUnit);
+    expect(await story.example(contracts.closeContract)).toMatchObject({ refunded: "148.00 EUR" });
+    expect(await changes()).toMatchObject({ cy: 14_800 });
+  },
+
+  async "an arbiter awards the provider a part of the deposit"(story) {
+    await returnBike(story);
+    const changes = await story.watchBalances("mia", "cy");
+    await story.example(contracts.disputeContract);
+    await story.example(contracts.ruleOnContract);
+    expect(await changes()).toEqual({ mia: 6_000, cy: 4_000 });
+  },
+});
