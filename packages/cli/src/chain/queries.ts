@@ -1,23 +1,19 @@
-import { type BalancesResponse, blockResponse, blocksResponse, clocksResponse, type FeedEvent, feedEvent, getLedgerVersions, type LedgerVersions, listBlocks, listClocks, listPeers, listValidators, peersResponse, statusResponse, validatorsResponse, versionsResponse } from "@touchmark/api";
+import { blockResponse, blocksResponse, clocksResponse, type FeedEvent, feedEvent, type LedgerVersions, peersResponse, statusResponse, validatorsResponse, versionsResponse, getLedgerVersions, listBlocks, listClocks, listPeers, listValidators } from "@touchmark/api";
+import { bytesToHex, Height, toJson } from "@touchmark/core";
 import { eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
-import { type LightClient, readVerifiedEvents } from "@touchmark/client/light";
+import { readVerifiedEvents } from "@touchmark/client/light";
 import { KeyFileError } from "@touchmark/client/native";
-import { formatDecimal } from "@touchmark/client/text";
-import { bytesToHex, Height, idToText, toJson } from "@touchmark/core";
-import { currencies } from "@touchmark/state";
 import { type Command } from "commander";
-import { listBalances, proveBalances } from "../session/accounts.ts";
 import { type Session, type SessionOf } from "../session/session.ts";
 import { parseLimit, withCsv } from "../terminal/csv.ts";
 import { CliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
-import { ACCOUNT_ADVICE, AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
 
-const CURRENCIES_MAX = 1_000;
 const BLOCKS_MAX = 1_000;
 const TRANSACTION_COLUMNS = ["txid", "time", "expired"];
+
 /** CSV has every block unless --limit is given. A table has one page. */
 async function printBlocks({ api, out, isCsv }: Session, limit: string): Promise<void> {
   const count = isCsv
@@ -143,56 +139,6 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
   withExample(clocks, "clocks");
 }
 
-/** Text shows decimal money. JSON keeps the ledger's minor units, and adds the number of decimals. */
-async function balanceRow(
-  { api, isJson }: Session,
-  light: LightClient | undefined,
-  { currency, balance: { free, held, frozen } }: BalancesResponse["items"][number],
-): Promise<Row> {
-  const record =
-    light === undefined
-      ? (await api.list(currencies, { limit: CURRENCIES_MAX })).items.find((it) => it.id === currency)?.record
-      : (await light.read(currencies, currency)).value;
-  const decimals = record?.decimals;
-  if (isJson) return { currency, free, held, frozen: frozen && bytesToHex(frozen), decimals };
-  const format = (amount: number) =>
-    decimals === undefined ? `${amount} minor units` : formatDecimal(amount, decimals);
-  return { currency, free: format(free), held: format(held), frozen: frozen && "yes" };
-}
-
-/** Commands that take an account id, a public key or a local key name. */
-export function addBalanceCommand(program: Command, sessionOf: SessionOf): void {
-  const balanceCommand = withCsv(group(program, "pay").command("balance [account]"))
-    .description("Show an account's free money, and the money on hold for orders, bids and payments")
-    .option("--as <name>", "Use the account of this key")
-    .option(...AS_OF)
-    .action(async (text: string | undefined, { as, height }: { as?: string } & AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const [only] = session.keys.names();
-      const name = text ?? as ?? only;
-      if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
-      session.readAccess.prefer(name);
-      const account = await resolveAccount(session, name);
-      const listed = await listBalances(session.api, account, asOf(height).height);
-      const light = await lightAsOf(session, height);
-      const items = light === undefined ? listed : await proveBalances(light, account, listed);
-      const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));
-      const owned = rows.map((it) => ({
-        account: idToText("acct", account),
-        ...it,
-        isProven: light !== undefined,
-      }));
-      const columns = [
-        "currency",
-        "free",
-        "held",
-        ...(session.isCsv || items.some((it) => it.balance.frozen) ? ["frozen"] : []),
-      ];
-      session.out.list(columns, owned, "No balances.", { csvColumns: ["account"] });
-      printVerification(session, light, height);
-    });
-  withExample(balanceCommand, "pay balance --as ada", "pay balance acct1…");
-}
 
 interface EventsOptions {
   readonly from?: string;
