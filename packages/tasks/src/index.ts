@@ -8,7 +8,7 @@ export * from "./records/names.ts";
 export * from "./records/production-names.ts";
 export * from "./records/record-names.ts";
 export * from "./records/related.ts";
-export { confirmRemoval, readUnitUsage } from "./records/unit-usage.ts";
+export { confirmRemoval, readUnitUsage, unitSerial } from "./records/unit-usage.ts";
 export * from "./runtime/client.ts";
 export { ALREADY_SIGNED, DryRunStop } from "./runtime/dry-run.ts";
 export type { AnyField, Control, Entry, Field, Fields, Input, Viewer } from "./runtime/field.ts";

@@ -1,10 +1,10 @@
-import { makeStock, publishProduct } from "@touchmark/devnet";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText, must, toJson } from "@touchmark/core";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { signedReadingSchema, signReading } from "@touchmark/tasks/service";
 import { expect, test } from "vitest";
 import { actAs, goTo, openTab, visit } from "./support/browser.ts";
-import { card, submitForm } from "./support/controls.ts";
+import { button, card, press, submitForm, upload } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const { actors } = await webDevnet();

@@ -1,17 +1,24 @@
-import { type ContractStep } from "@touchmark/api";
 import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/light";
-import { shortId } from "@touchmark/client/text";
-import { type Id, idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
+import { writeDurably } from "@touchmark/client/native";
+import { idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
 import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state";
 import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
-import { CLOSING_TEXTS, type ContractPage, exportRightOfUse, readContractPage, readContractStatements, resolveContract, STATEMENTS_PAGE } from "@touchmark/tasks/contracts";
+import {
+  CLOSING_TEXTS,
+  type ContractPage,
+  exportRightOfUse,
+  nextContractTask,
+  readContractPage,
+  readContractStatements,
+  resolveContract,
+  STATEMENTS_PAGE,
+} from "@touchmark/tasks/contracts";
 import { type Command } from "commander";
 import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
 import { type SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
+import { shellQuote, suggestedCommand } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { readJson } from "../terminal/files.ts";
-import { writeDurably } from "@touchmark/client/native";
 import { checkName, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { documentJson, printDocuments } from "../trade/order-show.ts";
@@ -23,8 +30,6 @@ export function addContractShowCommands(program: Command, sessionOf: SessionOf):
   const noun = group(program, "trade contract");
   for (const add of [addShow, addRight, addVerify]) add(noun, sessionOf);
 }
-
-
 
 function addShow(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show", {

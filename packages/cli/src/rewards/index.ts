@@ -1,43 +1,12 @@
-import { parseMoney, shortId } from "@touchmark/client/text";
-import { type Amount, idToText, toJson } from "@touchmark/core";
-import { REWARD_ACTIVITIES, type Reward, type RewardActivity, rewardClaims, rewards } from "@touchmark/state";
-import { formatDeadline, participantName, resolveVersion } from "@touchmark/tasks";
-import {
-  approveRewardClaims,
-  claimRewards,
-  type DescribedClaim,
-  findReward,
-  findRewardClaim,
-  openReward,
-  readRewardPage,
-  rejectRewardClaim,
-  resolveWork,
-} from "@touchmark/tasks/rewards";
-import { Argument, type Command } from "commander";
-import { defineCommand, type Invocation, onRead, onWrite, parsePeriod } from "../session/invocation.ts";
+import { idToText, toJson } from "@touchmark/core";
+import { type Reward, rewardClaims, rewards } from "@touchmark/state";
+import { formatDeadline, participantName } from "@touchmark/tasks";
+import { type DescribedClaim, findReward, readRewardPage } from "@touchmark/tasks/rewards";
+import { type Command } from "commander";
+import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
-import { optionalPeriod } from "../session/trade-flags.ts";
 import { withCsv } from "../terminal/csv.ts";
-import { collect, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
-
 
 async function claimRow(cli: Invocation, { id, record, work }: DescribedClaim, { currency }: Reward) {
   const { claimant, amount, status, until, reason } = record;

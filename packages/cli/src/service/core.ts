@@ -1,29 +1,13 @@
-
-import { shortId } from "@touchmark/client/text";
 import { idToText, toJson } from "@touchmark/core";
 import { coreDeposits } from "@touchmark/state";
-import { participantName } from "@touchmark/tasks";
-import {
-  disputeCore,
-  refundCoreDeposit,
-  resolveCoreDeposit,
-  returnCore,
-  ruleOnCore,
-} from "@touchmark/tasks/service";
+import { participantName, unitSerial } from "@touchmark/tasks";
+import { resolveCoreDeposit } from "@touchmark/tasks/service";
 import type { Command } from "commander";
-import { defineCommand, onRead, onWrite } from "../session/invocation.ts";
-import { fileField, findUnit } from "../session/production.ts";
+import { defineCommand, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
-import { type NoteFlags, noteOf, withNoteFlags } from "../session/unit-commands.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime } from "../terminal/output.ts";
-import { documentCommand, type RulingFlags, rulingOf, serialOf, withRulingFlags } from "./unit-cases.ts";
-
-
-
-
-
-
+import { documentCommand } from "./unit-cases.ts";
 
 export function addCoreCommands(program: Command, sessionOf: SessionOf): void {
   const show = defineCommand(group(program, "service core"), "show <deposit>", {
@@ -52,5 +36,3 @@ export function addCoreCommands(program: Command, sessionOf: SessionOf): void {
     out.verification(true);
   });
 }
-
-

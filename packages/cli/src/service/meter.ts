@@ -1,26 +1,25 @@
 import { signerOf } from "@touchmark/client/keys";
-import { FAULT_TEXT, type Usage } from "@touchmark/client/light";
-import { formatTotals, shortId, TIME_FORMAT, timeFromText } from "@touchmark/client/text";
-import { bytesToHex, hexToBytes, type Id, idToText, MILLISECOND, Nanos, toJson } from "@touchmark/core";
-import { participantName, readUnitUsage } from "@touchmark/tasks";
-import { bindMeter, certifyTotals, parseMeterValue, parseReadings, refreshLimits, relayReadings, type SignedReading, signedReadingSchema, signReading, submitReading } from "@touchmark/tasks/service";
+import { shortId, TIME_FORMAT, timeFromText } from "@touchmark/client/text";
+import { bytesToHex, idToText, MILLISECOND, Nanos, toJson } from "@touchmark/core";
+import { participantName, performTask, readUnitUsage } from "@touchmark/tasks";
+import {
+  bindMeter,
+  parseMeterValue,
+  signedReadingSchema,
+  signReading,
+  usageFields,
+} from "@touchmark/tasks/service";
 import { type Command } from "commander";
-import { defineCommand, type Invocation, onRead, onWrite } from "../session/invocation.ts";
-import { fileField, findUnit, makerOption, type UnitFlags } from "../session/production.ts";
+import { defineCommand, onRead } from "../session/invocation.ts";
+import { findUnit, makerOption, type UnitFlags } from "../session/production.ts";
 import { type SessionOf } from "../session/session.ts";
+import { addTaskCommand } from "../session/task-command.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
-import { readText } from "../terminal/files.ts";
-import { collect, parseId, requiredOption } from "../terminal/flags.ts";
+import { parseId, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-import { type Row } from "../terminal/output.ts";
-import { type NoteFlags, noteOf, withNoteFlags } from "../session/unit-commands.ts";
 
 const PUBLIC_KEY_HEX = /^[0-9a-f]{64}$/;
-
-
-
-
 
 function addSignCommand(noun: Command, sessionOf: SessionOf): void {
   const sign = defineCommand(noun, "sign <unit-id> <values...>", {
@@ -44,8 +43,6 @@ function addSignCommand(noun: Command, sessionOf: SessionOf): void {
     session.io.out(`${JSON.stringify(toJson(signedReadingSchema, signed))}\n`);
   });
 }
-
-
 
 function addShowCommands(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show <unit>", {

@@ -1,17 +1,9 @@
-
-import { type Id, idToText, type Nanos } from "@touchmark/core";
-import { parseNamedMeasurement, shortId, timeToText } from "@touchmark/client/text";
 import { recycledShareText } from "@touchmark/client/light";
+import { timeToText } from "@touchmark/client/text";
+import { type Id, type Nanos } from "@touchmark/core";
 import { type WorkflowClient } from "@touchmark/tasks";
-import { laterLifeOf, recycleUnit, refurbishUnit, remanufactureUnit, type WarrantyInput } from "@touchmark/tasks/service";
-import { type Command } from "commander";
-import { type Invocation } from "../session/invocation.ts";
-import { fileField, findMachine, optionalFile, optionalPeriod, optionalPrice } from "../session/production.ts";
-import { type SessionOf } from "../session/session.ts";
-import { collect } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
+import { laterLifeOf } from "@touchmark/tasks/service";
 import { type Row } from "../terminal/output.ts";
-import { defineUnitTask, unitTask } from "../session/unit-commands.ts";
 
 function dayOf(time: Nanos): string {
   return timeToText(time).replace(/T.*/, "");
@@ -30,17 +22,3 @@ export async function laterLifeFields(client: WorkflowClient, unit: Id<"unit">):
     material: recycledContent.map(recycledShareText).join(", ") || undefined,
   };
 }
-
-
-
-
-
-
-
-
-
-
-
-
-
-

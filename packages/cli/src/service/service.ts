@@ -1,56 +1,17 @@
 import type { MaintenanceItem } from "@touchmark/api";
 import { getFleetMaintenance, getUnitMaintenance } from "@touchmark/api";
-import { formatTotals, shortId, timeToText } from "@touchmark/client/text";
+import { formatTotals, timeToText } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import {
-  METER_TOTAL_MAX,
-  METERS,
-  type PlannedMeter,
-  publicUnits,
-  SERVICE_WORK,
-  type ServiceWork,
-  servicePlans,
-} from "@touchmark/state";
+import { publicUnits, servicePlans } from "@touchmark/state";
 import { participantName, resolveVersion } from "@touchmark/tasks";
-import {
-  authoriseService,
-  declareServicePlan,
-  describePlan,
-  parseCondition,
-  parseMeter,
-  parseMeterValue,
-  readServiceHistory,
-  recordService,
-  reportDamage,
-  revokeService,
-} from "@touchmark/tasks/service";
+import { describePlan, readServiceHistory } from "@touchmark/tasks/service";
 import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead, onWrite, parsePeriod } from "../session/invocation.ts";
-import {
-  fileField,
-  findUnit,
-  findUnits,
-  makerOption,
-  optionalFile,
-  optionalPeriod,
-  optionalStandard,
-  type UnitFlags,
-} from "../session/production.ts";
+import { defineCommand, onRead } from "../session/invocation.ts";
+import { findUnit, makerOption, type UnitFlags } from "../session/production.ts";
 import type { SessionOf } from "../session/session.ts";
 import { parseLimit, withCsv } from "../terminal/csv.ts";
-import { usageError } from "../terminal/errors.ts";
-import { collect, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
-import { readingNow } from "./meter.ts";
-
-
-
-
-
-
-
-
 
 function addShowPlanCommand(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show-plan <design>", {
@@ -65,14 +26,6 @@ function addShowPlanCommand(noun: Command, sessionOf: SessionOf): void {
     cli.out.verification(true);
   });
 }
-
-
-
-
-
-
-
-
 
 export const MAINTENANCE_COLUMNS = [
   "serial",

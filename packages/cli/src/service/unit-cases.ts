@@ -1,20 +1,7 @@
-
 import { shortId } from "@touchmark/client/text";
 import type { Digest, Id } from "@touchmark/core";
-import { publicUnits } from "@touchmark/state";
 import { caseDocument } from "@touchmark/tasks/service";
-import { type Command, Option } from "commander";
 import type { Invocation } from "../session/invocation.ts";
-import { type NoteFlags, noteOf, withNoteFlags } from "../session/unit-commands.ts";
-import { usageError } from "../terminal/errors.ts";
-
-
-
-
-
-
-
-
 
 /** The command that fetches a party's document. */
 export async function documentCommand(

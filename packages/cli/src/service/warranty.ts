@@ -1,38 +1,13 @@
-
-import { shortId } from "@touchmark/client/text";
 import { idToText, toJson } from "@touchmark/core";
 import { warrantyClaims } from "@touchmark/state";
-import { participantName } from "@touchmark/tasks";
-import {
-  answerWarrantyClaim,
-  claimWarranty,
-  closeWarrantyClaim,
-  disputeWarrantyAnswer,
-  resolveWarrantyClaim,
-  ruleOnWarrantyClaim,
-} from "@touchmark/tasks/service";
-import { type Command, Option } from "commander";
-import { defineCommand, onRead, onWrite } from "../session/invocation.ts";
-import { fileField, optionalPrice } from "../session/production.ts";
+import { participantName, unitSerial } from "@touchmark/tasks";
+import { resolveWarrantyClaim } from "@touchmark/tasks/service";
+import { type Command } from "commander";
+import { defineCommand, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
-import { type NoteFlags, noteOf, unitTask, withNoteFlags } from "../session/unit-commands.ts";
-import { usageError } from "../terminal/errors.ts";
-import { parseInteger } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime } from "../terminal/output.ts";
-import { documentCommand, type RulingFlags, rulingOf, serialOf, withRulingFlags } from "./unit-cases.ts";
-
-
-
-
-
-
-
-
-
-
-
-
+import { documentCommand } from "./unit-cases.ts";
 
 export function addWarrantyCommands(program: Command, sessionOf: SessionOf): void {
   const show = defineCommand(group(program, "service warranty"), "show <claim>", {
@@ -64,5 +39,3 @@ export function addWarrantyCommands(program: Command, sessionOf: SessionOf): voi
     out.verification(true);
   });
 }
-
-

@@ -5,11 +5,16 @@ import { type AuthenticitySubject, parseSubject, verifyAuthenticity } from "@tou
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { type PublicUnit, publicUnits, type Unit, units } from "@touchmark/state";
-import { participantName, resolveSeal, sealsOnUnits, versionTitle, readUnitUsage } from "@touchmark/tasks";
+import { participantName, readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
+import { usageFields } from "@touchmark/tasks/service";
 import { type Command } from "commander";
-import { isDisclosureArgument, openDisclosure, printDisclosure, requireVouched } from "../channels/disclosure-output.ts";
-import { usageFields } from "../service/meter.ts";
+import {
+  isDisclosureArgument,
+  openDisclosure,
+  printDisclosure,
+  requireVouched,
+} from "../channels/disclosure-output.ts";
 import { laterLifeFields } from "../service/remanufacture.ts";
 import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/production.ts";

@@ -4,10 +4,19 @@ import { getUnitMaintenance } from "@touchmark/api";
 import { op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
-import { type PlannedMeter } from "@touchmark/state";
-import { type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
-import { textDocument } from "@touchmark/tasks/files";
-import { authoriseService, bindMeter, certifyTotals, declareServicePlan, readServiceHistory, recordService, reportDamage, type SignedReading, signReading, submitReading } from "@touchmark/tasks/service";
+import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
+import {
+  authoriseService,
+  bindMeter,
+  certifyTotals,
+  declareServicePlan,
+  readServiceHistory,
+  recordService,
+  relayReadings,
+  reportDamage,
+  type SignedReading,
+  signReading,
+} from "@touchmark/tasks/service";
 import { changeUnit, installUnit } from "@touchmark/tasks/units";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
@@ -35,7 +44,12 @@ interface Fleet {
   readonly fans: readonly [Part, Part, Part];
 }
 
-async function makeParts({ actors }: Demo, title: string, qty: number, terms: Omit<Parameters<typeof declareServicePlan>[1], "version">) {
+async function makeParts(
+  { actors }: Demo,
+  title: string,
+  qty: number,
+  terms: Omit<Parameters<typeof declareServicePlan>[1], "version">,
+) {
   const design = await publishProduct(actors, { title });
   const plan = { version: design.version, ...terms };
   const [{ units, serials }] = await Promise.all([
@@ -57,7 +71,10 @@ async function setUp(demo: Demo): Promise<Fleet> {
     "Mia makes two engines and three fans, and operates them. Max is her workshop.",
   );
   const [engine, fan, owner, workshop, certifier] = await Promise.all([
-    makeParts(demo, "Diesel engine", 2, { maxRate: [{ meter: "hours", maxRate: DEMO_RATE }], serviceEvery: [{ meter: "hours", value: SERVICE_HOURS }] }),
+    makeParts(demo, "Diesel engine", 2, {
+      maxRate: [{ meter: "hours", maxRate: DEMO_RATE }],
+      serviceEvery: [{ meter: "hours", value: SERVICE_HOURS }],
+    }),
     makeParts(demo, "Engine fan", 3, { lifeLimit: [{ meter: "hours", value: FAN_LIFE_HOURS }] }),
     actors.as("mia"),
     actors.as("max", 1 % apis.length),
@@ -72,7 +89,9 @@ async function setUp(demo: Demo): Promise<Fleet> {
     ),
     ...engines.map((it, at) => installUnit(owner, { unit: fan(at).unit, into: it.unit, slot: "fan" })),
   ]);
-  await Promise.all(engines.map(({ unit, device }) => bindMeter(certifier, { unit, device: device.publicKey })));
+  await Promise.all(
+    engines.map(({ unit, device }) => bindMeter(certifier, { unit, device: device.publicKey })),
+  );
   out.note(
     "An independent certifier binds an hour meter to each engine. The meters run fast, for this demo.",
   );

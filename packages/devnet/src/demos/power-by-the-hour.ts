@@ -1,4 +1,5 @@
 /** The power-by-the-hour demo. A customer pays for the hours that a generator runs, and tries to pay for fewer. */
+
 import { InputError, op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { verifyRightOfUse } from "@touchmark/client/light";
@@ -7,12 +8,12 @@ import { balances, contracts, type Op, units } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import {
   acceptContract,
-  closeContract,
   acceptedAccount,
+  closeContract,
+  createContract,
   endOutage,
   exportRightOfUse,
   type NumberedStatement,
-  createContract,
   readContractStatements,
   reportOutage,
   returnContractUnit,
@@ -21,8 +22,8 @@ import {
   authoriseService,
   bindMeter,
   declareServicePlan,
+  relayReadings,
   signReading,
-  submitReading,
 } from "@touchmark/tasks/service";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
@@ -126,7 +127,9 @@ function totalAfter(periods: number): number {
 async function report({ customer, device, unit }: Lease, start: Nanos, periods: number): Promise<void> {
   const at = Nanos.of(start + BigInt(periods) * PERIOD);
   const values = [{ meter: "hours", value: totalAfter(periods) }] as const;
-  await relayReadings(customer, { readings: [await signReading(customer.chainId, device, { unit, at, values })] });
+  await relayReadings(customer, {
+    readings: [await signReading(customer.chainId, device, { unit, at, values })],
+  });
 }
 
 async function waitForPeriod({ customer, contract }: Lease, number: number): Promise<void> {

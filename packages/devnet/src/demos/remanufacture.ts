@@ -1,15 +1,28 @@
 /** The remanufacture demo follows one pump impeller from its first sale into the material of a new one. */
-import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
-import { type CoreCharge, lots, unhonouredWarranties } from "@touchmark/state";
-import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
+
 import { op, TransactionError } from "@touchmark/client";
 import { readAllBytes } from "@touchmark/client/files";
 import { recycledShareText } from "@touchmark/client/light";
+import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
+import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
+import { type CoreCharge, lots, unhonouredWarranties } from "@touchmark/state";
 import { grantRemanufacture, type PublishedDesign } from "@touchmark/tasks/designs";
-import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
+import { documentDigest, fetchFile } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
 import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
-import { answerWarrantyClaim, createWarrantyClaim, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
+import {
+  answerWarrantyClaim,
+  createWarrantyClaim,
+  declareServicePlan,
+  disputeWarrantyAnswer,
+  laterLifeOf,
+  recycleUnit,
+  refundCoreDeposit,
+  remanufactureUnit,
+  resolveCoreDeposit,
+  returnCore,
+  ruleOnWarrantyClaim,
+} from "@touchmark/tasks/service";
 import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";

@@ -1,15 +1,21 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
-import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+
 import { digestOfSource } from "@touchmark/client/files";
-import { type RewardWork, rewards } from "@touchmark/state";
-import { type PublishedDesign, createKit } from "@touchmark/tasks/designs";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { type RewardActivity, type RewardWork, rewards } from "@touchmark/state";
+import { createKit, type PublishedDesign } from "@touchmark/tasks/designs";
 import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
 import { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
 import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
-import { COMMUNITY_CURRENCY, communityBalance, issueCommunityCurrency, formatCommunityMoney as money } from "./community-currency.ts";
+import {
+  COMMUNITY_CURRENCY,
+  communityBalance,
+  issueCommunityCurrency,
+  formatCommunityMoney as money,
+} from "./community-currency.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
 
@@ -49,7 +55,10 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
     currency: ISAR,
     budget: Amount.of(BUDGET),
     cap: Amount.of(CAP),
-    production: Amount.of(RATES.production), kit: Amount.of(RATES.kit), repair: Amount.of(RATES.repair), recycling: Amount.of(RATES.recycling),
+    production: Amount.of(RATES.production),
+    kit: Amount.of(RATES.kit),
+    repair: Amount.of(RATES.repair),
+    recycling: Amount.of(RATES.recycling),
     attestors: [actors.account("ivo")],
     designs: [design.design],
     regions: ["DE-BY"],
@@ -92,10 +101,7 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
     await expectRefusal(demo, code, text, claim(name, "production", work));
   await repairAndRecycle(actors, foreign);
   out.note("Moe repairs Max's bracket. Sue later takes it back and recycles it.");
-  const later = await Promise.all([
-    claim("moe", "repair", [foreign]),
-    claim("sue", "recycling", [foreign]),
-  ]);
+  const later = await Promise.all([claim("moe", "repair", [foreign]), claim("sue", "recycling", [foreign])]);
   const ivo = await actors.as("ivo");
   await Promise.all([
     rejectRewardClaim(ivo, { claim: doubted, reason: "Not found at the workshop" }),

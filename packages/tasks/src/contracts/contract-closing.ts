@@ -2,17 +2,25 @@
 
 import { InputError, op } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
-import { Amount, type Digest } from "@touchmark/core";
+import { Amount, type Digest, type Id } from "@touchmark/core";
 import { awardLimit, type Contract, contracts, periodEnd } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { storeDocuments, textFile } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
+import { unitSerial } from "../records/unit-usage.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import type { BuildStep } from "../runtime/run.ts";
+import { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
+import { task } from "../runtime/task.ts";
 import {
   acceptedAccount,
+  type ContractParty,
+  contractField,
   requireContractFor,
   requireRecentTotal,
+  type StepRule,
+  withContractStatus,
 } from "./contracts.ts";
 
 const RETURN: StepRule = { action: "return the unit", by: ["customer"], statuses: ["ENDED"] };
@@ -25,32 +33,33 @@ export const returnContractUnit = task({
   examples: ["BIKE-1 --as cy"],
   input: { contract: contractField(RETURN) },
   inbox: ["contract.return"],
-  execute: (client, { contract: id }, run) => run.submitOnly(async () => {
-    const contract = await requireContractFor(client, id, RETURN);
-    const { terms } = contract;
-    const account = acceptedAccount(contract);
-    const total = await requireRecentTotal(client, terms, periodEnd(terms, account, account.periods));
-    const term = durationInWords(await client.parameter("contractReturnTerm"));
-    const arrears = Math.max(0, account.arrears - account.overpaid);
-    const refund =
-      arrears === 0
-        ? "Your deposit and unused funds return"
-        : "The arrears are taken from your funds and deposit. Anything that is left returns";
-    await client.confirm({
-      title: `Return ${await unitSerial(client, terms.unit)} to ${await participantName(client, terms.provider)}`,
-      lines: [
-        ...(total === undefined ? [] : [{ label: "Final reading", value: `${total} ${terms.meter}` }]),
-        ...(arrears === 0
-          ? []
-          : [
-              await moneyLine(client, "Your deposit", terms.deposit, terms.currency),
-              await moneyLine(client, "Arrears so far", arrears, terms.currency),
-            ]),
-      ],
-      notes: [`${refund} unless the provider opens a dispute within ${term}.`],
-    });
-    return op("contract.return", { contract: id });
-  }),
+  execute: (client, { contract: id }, run) =>
+    run.submitOnly(async () => {
+      const contract = await requireContractFor(client, id, RETURN);
+      const { terms } = contract;
+      const account = acceptedAccount(contract);
+      const total = await requireRecentTotal(client, terms, periodEnd(terms, account, account.periods));
+      const term = durationInWords(await client.parameter("contractReturnTerm"));
+      const arrears = Math.max(0, account.arrears - account.overpaid);
+      const refund =
+        arrears === 0
+          ? "Your deposit and unused funds return"
+          : "The arrears are taken from your funds and deposit. Anything that is left returns";
+      await client.confirm({
+        title: `Return ${await unitSerial(client, terms.unit)} to ${await participantName(client, terms.provider)}`,
+        lines: [
+          ...(total === undefined ? [] : [{ label: "Final reading", value: `${total} ${terms.meter}` }]),
+          ...(arrears === 0
+            ? []
+            : [
+                await moneyLine(client, "Your deposit", terms.deposit, terms.currency),
+                await moneyLine(client, "Arrears so far", arrears, terms.currency),
+              ]),
+        ],
+        notes: [`${refund} unless the provider opens a dispute within ${term}.`],
+      });
+      return op("contract.return", { contract: id });
+    }),
   report: withContractStatus("Declared the return."),
 });
 
@@ -75,37 +84,47 @@ export const closeContract = task({
   examples: ["BIKE-1 --as mia"],
   input: { contract: contractField(CLOSE, (it) => it.account?.returnedAt !== undefined) },
   inbox: ["contract.close"],
-  execute: (client, { contract: id }, run) => run.submitOnly(async () => {
-    const contract = await requireContractFor(
-      client,
-      id, CLOSE);
-    if (acceptedAccount(contract).returnedAt === undefined)
-      throw new InputError(
-        "the customer has not returned the unit with a final reading",
-        "The arbiter decides on the deposit.",
-        "WRONG_STATUS",
-      );
-    await client.confirm({
-      title: `Accept the return of ${await unitSerial(client, contract.terms.unit)}`,
-      lines: await closingLines(client, contract, 0, 0),
-      notes: ["Check the unit and its meter first. You cannot claim the deposit afterwards."],
-    });
-    return op("contract.acceptReturn", { contract: id });
-  }),
+  execute: (client, { contract: id }, run) =>
+    run.submitOnly(async () => {
+      const contract = await requireContractFor(client, id, CLOSE);
+      if (acceptedAccount(contract).returnedAt === undefined)
+        throw new InputError(
+          "the customer has not returned the unit with a final reading",
+          "The arbiter decides on the deposit.",
+          "WRONG_STATUS",
+        );
+      await client.confirm({
+        title: `Accept the return of ${await unitSerial(client, contract.terms.unit)}`,
+        lines: await closingLines(client, contract, 0, 0),
+        notes: ["Check the unit and its meter first. You cannot claim the deposit afterwards."],
+      });
+      return op("contract.acceptReturn", { contract: id });
+    }),
   report: withContractStatus("Closed the contract."),
 });
 
-const REASON = field.text("Reason", "Stored encrypted, for the provider, the customer and the arbiter", { isLong: true });
+const REASON = field.text("Reason", "Stored encrypted, for the provider, the customer and the arbiter", {
+  isLong: true,
+});
 
 /** Records the digest before the upload, so that a slow upload cannot miss the deadline. */
-async function submitWithReason(client: WorkflowClient, run: Run, input: { readonly contract: Id<"ctrt">; readonly reason: string }, build: (digest: Digest) => ReturnType<BuildStep>): Promise<void> {
-    const file = await textFile(run, input.reason);
-    await run.submit("with reason", () => build(file.digest));
-    const { provider, customer, arbiter } = (await client.require(contracts, input.contract)).terms;
-    await storeDocuments(client, run, [file], [provider, customer, arbiter]);
+async function submitWithReason(
+  client: WorkflowClient,
+  run: Run,
+  input: { readonly contract: Id<"ctrt">; readonly reason: string },
+  build: (digest: Digest) => ReturnType<BuildStep>,
+): Promise<void> {
+  const file = await textFile(run, input.reason);
+  await run.submit("with reason", () => build(file.digest));
+  const { provider, customer, arbiter } = (await client.require(contracts, input.contract)).terms;
+  await storeDocuments(client, run, [file], [provider, customer, arbiter]);
 }
 
-const DISPUTE: StepRule = { action: "open a dispute now", by: ["provider", "customer"], statuses: ["ENDED", "RETURNED"] };
+const DISPUTE: StepRule = {
+  action: "open a dispute now",
+  by: ["provider", "customer"],
+  statuses: ["ENDED", "RETURNED"],
+};
 
 function disputant({ status }: Contract): ContractParty {
   return status === "RETURNED" ? "provider" : "customer";
@@ -117,27 +136,29 @@ export const disputeContract = task({
   summary: "Ask the arbiter to decide on the deposit",
   details: "The customer can dispute before the return, and the provider after it.",
   examples: ['BIKE-1 --reason "The frame is cracked" --as mia'],
-  input: { contract: contractField(DISPUTE, (it, { isMe }) => isMe(it.terms[disputant(it)])), reason: REASON },
+  input: {
+    contract: contractField(DISPUTE, (it, { isMe }) => isMe(it.terms[disputant(it)])),
+    reason: REASON,
+  },
   inbox: ["contract.close"],
-  execute: (client, input, run) => submitWithReason(client, run, input, async (digest) => {
-    const { contract: id } = input;
-    const by = disputant(await client.require(contracts, id));
-const { terms } = await requireContractFor(client, id, { ...DISPUTE, by: [by] });
-    const term = durationInWords(await client.parameter("rulingTerm"));
-    await client.confirm({
-      title: `Dispute the contract for ${await unitSerial(client, terms.unit)}`,
-      lines: [await moneyLine(client, "The arbiter's fee, if you lose", terms.arbiterFee, terms.currency)],
-      notes: [
-        `${await participantName(client, terms.arbiter)} has ${term} to rule.`,
-        `Without a ruling, the deposit goes to the ${by === "provider" ? "customer" : "provider"}.`,
-      ],
-    });
-    return op("contract.dispute", { contract: id, digest });
-  }),
+  execute: (client, input, run) =>
+    submitWithReason(client, run, input, async (digest) => {
+      const { contract: id } = input;
+      const by = disputant(await client.require(contracts, id));
+      const { terms } = await requireContractFor(client, id, { ...DISPUTE, by: [by] });
+      const term = durationInWords(await client.parameter("rulingTerm"));
+      await client.confirm({
+        title: `Dispute the contract for ${await unitSerial(client, terms.unit)}`,
+        lines: [await moneyLine(client, "The arbiter's fee, if you lose", terms.arbiterFee, terms.currency)],
+        notes: [
+          `${await participantName(client, terms.arbiter)} has ${term} to rule.`,
+          `Without a ruling, the deposit goes to the ${by === "provider" ? "customer" : "provider"}.`,
+        ],
+      });
+      return op("contract.dispute", { contract: id, digest });
+    }),
   report: withContractStatus("Opened a dispute."),
 });
-
-
 
 const RULE: StepRule = { action: "rule on this contract", by: ["arbiter"], statuses: ["DISPUTED"] };
 
@@ -149,34 +170,47 @@ export const ruleOnContract = task({
   input: {
     contract: contractField(RULE),
     winner: field.choice("Winner", "The other party pays your fee", ["provider", "customer"]),
-    award: field.money("Award to the provider", "By default, a provider that wins gets the deposit, and the cap for periods without readings", { mayBeZero: true }).optional(),
-    custody: field.choice("Custody", "By default, it passes to the provider if the return was declared", ["provider", "unchanged"]).optional(),
+    award: field
+      .money(
+        "Award to the provider",
+        "By default, a provider that wins gets the deposit, and the cap for periods without readings",
+        { mayBeZero: true },
+      )
+      .optional(),
+    custody: field
+      .choice("Custody", "By default, it passes to the provider if the return was declared", [
+        "provider",
+        "unchanged",
+      ])
+      .optional(),
     reason: REASON,
   },
   inbox: ["contract.rule"],
-  execute: (client, input, run) => submitWithReason(client, run, input, async (digest) => {
-    const { contract: id, winner, custody } = input;
-    const contract = await requireContractFor(client, id, RULE);
-    const { terms } = contract;
-    const limit = awardLimit(contract);
-    const { award = winner === "provider" ? limit : Amount.of(0) } = input;
-    const isReturned = custody === undefined ? acceptedAccount(contract).returnedAt !== undefined : custody === "provider";
-    if (award > limit)
-      throw new InputError(
-        `the award is above the limit of ${await client.money(limit, terms.currency)}`,
-        "The limit is the deposit, plus the cap for periods without readings.",
-        "AWARD_TOO_HIGH",
-      );
-    const feeFrom = winner === "provider" ? "customer" : "provider";
-    await client.confirm({
-      title: `Rule for the ${winner} of ${await unitSerial(client, terms.unit)}`,
-      lines: [
-        ...(await closingLines(client, contract, award, feeFrom === "customer" ? terms.arbiterFee : 0)),
-        await moneyLine(client, `Your fee, from the ${feeFrom}`, terms.arbiterFee, terms.currency),
-      ],
-      notes: [isReturned ? "Custody passes to the provider." : "Custody stays where it is."],
-    });
-    return op("contract.rule", { contract: id, award, feeFrom, isReturned, digest });
-  }),
+  execute: (client, input, run) =>
+    submitWithReason(client, run, input, async (digest) => {
+      const { contract: id, winner, custody } = input;
+      const contract = await requireContractFor(client, id, RULE);
+      const { terms } = contract;
+      const limit = awardLimit(contract);
+      const { award = winner === "provider" ? limit : Amount.of(0) } = input;
+      const isReturned =
+        custody === undefined ? acceptedAccount(contract).returnedAt !== undefined : custody === "provider";
+      if (award > limit)
+        throw new InputError(
+          `the award is above the limit of ${await client.money(limit, terms.currency)}`,
+          "The limit is the deposit, plus the cap for periods without readings.",
+          "AWARD_TOO_HIGH",
+        );
+      const feeFrom = winner === "provider" ? "customer" : "provider";
+      await client.confirm({
+        title: `Rule for the ${winner} of ${await unitSerial(client, terms.unit)}`,
+        lines: [
+          ...(await closingLines(client, contract, award, feeFrom === "customer" ? terms.arbiterFee : 0)),
+          await moneyLine(client, `Your fee, from the ${feeFrom}`, terms.arbiterFee, terms.currency),
+        ],
+        notes: [isReturned ? "Custody passes to the provider." : "Custody stays where it is."],
+      });
+      return op("contract.rule", { contract: id, award, feeFrom, isReturned, digest });
+    }),
   report: withContractStatus("Your ruling closed the contract."),
 });

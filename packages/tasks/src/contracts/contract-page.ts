@@ -1,8 +1,10 @@
 /** A service contract, its statements and its next step, from proven records. */
+
 import { type ContractStep, nextContractStep } from "@touchmark/api";
+import { type Suggestion } from "@touchmark/client";
 import { FAULT_TEXT, isUnrepaired, verifyAuthenticity } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
-import { equalBytes, type Id, type Nanos, ZERO_DIGEST } from "@touchmark/core";
+import { equalBytes, type Id, idToText, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
   type Contract,
   type ContractAccount,
@@ -24,6 +26,7 @@ import { readUnitUsage } from "../records/unit-usage.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { suggest } from "../runtime/task.ts";
 import type { ListedDocument } from "../trade/listed-documents.ts";
 
 /** Each statement needs a proof. */
@@ -80,7 +83,11 @@ export async function unitWarnings(client: WorkflowClient, id: Id<"unit">): Prom
 }
 
 const NEXT_TASKS: Readonly<Partial<Record<Contract["status"], string>>> = {
-  OFFERED: "accept", SUSPENDED: "fund", ENDED: "return", RETURNED: "close", DISPUTED: "rule",
+  OFFERED: "accept",
+  SUSPENDED: "fund",
+  ENDED: "return",
+  RETURNED: "close",
+  DISPUTED: "rule",
 };
 
 /** The task that the contract waits for, or the command that shows it. */

@@ -1,21 +1,12 @@
 /** Offering, accepting and running service contracts. `contract-closing.ts` ends them. */
 
 import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
 import { fetchRightOfUse, type VerifiedRight, verifyRightOfUse } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
-import {
-  Amount,
-  DAY,
-  Duration,
-  equalBytes,
-  type Id,
-  type Json,
-  type Nanos,
-  ZERO_DIGEST,
-} from "@touchmark/core";
+import { Amount, equalBytes, type Id, idToText, type Json, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
   arbiterRoster,
+  CONTRACT_PERIODS_MAX,
   type Contract,
   type ContractAccount,
   type ContractTerms,
@@ -24,29 +15,34 @@ import {
   fundsNeeded,
   hasRole,
   isIndependent,
-  type Meter,
+  METERS,
   participants,
   priceConflict,
-  publicUnits,
+  rightsOfUse,
   SINGLETON_KEY,
   terminatesAtOnce,
+  type Unit,
   units,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
-import { type Found, participantName, resolve } from "../records/names.ts";
+import { type Found, participantName, resolvePreferred } from "../records/names.ts";
+import { unitSerial } from "../records/unit-usage.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Values, type Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { predictableOrder } from "../trade/order-terms.ts";
-import { describeContractTerms, unitWarnings } from "./contract-page.ts";
-
+import { describeContractTerms, nextContractTask, unitWarnings } from "./contract-page.ts";
 
 /** With one period of funds, a contract would be suspended after every settlement. */
 const PREFUNDED_PERIODS_DEFAULT = 3;
-
-
 
 export type ContractParty = "provider" | "customer" | "arbiter";
 
@@ -63,23 +59,41 @@ export interface StepRule {
   readonly statuses: readonly Contract["status"][];
 }
 
-export function contractField({ by, statuses }: StepRule, fits: (contract: Contract, viewer: Viewer) => boolean = () => true) {
-  return field.record(contracts, {
-    hint: "The contract's id, or its unit's serial number",
-    where: (it, viewer) => statuses.includes(it.status) && by.some((party) => viewer.isMe(it.terms[party])) && fits(it, viewer),
-  }).positional();
+export function contractField(
+  { by, statuses }: StepRule,
+  fits: (contract: Contract, viewer: Viewer) => boolean = () => true,
+) {
+  return field
+    .record(contracts, {
+      hint: "The contract's id, or its unit's serial number",
+      where: (it, viewer) =>
+        statuses.includes(it.status) && by.some((party) => viewer.isMe(it.terms[party])) && fits(it, viewer),
+    })
+    .positional();
 }
 
-export async function requireContractFor(client: WorkflowClient, id: Id<"ctrt">, { action, by, statuses }: StepRule): Promise<Contract> {
+export async function requireContractFor(
+  client: WorkflowClient,
+  id: Id<"ctrt">,
+  { action, by, statuses }: StepRule,
+): Promise<Contract> {
   const contract = await client.require(contracts, id);
-  await requireActingAs(client, by.map((it) => contract.terms[it]), action);
+  await requireActingAs(
+    client,
+    by.map((it) => contract.terms[it]),
+    action,
+  );
   const fix = suggest("trade.contract.show", idToText("ctrt", id));
   requireStatus(`contract ${shortId("ctrt", id)}`, contract.status, statuses, "Check its next step.", fix);
   return contract;
 }
 
 /** Reports a message with the contract's new status, the right of use and the payouts. */
-export async function contractReport(client: WorkflowClient, id: Id<"ctrt">, message: string): Promise<TaskReport> {
+export async function contractReport(
+  client: WorkflowClient,
+  id: Id<"ctrt">,
+  message: string,
+): Promise<TaskReport> {
   const contract = await client.require(contracts, id);
   const { status, outcome, terms } = contract;
   const right = status === "ACTIVE" ? await getIfReadable(client, rightsOfUse, terms.unit) : undefined;
@@ -88,21 +102,26 @@ export async function contractReport(client: WorkflowClient, id: Id<"ctrt">, mes
   const text = idToText("ctrt", id);
   return {
     message,
-    fields: { contract: text, status, usableUntil, toProvider: outcome && (await money(outcome.toProvider)), refunded: outcome && (await money(outcome.refunded)) },
+    fields: {
+      contract: text,
+      status,
+      usableUntil,
+      toProvider: outcome && (await money(outcome.toProvider)),
+      refunded: outcome && (await money(outcome.refunded)),
+    },
     next: [nextContractTask(id, contract)],
   };
 }
 
 export function withContractStatus(message: string) {
-  return ({ client, input }: { client: WorkflowClient; input: { contract: Id<"ctrt"> } }) => contractReport(client, input.contract, message);
+  return ({ client, input }: { client: WorkflowClient; input: { contract: Id<"ctrt"> } }) =>
+    contractReport(client, input.contract, message);
 }
 
 export function acceptedAccount({ account }: Contract): ContractAccount {
   if (account !== undefined) return account;
   throw new InputError("the contract has not started", "The customer must accept it first.", "WRONG_STATUS");
 }
-
-
 
 /** SC-1, SC-9: the meter's proven total, if the reading is recent enough for the ledger. */
 export async function requireRecentTotal(
@@ -118,7 +137,9 @@ export async function requireRecentTotal(
   const serial = await unitSerial(client, terms.unit);
   throw new InputError(
     `${serial} needs a new reading${reading === undefined ? "" : `: its last one is from ${formatDeadline(reading.at)}`}`,
-    "Submit a signed reading. If the device was replaced, a certifier must certify the totals.", "CONTRACT_READING_MISSING", { fix: suggest("service.meter.submit", idToText("unit", terms.unit)) },
+    "Submit a signed reading. If the device was replaced, a certifier must certify the totals.",
+    "CONTRACT_READING_MISSING",
+    { fix: suggest("service.meter.submit", idToText("unit", terms.unit)) },
   );
 }
 
@@ -127,18 +148,32 @@ function amountField(label: string, hint: string) {
 }
 
 const PRICE_FIELDS = {
-  meter: field.choice("Meter", "The meter that measures usage. Without one, the contract is a rental", METERS).optional(),
+  meter: field
+    .choice("Meter", "The meter that measures usage. Without one, the contract is a rental", METERS)
+    .optional(),
   periodPrice: amountField("Price per period", "The fixed price of a period"),
-  usagePrice: amountField("Price of usage", "The price of one unit of the meter, such as one hour").onlyIf("meter", ...METERS),
-  minimum: amountField("Minimum per period", "The lowest charge for a period. The default is the price per period").onlyIf("meter", ...METERS),
-  cap: amountField("Cap per period", "The highest charge for a period. Required with a meter").onlyIf("meter", ...METERS),
+  usagePrice: amountField("Price of usage", "The price of one unit of the meter, such as one hour").onlyIf(
+    "meter",
+    ...METERS,
+  ),
+  minimum: amountField(
+    "Minimum per period",
+    "The lowest charge for a period. The default is the price per period",
+  ).onlyIf("meter", ...METERS),
+  cap: amountField("Cap per period", "The highest charge for a period. Required with a meter").onlyIf(
+    "meter",
+    ...METERS,
+  ),
   availabilityCredit: amountField("Availability credit", "The credit for a whole period of downtime"),
   deposit: amountField("Deposit", "Held from the customer until the unit is returned"),
-  arbiterFee: amountField("Arbiter's fee", "Held from both parties, and paid by the one that loses a dispute"),
+  arbiterFee: amountField(
+    "Arbiter's fee",
+    "Held from both parties, and paid by the one that loses a dispute",
+  ),
 };
 
 function pricesOf(input: Values<typeof PRICE_FIELDS>) {
- const zero = Amount.of(0);
+  const zero = Amount.of(0);
   const { meter, usagePrice = zero, periodPrice = zero, minimum = periodPrice, cap = minimum } = input;
   const { availabilityCredit = zero, deposit = zero, arbiterFee = zero } = input;
   const prices = { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit, arbiterFee };
@@ -214,29 +249,33 @@ export const createContract = task({
     periods: field.integer("Number of periods", undefined, 1, CONTRACT_PERIODS_MAX),
     currency: field.currency(),
     ...PRICE_FIELDS,
-    arbiter: field.participant("Arbiter", "Rules on disputes. The default is the first independent arbiter", "arbiter").optional(),
+    arbiter: field
+      .participant("Arbiter", "Rules on disputes. The default is the first independent arbiter", "arbiter")
+      .optional(),
     validFor: field.duration("Valid for", "How long the customer has to accept").default("7d").flag("valid"),
-    document: field.file("Document", "The written contract, which is stored for the customer and the arbiter").optional(),
+    document: field
+      .file("Document", "The written contract, which is stored for the customer and the arbiter")
+      .optional(),
   },
   async execute(client, input, run) {
     const { unit, customer, currency, period, periods, validFor } = input;
     const { receipt } = await submitWithDocument(client, run, input.document, async (digest) => {
-    const provider = await client.me();
-    const arbiter = input.arbiter ?? (await chooseArbiter(client, [provider, customer]));
-    const termsDigest = input.document === undefined ? ZERO_DIGEST : digest;
-    const fields = { unit, customer, currency, period, periods, arbiter, termsDigest, ...pricesOf(input) };
-    await checkOffer(client, { ...fields, provider });
-    await client.confirm({
-      title: `Offer ${await participantName(client, customer)} the use of ${await unitSerial(client, unit)}`,
-      lines: [await moneyLine(client, "Held for the arbiter's fee", fields.arbiterFee, currency)],
-      notes: [
-        ...(await warningNotes(client, unit)),
-        ...(await describeContractTerms(client, { ...fields, provider })),
-        "You cannot sell, pledge or scrap the unit until the contract ends.",
-      ],
-    });
-    const ops = op("contract.offer", { ...fields, acceptBy: client.after(validFor) });
-    return { readers: [customer, arbiter], ops };
+      const provider = await client.me();
+      const arbiter = input.arbiter ?? (await chooseArbiter(client, [provider, customer]));
+      const termsDigest = input.document === undefined ? ZERO_DIGEST : digest;
+      const fields = { unit, customer, currency, period, periods, arbiter, termsDigest, ...pricesOf(input) };
+      await checkOffer(client, { ...fields, provider });
+      await client.confirm({
+        title: `Offer ${await participantName(client, customer)} the use of ${await unitSerial(client, unit)}`,
+        lines: [await moneyLine(client, "Held for the arbiter's fee", fields.arbiterFee, currency)],
+        notes: [
+          ...(await warningNotes(client, unit)),
+          ...(await describeContractTerms(client, { ...fields, provider })),
+          "You cannot sell, pledge or scrap the unit until the contract ends.",
+        ],
+      });
+      const ops = op("contract.offer", { ...fields, acceptBy: client.after(validFor) });
+      return { readers: [customer, arbiter], ops };
     });
     return { contract: receipt.id("ctrt", "contract.offered", "contract") };
   },
@@ -296,40 +335,39 @@ export const acceptContract = task({
     amount: amountField("Funds", `The amount to prefund. ${FUNDS_HINT}`).flag("funds"),
   },
   inbox: ["contract.accept"],
-  execute: (client, { contract, ...input }, run) => run.submitOnly(async () => {
-    const { terms } = await requireContractFor(
-      client,
-      contract, ACCEPT);
-    const { currency, cap, deposit, arbiterFee } = terms;
-    const funds = input.amount ?? defaultFunds(terms, undefined);
-    if (funds < cap)
-      throw new InputError(
-        "the funds do not cover the first period",
-        `Prefund at least the cap of ${await client.money(cap, currency)}.`,
-        "CONTRACT_UNDERFUNDED",
-      );
-    const reading = await requireRecentTotal(client, terms);
-    const total = funds + deposit + arbiterFee;
-    await requireFunds(client, total, currency);
-    const start =
-      reading === undefined ? [] : [`Billing starts at ${reading} ${terms.meter}. Check the unit's meter.`];
-    await client.confirm({
-      title: `Use ${await unitSerial(client, terms.unit)} from ${await participantName(client, terms.provider)}`,
-      lines: [
-        await moneyLine(client, "You put in escrow", total, currency),
-        await moneyLine(client, "  funds for charges", funds, currency),
-        await moneyLine(client, "  deposit", deposit, currency),
-        await moneyLine(client, "  reserve for the arbiter", arbiterFee, currency),
-      ],
-      notes: [
-        ...(await warningNotes(client, terms.unit)),
-        ...(await describeContractTerms(client, terms)),
-        ...start,
-        "You confirm that you have the unit.",
-      ],
-    });
-    return op("contract.accept", { contract, funds, reading });
-  }),
+  execute: (client, { contract, ...input }, run) =>
+    run.submitOnly(async () => {
+      const { terms } = await requireContractFor(client, contract, ACCEPT);
+      const { currency, cap, deposit, arbiterFee } = terms;
+      const funds = input.amount ?? defaultFunds(terms, undefined);
+      if (funds < cap)
+        throw new InputError(
+          "the funds do not cover the first period",
+          `Prefund at least the cap of ${await client.money(cap, currency)}.`,
+          "CONTRACT_UNDERFUNDED",
+        );
+      const reading = await requireRecentTotal(client, terms);
+      const total = funds + deposit + arbiterFee;
+      await requireFunds(client, total, currency);
+      const start =
+        reading === undefined ? [] : [`Billing starts at ${reading} ${terms.meter}. Check the unit's meter.`];
+      await client.confirm({
+        title: `Use ${await unitSerial(client, terms.unit)} from ${await participantName(client, terms.provider)}`,
+        lines: [
+          await moneyLine(client, "You put in escrow", total, currency),
+          await moneyLine(client, "  funds for charges", funds, currency),
+          await moneyLine(client, "  deposit", deposit, currency),
+          await moneyLine(client, "  reserve for the arbiter", arbiterFee, currency),
+        ],
+        notes: [
+          ...(await warningNotes(client, terms.unit)),
+          ...(await describeContractTerms(client, terms)),
+          ...start,
+          "You confirm that you have the unit.",
+        ],
+      });
+      return op("contract.accept", { contract, funds, reading });
+    }),
   report: withContractStatus("The contract has started."),
 });
 
@@ -341,26 +379,28 @@ export const fundContract = task({
   title: "Add funds",
   summary: "Add funds, which extends the right of use",
   examples: ["BIKE-1 --amount 36 --as cy"],
-  input: { contract: contractField(FUND), amount: field.money("Funds", `The amount to add. ${FUNDS_HINT}`).optional() },
+  input: {
+    contract: contractField(FUND),
+    amount: field.money("Funds", `The amount to add. ${FUNDS_HINT}`).optional(),
+  },
   inbox: ["contract.fund"],
-  execute: (client, { contract, ...input }, run) => run.submitOnly(async () => {
-    const { terms, account } = await requireContractFor(
-      client,
-      contract, FUND);
-    const amount = input.amount ?? defaultFunds(terms, account);
-    if (amount === 0)
-      throw new InputError(
-        "there is nothing to add",
-        "The next periods are covered. To add more, name an amount.",
-      );
-    await requireFunds(client, amount, terms.currency);
-    await client.confirm({
-      title: `Add funds to the contract for ${await unitSerial(client, terms.unit)}`,
-      lines: [await moneyLine(client, "You put in escrow", amount, terms.currency)],
-      notes: ["Unused funds return to you only when the contract is closed."],
-    });
-    return op("contract.fund", { contract, amount });
-  }),
+  execute: (client, { contract, ...input }, run) =>
+    run.submitOnly(async () => {
+      const { terms, account } = await requireContractFor(client, contract, FUND);
+      const amount = input.amount ?? defaultFunds(terms, account);
+      if (amount === 0)
+        throw new InputError(
+          "there is nothing to add",
+          "The next periods are covered. To add more, name an amount.",
+        );
+      await requireFunds(client, amount, terms.currency);
+      await client.confirm({
+        title: `Add funds to the contract for ${await unitSerial(client, terms.unit)}`,
+        lines: [await moneyLine(client, "You put in escrow", amount, terms.currency)],
+        notes: ["Unused funds return to you only when the contract is closed."],
+      });
+      return op("contract.fund", { contract, amount });
+    }),
   report: withContractStatus("Added the funds."),
 });
 
@@ -372,10 +412,11 @@ export const reportOutage = task({
   summary: "Report that the unit cannot be used, to earn the availability credit",
   examples: ["BIKE-1 --as cy"],
   input: { contract: contractField(REPORT_OUTAGE, (it) => it.account?.outageSince === undefined) },
-  execute: (client, { contract }, run) => run.submitOnly(async () => {
-    await requireContractFor(client, contract, REPORT_OUTAGE);
-    return op("contract.reportOutage", { contract });
-  }),
+  execute: (client, { contract }, run) =>
+    run.submitOnly(async () => {
+      await requireContractFor(client, contract, REPORT_OUTAGE);
+      return op("contract.reportOutage", { contract });
+    }),
   report: withContractStatus("Reported the outage."),
 });
 
@@ -389,20 +430,22 @@ export const endOutage = task({
   examples: ["BIKE-1 --as mia"],
   input: { contract: contractField(END_OUTAGE, (it) => it.account?.outageSince !== undefined) },
   inbox: ["contract.restore"],
-  execute: (client, { contract }, run) => run.submitOnly(async () => {
-    
-    const { terms } = await requireContractFor(client, contract, END_OUTAGE);
-    // Only the provider's read is certain to succeed, because the customer may have handed the unit over.
-    if (equalBytes(await client.me(), terms.provider)) {
-      const { custodian, serial } = await client.require(units, terms.unit);
-      if (custodian !== undefined && equalBytes(custodian, terms.provider))
-        throw new InputError(
-          `you have custody of ${serial}, so you cannot end its outage`,
-          "Hand it back to the customer first.", "PROVIDER_HAS_CUSTODY", { fix: suggest("unit.transfer", idToText("unit", terms.unit)) },
-        );
-    }
-    return op("contract.restore", { contract });
-  }),
+  execute: (client, { contract }, run) =>
+    run.submitOnly(async () => {
+      const { terms } = await requireContractFor(client, contract, END_OUTAGE);
+      // Only the provider's read is certain to succeed, because the customer may have handed the unit over.
+      if (equalBytes(await client.me(), terms.provider)) {
+        const { custodian, serial } = await client.require(units, terms.unit);
+        if (custodian !== undefined && equalBytes(custodian, terms.provider))
+          throw new InputError(
+            `you have custody of ${serial}, so you cannot end its outage`,
+            "Hand it back to the customer first.",
+            "PROVIDER_HAS_CUSTODY",
+            { fix: suggest("unit.transfer", idToText("unit", terms.unit)) },
+          );
+      }
+      return op("contract.restore", { contract });
+    }),
   report: withContractStatus("The outage is over."),
 });
 
@@ -413,30 +456,41 @@ export const terminateContract = task({
   name: "trade.contract.terminate",
   title: "End early",
   summary: "End a contract early, with the current period",
-  details: "Both parties must ask for this in the same period. The provider can do it alone while the contract is suspended, and the customer once an outage has lasted a whole period.",
+  details:
+    "Both parties must ask for this in the same period. The provider can do it alone while the contract is suspended, and the customer once an outage has lasted a whole period.",
   examples: ["BIKE-1 --as cy"],
   input: {
-    contract: contractField(TERMINATE, ({ account }, { isMe }) => account !== undefined && account.settled + 1 < account.periods && !isMe(account.terminationBy)),
+    contract: contractField(
+      TERMINATE,
+      ({ account }, { isMe }) =>
+        account !== undefined && account.settled + 1 < account.periods && !isMe(account.terminationBy),
+    ),
   },
   inbox: ["contract.terminate"],
   async execute(client, { contract: id }, run) {
     const { events } = await run.submitOnly(async () => {
-    
-    const contract = await requireContractFor(client, id, TERMINATE);
-    const isFinal = terminatesAtOnce(contract, await client.me(), client.now());
-    await client.confirm({
-      title: `End the contract for ${await unitSerial(client, contract.terms.unit)} with the current period`,
-      lines: [],
-      notes: [
-        isFinal ? "This cannot be undone." : "The other party must agree before the current period ends.",
-        "A lock that is offline accepts earlier right-of-use files until they expire.",
-      ],
-    });
-    return op("contract.terminate", { contract: id });
+      const contract = await requireContractFor(client, id, TERMINATE);
+      const isFinal = terminatesAtOnce(contract, await client.me(), client.now());
+      await client.confirm({
+        title: `End the contract for ${await unitSerial(client, contract.terms.unit)} with the current period`,
+        lines: [],
+        notes: [
+          isFinal ? "This cannot be undone." : "The other party must agree before the current period ends.",
+          "A lock that is offline accepts earlier right-of-use files until they expire.",
+        ],
+      });
+      return op("contract.terminate", { contract: id });
     });
     return { isFinal: events.some((it) => it["endsAt"] !== undefined) };
   },
-  report: ({ client, input, result }) => contractReport(client, input.contract, result.isFinal ? "The contract ends with the current period." : "Asked the other party to end the contract."),
+  report: ({ client, input, result }) =>
+    contractReport(
+      client,
+      input.contract,
+      result.isFinal
+        ? "The contract ends with the current period."
+        : "Asked the other party to end the contract.",
+    ),
 });
 
 /** N-330: a file that `verifyRightOfUse` accepts. With the lock's challenge, it is signed by the customer's key. */

@@ -1,6 +1,6 @@
 /** Checks that workflows make before signing, so that an error can name the record and the fix. */
 
-import { InputError } from "@touchmark/client";
+import { InputError, type Suggestion } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { hasRole, participants, type Role } from "@touchmark/state";
 import type { WorkflowClient } from "../runtime/client.ts";
@@ -15,7 +15,9 @@ export function requireStatus<Status extends string>(
   fix?: Suggestion,
 ): void {
   if (allowed.includes(status)) return;
-  throw new InputError(`${subject} is ${status}, not ${allowed.join(" or ")}`, advice, "WRONG_STATUS", { fix });
+  throw new InputError(`${subject} is ${status}, not ${allowed.join(" or ")}`, advice, "WRONG_STATUS", {
+    fix,
+  });
 }
 
 /** Requires the caller to be one of `parties`. `action` completes the sentence "only mia can ...". */

@@ -1,32 +1,36 @@
 /** RW-1, RW-2, RW-6: opening a reward programme, claiming from it and deciding claims. */
 
-import { InputError, op } from "@touchmark/client";
+import { type FieldsOf, InputError, op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { type Amount, DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Amount, equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import {
   isIndependent,
   type Kit,
   kits,
   OPS_MAX,
   type PublicUnit,
+  REWARD_ACTIVITIES,
   type Reward,
   type RewardActivity,
-  type RewardClaim,
   type RewardWork,
   rewardClaims,
   rewards,
   services,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { lookUpId } from "../fields/records.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
-import { type Found, participantName, resolve } from "../records/names.ts";
+import { resolveVersion } from "../records/design-lookup.ts";
+import { type Found, participantName, resolve, resolvePreferred } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import { type FieldContext } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { describeRewardTerms, describeWork, rewardRateLines } from "./reward-page.ts";
-
+import { suggest, task } from "../runtime/task.ts";
+import { describeRewardTerms, describeWork, REWARD_ACTIVITY_NAMES, rewardRateLines } from "./reward-page.ts";
 
 /** An ISO 3166 country or subdivision code. */
 const REGION_CODE = /^[A-Z]{2}(-[A-Z0-9]{1,3})?$/i;
@@ -66,8 +70,11 @@ export const createReward = task({
   name: "finance.reward.create",
   title: "Fund a reward programme",
   summary: "Fund a reward programme",
-  details: "Give a rate for at least one activity. The budget is held until the programme ends, and what is left then returns to you. The terms cannot change.",
-  examples: ['"Made in Bavaria" --budget 100.00 --cap 20.00 --production 2.00 --region DE-BY --attestor ivo --as cy'],
+  details:
+    "Give a rate for at least one activity. The budget is held until the programme ends, and what is left then returns to you. The terms cannot change.",
+  examples: [
+    '"Made in Bavaria" --budget 100.00 --cap 20.00 --production 2.00 --region DE-BY --attestor ivo --as cy',
+  ],
   input: {
     name: field.text("Name", "The programme's name").positional(),
     currency: field.currency(),
@@ -79,13 +86,32 @@ export const createReward = task({
     repair: rateField("repair", "each repaired unit"),
     remanufacture: rateField("remanufacture", "each remanufactured unit"),
     recycling: rateField("recycling", "each recycled unit"),
-    regions: field.text("Local regions", "A region that counts as local, such as DE or DE-BY").list().optional().flag("region"),
-    designs: field.parsed<Id<"dsgn">>("Eligible designs", "A design's title or id. The default is every design", {
-      argument: "design",
-      parse: (text, context) => lookUpId(context, "dsgn", text, async () => (await resolveVersion(context.client, text)).record.design),
-    }).list().optional().flag("design"),
-    attestors: field.participant("Attestors", "A participant that checks claims. You can name yourself").list().flag("attestor"),
-    reviewWithin: field.duration("Time to decide a claim", "How long the attestors have to decide a claim").default("14d"),
+    regions: field
+      .text("Local regions", "A region that counts as local, such as DE or DE-BY")
+      .list()
+      .optional()
+      .flag("region"),
+    designs: field
+      .parsed<Id<"dsgn">>("Eligible designs", "A design's title or id. The default is every design", {
+        argument: "design",
+        parse: (text, context) =>
+          lookUpId(
+            context,
+            "dsgn",
+            text,
+            async () => (await resolveVersion(context.client, text)).record.design,
+          ),
+      })
+      .list()
+      .optional()
+      .flag("design"),
+    attestors: field
+      .participant("Attestors", "A participant that checks claims. You can name yourself")
+      .list()
+      .flag("attestor"),
+    reviewWithin: field
+      .duration("Time to decide a claim", "How long the attestors have to decide a claim")
+      .default("14d"),
   },
   async execute(client, input, run) {
     const { name, currency, budget, cap, attestors, designs = [], reviewWithin: reviewTerm } = input;
@@ -99,19 +125,19 @@ export const createReward = task({
       const until = client.after(input.ends);
       const terms = { name, currency, budget, cap, rates, attestors, designs, regions, reviewTerm, until };
       checkTerms(terms);
-    await requireFunds(client, budget, currency);
-    await client.confirm({
-      title: `Open the reward programme ${JSON.stringify(name)}`,
-      lines: [
-        await moneyLine(client, "Held now", budget, currency),
-        ...(await rewardRateLines(client, terms)),
-      ],
-      notes: [
-        ...(await describeRewardTerms(client, terms)),
-        `You cannot change the terms or withdraw the budget. What is left returns to you at ${formatDeadline(terms.until)}.`,
-      ],
-    });
-    return op("reward.open", terms);
+      await requireFunds(client, budget, currency);
+      await client.confirm({
+        title: `Open the reward programme ${JSON.stringify(name)}`,
+        lines: [
+          await moneyLine(client, "Held now", budget, currency),
+          ...(await rewardRateLines(client, terms)),
+        ],
+        notes: [
+          ...(await describeRewardTerms(client, terms)),
+          `You cannot change the terms or withdraw the budget. What is left returns to you at ${formatDeadline(terms.until)}.`,
+        ],
+      });
+      return op("reward.open", terms);
     });
     return { reward: receipt.id("rwrd", "reward.opened", "reward") };
   },
@@ -120,7 +146,10 @@ export const createReward = task({
     return {
       message: `Opened ${JSON.stringify(input.name)} with a budget of ${shown.budget}.`,
       fields: { reward },
-      next: [{ ...suggest("finance.reward.claim", reward), by: "the participant that did the work" }, suggest("finance.reward.show", reward)],
+      next: [
+        { ...suggest("finance.reward.claim", reward), by: "the participant that did the work" },
+        suggest("finance.reward.show", reward),
+      ],
     };
   },
 });
@@ -138,10 +167,20 @@ async function parseSubject(text: string, context: FieldContext): Promise<Reward
   const [me, kind] = [await client.me(), await context.valueOf(ACTIVITY)];
   if (kind === "kit") {
     const where = (it: Kit) => equalBytes(it.author, me);
-    return await lookUpId(context, "kit", text, async () => (await resolve(client, kits, text, { where, that: "of yours" })).id);
+    return await lookUpId(
+      context,
+      "kit",
+      text,
+      async () => (await resolve(client, kits, text, { where, that: "of yours" })).id,
+    );
   }
   const where = (it: PublicUnit) => kind !== "production" || equalBytes(it.maker, me);
-  return await lookUpId(context, "unit", text, async () => (await resolveUnit(client, text, { where, that: "that you made" })).id);
+  return await lookUpId(
+    context,
+    "unit",
+    text,
+    async () => (await resolveUnit(client, text, { where, that: "that you made" })).id,
+  );
 }
 
 function countOfClaims({ length }: readonly unknown[]): string {
@@ -205,38 +244,56 @@ export const claimRewards = task({
   name: "finance.reward.claim",
   title: "Claim a reward",
   summary: "Claim rewards for work that you have recorded",
-  details: "The amount is reserved for you, and paid when one of the programme's attestors accepts the claim. If the ledger refuses one claim, none is made.",
+  details:
+    "The amount is reserved for you, and paid when one of the programme's attestors accepts the claim. If the ledger refuses one claim, none is made.",
   examples: ['"Made in Bavaria" production HUB-1 HUB-2 --as mia', '"Open settings" kit "Wheel hub" --as mia'],
   input: {
-    reward: field.record(rewards, { where: (it, { isMe }) => it.status === "OPEN" && !it.attestors.some(isMe) }).positional(),
+    reward: field
+      .record(rewards, { where: (it, { isMe }) => it.status === "OPEN" && !it.attestors.some(isMe) })
+      .positional(),
     activity: ACTIVITY,
-    subjects: field.parsed<RewardWork["id"]>("Units or kits", "The serial number or id of a unit, or the design title or id of a kit", { parse: parseSubject }).list().positional(),
+    subjects: field
+      .parsed<RewardWork["id"]>(
+        "Units or kits",
+        "The serial number or id of a unit, or the design title or id of a kit",
+        { parse: parseSubject },
+      )
+      .list()
+      .positional(),
   },
   async execute(client, { activity: kind, subjects, ...input }, run) {
     requireOneTransaction(subjects);
-    const works = subjects.map((id): RewardWork => kind === "kit" ? { kind, id: toId("kit", id) } : { kind, id: toId("unit", id) });
+    const works = subjects.map(
+      (id): RewardWork => (kind === "kit" ? { kind, id: toId("kit", id) } : { kind, id: toId("unit", id) }),
+    );
     const receipt = await run.submitOnly(async () => {
-    const reward = await client.require(rewards, input.reward);
-    const subject = `the programme ${JSON.stringify(reward.name)}`;
-    requireStatus(
-      subject,
-      reward.status,
-      ["OPEN"],
-      "Claim from an open programme.", suggest("finance.reward.list", undefined, { status: "OPEN" }),
-    );
-    await requireIndependentOfAttestors(client, reward);
-    const lines: SummaryLine[] = [];
-    for (const work of works)
-      lines.push(
-        await moneyLine(client, await describeWork(client, work), rateOf(reward, work.kind), reward.currency),
+      const reward = await client.require(rewards, input.reward);
+      const subject = `the programme ${JSON.stringify(reward.name)}`;
+      requireStatus(
+        subject,
+        reward.status,
+        ["OPEN"],
+        "Claim from an open programme.",
+        suggest("finance.reward.list", undefined, { status: "OPEN" }),
       );
-    const notes = ["You are paid when an attestor approves the claim. A rejection is final."];
-    await client.confirm({ title: `Claim from ${JSON.stringify(reward.name)}`, lines, notes });
-    return await Promise.all(
-      works.map(async (work) =>
-        op("reward.claim", { reward: input.reward, work, service: await serviceFor(client, reward, work) }),
-      ),
-    );
+      await requireIndependentOfAttestors(client, reward);
+      const lines: SummaryLine[] = [];
+      for (const work of works)
+        lines.push(
+          await moneyLine(
+            client,
+            await describeWork(client, work),
+            rateOf(reward, work.kind),
+            reward.currency,
+          ),
+        );
+      const notes = ["You are paid when an attestor approves the claim. A rejection is final."];
+      await client.confirm({ title: `Claim from ${JSON.stringify(reward.name)}`, lines, notes });
+      return await Promise.all(
+        works.map(async (work) =>
+          op("reward.claim", { reward: input.reward, work, service: await serviceFor(client, reward, work) }),
+        ),
+      );
     });
     return { claims: receipt.ids("rwcl", "reward.claimed", "claim") };
   },
@@ -247,11 +304,14 @@ export const claimRewards = task({
   }),
 });
 
-const PENDING_CLAIM = field.record(rewardClaims, {
-  hint: "The claim's id or id prefix, the unit's serial number, or the title of the kit's design",
-  where: (it, { isMe }) => it.status === "PENDING" && it.attestors.some(isMe),
-  find: (text, { client }, where) => resolve(client, rewardClaims, text, { where, that: "that waits for your decision" }),
-}).positional();
+const PENDING_CLAIM = field
+  .record(rewardClaims, {
+    hint: "The claim's id or id prefix, the unit's serial number, or the title of the kit's design",
+    where: (it, { isMe }) => it.status === "PENDING" && it.attestors.some(isMe),
+    find: (text, { client }, where) =>
+      resolve(client, rewardClaims, text, { where, that: "that waits for your decision" }),
+  })
+  .positional();
 
 /** Requires the claim to wait for the caller, and describes it. */
 async function lineOfClaimToDecide(client: WorkflowClient, id: Id<"rwcl">): Promise<SummaryLine> {
@@ -272,12 +332,13 @@ export const acceptRewardClaims = task({
   examples: ["HUB-1 --as ivo"],
   input: { claims: PENDING_CLAIM.list() },
   inbox: ["reward.decide"],
-  execute: (client, input, run) => run.submitOnly(async () => {
-    requireOneTransaction(input.claims);
-    const lines = await Promise.all(input.claims.map((it) => lineOfClaimToDecide(client, it)));
-    await client.confirm({ title: "Confirm that this work was done, and pay for it", lines });
-    return input.claims.map((claim) => op("reward.approve", { claim }));
-  }),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      requireOneTransaction(input.claims);
+      const lines = await Promise.all(input.claims.map((it) => lineOfClaimToDecide(client, it)));
+      await client.confirm({ title: "Confirm that this work was done, and pay for it", lines });
+      return input.claims.map((claim) => op("reward.approve", { claim }));
+    }),
   report: ({ input: { claims } }) => ({
     message: `Accepted and paid ${countOfClaims(claims)}.`,
     fields: { claims: claims.map((it) => idToText("rwcl", it)) },
@@ -293,13 +354,14 @@ export const rejectRewardClaim = task({
   examples: ['HUB-2 --reason "Made elsewhere" --as ivo'],
   input: { claim: PENDING_CLAIM, reason: field.text("Reason", "The claimant and the funder can read it") },
   inbox: ["reward.decide"],
-  execute: (client, input, run) => run.submitOnly(async () => {
-    await client.confirm({
-      title: "Reject this claim",
-      lines: [await lineOfClaimToDecide(client, input.claim)],
-      notes: ["The same work cannot be claimed again from this programme."],
-    });
-    return op("reward.reject", input);
-  }),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      await client.confirm({
+        title: "Reject this claim",
+        lines: [await lineOfClaimToDecide(client, input.claim)],
+        notes: ["The same work cannot be claimed again from this programme."],
+      });
+      return op("reward.reject", input);
+    }),
   report: () => ({ message: "Rejected the claim.", next: [suggest("inbox")] }),
 });

@@ -1,17 +1,22 @@
 /** Core deposits (RM-5, RM-6). The offer of a unit can ask for one, and the buyer pays it on accepting. */
 
 import { InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
 import { durationInWords, shortId } from "@touchmark/client/text";
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type CoreDeposit, coreDeposits, designVersions, units } from "@touchmark/state";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import { field } from "../fields/field.ts";
+import { unitField } from "../fields/units.ts";
+import { submitWithDocument } from "../files/documents.ts";
+import { noteDocument, noteFields } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
+import { unitSerial } from "../records/unit-usage.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { requireInHand } from "./remanufacture.ts";
-import { resolveByUnit } from "./unit-cases.ts";
+import { resolveByUnit, rulingFields, storedFile } from "./unit-cases.ts";
 
 interface DepositInput {
   readonly deposit: Id<"core">;
@@ -21,17 +26,19 @@ interface DepositInput {
 export function resolveCoreDeposit(
   client: WorkflowClient,
   text: string,
- fits?: (deposit: CoreDeposit, id: Id<"core">) => boolean | Promise<boolean>,
+  fits?: (deposit: CoreDeposit, id: Id<"core">) => boolean | Promise<boolean>,
 ): Promise<Found<"core", CoreDeposit>> {
   return resolveByUnit(client, coreDeposits, text, (it) => [it.sold, it.core], fits);
 }
 
 function depositField(where: (deposit: CoreDeposit, viewer: Viewer) => boolean) {
-  return field.record(coreDeposits, {
-    hint: "The deposit's id, or the serial number of the unit that was sold or returned",
-    where,
-    find: (text, { client }, fits) => resolveCoreDeposit(client, text, fits),
-  }).positional();
+  return field
+    .record(coreDeposits, {
+      hint: "The deposit's id, or the serial number of the unit that was sold or returned",
+      where,
+      find: (text, { client }, fits) => resolveCoreDeposit(client, text, fits),
+    })
+    .positional();
 }
 
 async function requireDeposit(
@@ -58,32 +65,33 @@ export const returnCore = task({
     }).optional(),
   },
   inbox: ["core.return"],
-  execute: (client, input, run) => run.submitOnly(async () => {
-    const { buyer, seller, sold, design, amount, currency } = await requireDeposit(client, input, "HELD");
-    await requireActingAs(client, [buyer], "return a core for this deposit");
-    const unit = input.core ?? sold;
-    const { serial, version } = await requireInHand(client, unit, "return");
-    if (!equalBytes((await client.require(designVersions, version)).design, design))
-      throw new InputError(
-        `${serial} is of another design`,
-        "Return a unit of the design that you bought.",
-        "CORE_MISMATCH",
-      );
-    const [name, term] = await Promise.all([
-      participantName(client, seller),
-      client.parameter("coreReviewTerm"),
-    ]);
-    const warning = `WARNING: ${serial} is the unit that you bought with this deposit. Its price is not refunded. To keep it, return a used unit of the same design instead.`;
-    await client.confirm({
-      title: `Return ${serial} to ${name}`,
-      lines: [{ label: "Your deposit", value: await client.money(amount, currency) }],
-      notes: [
-        ...(equalBytes(unit, sold) ? [warning] : []),
-        `${name} becomes its owner now. You get the deposit back within ${durationInWords(term)}, unless ${name} disputes the core.`,
-      ],
-    });
-    return op("core.return", { deposit: input.deposit, unit });
-  }),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { buyer, seller, sold, design, amount, currency } = await requireDeposit(client, input, "HELD");
+      await requireActingAs(client, [buyer], "return a core for this deposit");
+      const unit = input.core ?? sold;
+      const { serial, version } = await requireInHand(client, unit, "return");
+      if (!equalBytes((await client.require(designVersions, version)).design, design))
+        throw new InputError(
+          `${serial} is of another design`,
+          "Return a unit of the design that you bought.",
+          "CORE_MISMATCH",
+        );
+      const [name, term] = await Promise.all([
+        participantName(client, seller),
+        client.parameter("coreReviewTerm"),
+      ]);
+      const warning = `WARNING: ${serial} is the unit that you bought with this deposit. Its price is not refunded. To keep it, return a used unit of the same design instead.`;
+      await client.confirm({
+        title: `Return ${serial} to ${name}`,
+        lines: [{ label: "Your deposit", value: await client.money(amount, currency) }],
+        notes: [
+          ...(equalBytes(unit, sold) ? [warning] : []),
+          `${name} becomes its owner now. You get the deposit back within ${durationInWords(term)}, unless ${name} disputes the core.`,
+        ],
+      });
+      return op("core.return", { deposit: input.deposit, unit });
+    }),
   async report({ client, input }) {
     const { seller, sold } = await client.require(coreDeposits, input.deposit);
     const name = await participantName(client, seller);
@@ -102,36 +110,37 @@ export const refundCoreDeposit = task({
   examples: ["WHEEL-HUB-2 --as mia"],
   input: { deposit: depositField((it, { isMe }) => it.until !== undefined && isMe(it.seller)) },
   inbox: ["core.review"],
-  execute: (client, input, run) => run.submitOnly(async () => {
-    const { buyer, seller, core, amount, currency } = await requireDeposit(
-      client,
-      input,
-      "HELD",
-      "RETURNED",
-      "DISPUTED",
-    );
-    await requireActingAs(client, [seller], "refund this deposit");
-    const offer = core && (await getIfReadable(client, units, core))?.offer;
-    // The buyer can replace its offer with one that has a price.
-    const isOffered =
-      offer?.what === "custody" &&
-      offer.price === undefined &&
-      equalBytes(offer.to, seller) &&
-      client.now() < offer.until;
-    await client.confirm({
-      title: `Refund ${await participantName(client, buyer)}'s core deposit`,
-      lines: [{ label: "Deposit", value: await client.money(amount, currency) }],
-      notes:
-        core === undefined
-          ? ["No core has been returned."]
-          : isOffered
-            ? ["You also confirm that you hold the core."]
-            : [],
-    });
-    const custody =
-      core && isOffered ? [op("unit.accept", { unit: core, what: "custody", price: undefined })] : [];
-    return [...custody, op("core.refund", input)];
-  }),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { buyer, seller, core, amount, currency } = await requireDeposit(
+        client,
+        input,
+        "HELD",
+        "RETURNED",
+        "DISPUTED",
+      );
+      await requireActingAs(client, [seller], "refund this deposit");
+      const offer = core && (await getIfReadable(client, units, core))?.offer;
+      // The buyer can replace its offer with one that has a price.
+      const isOffered =
+        offer?.what === "custody" &&
+        offer.price === undefined &&
+        equalBytes(offer.to, seller) &&
+        client.now() < offer.until;
+      await client.confirm({
+        title: `Refund ${await participantName(client, buyer)}'s core deposit`,
+        lines: [{ label: "Deposit", value: await client.money(amount, currency) }],
+        notes:
+          core === undefined
+            ? ["No core has been returned."]
+            : isOffered
+              ? ["You also confirm that you hold the core."]
+              : [],
+      });
+      const custody =
+        core && isOffered ? [op("unit.accept", { unit: core, what: "custody", price: undefined })] : [];
+      return [...custody, op("core.refund", input)];
+    }),
   async report({ client, input }) {
     const { amount, currency, buyer, core } = await client.require(coreDeposits, input.deposit);
     return {
@@ -152,11 +161,12 @@ export const disputeCore = task({
     ...noteFields("What is wrong"),
   },
   inbox: ["core.review"],
-  execute: (client, input, run) => submitWithDocument(client, run, noteDocument(input), async (digest) => {
-    const { buyer, seller } = await requireDeposit(client, input, "RETURNED");
-    await requireActingAs(client, [seller], "dispute this core");
-    return { readers: [buyer], ops: op("core.dispute", { deposit: input.deposit, digest }) };
-  }),
+  execute: (client, input, run) =>
+    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+      const { buyer, seller } = await requireDeposit(client, input, "RETURNED");
+      await requireActingAs(client, [seller], "dispute this core");
+      return { readers: [buyer], ops: op("core.dispute", { deposit: input.deposit, digest }) };
+    }),
   report: ({ input, result }) => ({
     message: "Disputed the core. An arbiter will be drawn.",
     fields: storedFile(result),
@@ -174,15 +184,16 @@ export const ruleOnCore = task({
     ...rulingFields("the seller receives the deposit", "the buyer is refunded"),
   },
   inbox: ["core.rule"],
-  execute: (client, input, run) => submitWithDocument(client, run, noteDocument(input), async (digest) => {
-    const [deposit, upheld] = [input.deposit, input.decision === "uphold"];
-    const { buyer, seller, dispute, amount, currency } = await requireDeposit(client, input, "DISPUTED");
-    await requireActingAs(client, [dispute?.arbiter], "rule on this core");
-    const label = `${await participantName(client, upheld ? seller : buyer)} receives`;
-    const lines = [{ label, value: await client.money(amount, currency) }];
-    await client.confirm({ title: `${upheld ? "Uphold" : "Dismiss"} the dispute`, lines });
-    return { readers: [buyer, seller], ops: op("core.rule", { deposit, upheld, digest }) };
-  }),
+  execute: (client, input, run) =>
+    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+      const [deposit, upheld] = [input.deposit, input.decision === "uphold"];
+      const { buyer, seller, dispute, amount, currency } = await requireDeposit(client, input, "DISPUTED");
+      await requireActingAs(client, [dispute?.arbiter], "rule on this core");
+      const label = `${await participantName(client, upheld ? seller : buyer)} receives`;
+      const lines = [{ label, value: await client.money(amount, currency) }];
+      await client.confirm({ title: `${upheld ? "Uphold" : "Dismiss"} the dispute`, lines });
+      return { readers: [buyer, seller], ops: op("core.rule", { deposit, upheld, digest }) };
+    }),
   report: ({ input, result }) => ({
     message: input.decision === "uphold" ? "The seller received the deposit." : "The buyer was refunded.",
     fields: storedFile(result),

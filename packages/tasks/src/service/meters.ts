@@ -1,15 +1,32 @@
 /** Meter devices and their readings. See docs/guide/how-to/maintenance.md. */
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { type FileInput } from "@touchmark/client/files";
 import { type AsyncSigner } from "@touchmark/client/keys";
-import { formatTotals, shortId, timeToText } from "@touchmark/client/text";
-import { fromJson, type Id, isRejection, portableHasher, tuple } from "@touchmark/core";
-import { METER_TOTAL_MAX, METERS, type Meter, type MeterValues, meterReadingDigest, meterStateOf, signedReadingFields, unitUsage } from "@touchmark/state";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import { FAULT_TEXT, type Usage } from "@touchmark/client/light";
+import { formatTotals, timeToText } from "@touchmark/client/text";
+import { fromJson, hexToBytes, type Id, idToText, isRejection, portableHasher, tuple } from "@touchmark/core";
+import {
+  METER_TOTAL_MAX,
+  METERS,
+  type Meter,
+  type MeterValues,
+  meterReadingDigest,
+  meterStateOf,
+  type Op,
+  type PublicUnit,
+  servicePlans,
+  signedReadingFields,
+  unitUsage,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { unitFields } from "../fields/units.ts";
+import { submitWithDocument } from "../files/documents.ts";
+import { noteDocument, noteFields } from "../files/notes.ts";
 import { requireOwnRole } from "../records/checks.ts";
+import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
 import { type WorkflowClient } from "../runtime/client.ts";
-import { readUnitUsage } from "../records/unit-usage.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { storedFile, viewerHasRole } from "./unit-cases.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */
 export type SignedReading = FieldsOf<"meter.submit">;
@@ -55,7 +72,9 @@ export function parseReadings(text: string): readonly SignedReading[] {
 
 /** Values such as "hours=1200". */
 export function meterValuesField(label: string, hint: string) {
-  return field.parsed<MeterValues[number]>(label, hint, { argument: "meter=value", parse: parseMeterValue }).list();
+  return field
+    .parsed<MeterValues[number]>(label, hint, { argument: "meter=value", parse: parseMeterValue })
+    .list();
 }
 
 export function isInService({ status }: PublicUnit): boolean {
@@ -93,22 +112,29 @@ export const bindMeter = task({
         return plan?.meters.some((meter) => meter.maxRate !== undefined) ?? false;
       },
     }),
-    device: field.parsed<Uint8Array>("Device key", "Its Ed25519 public key in hex. A command also takes the name of a local key", { argument: "key", parse: parseDeviceKey }),
+    device: field.parsed<Uint8Array>(
+      "Device key",
+      "Its Ed25519 public key in hex. A command also takes the name of a local key",
+      { argument: "key", parse: parseDeviceKey },
+    ),
     shows: meterValuesField("It shows now", "Such as hours=120. A meter that is left out shows 0").optional(),
   },
-  execute: (client, { unit, device: key, shows: shown = [] }, run) => run.submitOnly(async () => {
-    await requireOwnRole(client, "certifier");
-    const { plan, unit: record } = await readUnitUsage(client, unit);
-    const own = (plan?.meters ?? []).filter((it) => it.maxRate !== undefined).map((it) => it.meter);
-    const other = shown.find((it) => !own.includes(it.meter));
-    if (own.length === 0 || other !== undefined)
-      throw new InputError(
-        `the design of ${record.serial} declares no maximum rate for ${other?.meter ?? "any meter"}`,
-        "The design's owner declares the rates once, in the service plan.", "METER_MISMATCH", { fix: suggest("service.plan", idToText("vers", record.version), { maxRate: "hours=1/1h" }) },
-      );
-    const values = own.map((meter) => shown.find((it) => it.meter === meter) ?? { meter, value: 0 });
-    return op("meter.bind", { unit, key, values });
-  }),
+  execute: (client, { unit, device: key, shows: shown = [] }, run) =>
+    run.submitOnly(async () => {
+      await requireOwnRole(client, "certifier");
+      const { plan, unit: record } = await readUnitUsage(client, unit);
+      const own = (plan?.meters ?? []).filter((it) => it.maxRate !== undefined).map((it) => it.meter);
+      const other = shown.find((it) => !own.includes(it.meter));
+      if (own.length === 0 || other !== undefined)
+        throw new InputError(
+          `the design of ${record.serial} declares no maximum rate for ${other?.meter ?? "any meter"}`,
+          "The design's owner declares the rates once, in the service plan.",
+          "METER_MISMATCH",
+          { fix: suggest("service.plan", idToText("vers", record.version), { maxRate: "hours=1/1h" }) },
+        );
+      const values = own.map((meter) => shown.find((it) => it.meter === meter) ?? { meter, value: 0 });
+      return op("meter.bind", { unit, key, values });
+    }),
   report: ({ input, shown }) => ({
     message: `Bound the device to ${shown.unit}.`,
     next: [suggest("service.meter.submit", idToText("unit", input.unit))],
@@ -140,10 +166,15 @@ async function requireDevice(client: WorkflowClient, unit: Id<"unit">) {
 }
 
 /** Signs the values with the unit's device key, which must be a local key. */
-export async function signReadingNow(client: WorkflowClient, unit: Id<"unit">, values: MeterValues): Promise<SignedReading> {
+export async function signReadingNow(
+  client: WorkflowClient,
+  unit: Id<"unit">,
+  values: MeterValues,
+): Promise<SignedReading> {
   const { key } = await requireDevice(client, unit);
   const signer = await client.options.localKey?.(key);
-  if (signer !== undefined) return await signReading(client.chainId, signer, { unit, at: client.now(), values });
+  if (signer !== undefined)
+    return await signReading(client.chainId, signer, { unit, at: client.now(), values });
   throw new InputError(
     `the device key of ${await unitSerial(client, unit)} is not in your key store`,
     "Sign the reading on the device, and relay it.",
@@ -164,7 +195,9 @@ export async function checkedReading(client: WorkflowClient, reading: SignedRead
     isLower
       ? `the meter cannot go back from ${formatTotals(device.meters)} to ${formatTotals(values)}`
       : `the reading of ${timeToText(at)} is not later than the last one, of ${timeToText(device.at)}`,
-    "If the device was reset or replaced, a certifier must bind it again.", "METER_ROLLBACK", bindFix(unit),
+    "If the device was reset or replaced, a certifier must bind it again.",
+    "METER_ROLLBACK",
+    bindFix(unit),
   );
 }
 
@@ -174,8 +207,12 @@ export const submitReading = task({
   summary: "Sign a reading with the unit's device key, and submit it",
   details: "The device key must be in your key store. Any participant or session can send the transaction.",
   examples: ["PUMP-1 hours=120 --as mia"],
-  input: { ...unitFields(), values: meterValuesField("Values", "What the device shows, such as hours=120").positional() },
-  execute: (client, { unit, values }, run) => run.submitOnly(async () => checkedReading(client, await signReadingNow(client, unit, values))),
+  input: {
+    ...unitFields(),
+    values: meterValuesField("Values", "What the device shows, such as hours=120").positional(),
+  },
+  execute: (client, { unit, values }, run) =>
+    run.submitOnly(async () => checkedReading(client, await signReadingNow(client, unit, values))),
   report: async ({ client, input, shown }) => ({
     message: `Recorded the reading of ${shown.unit}.`,
     fields: usageFields(await readUnitUsage(client, input.unit)),
@@ -188,9 +225,14 @@ export const relayReadings = task({
   name: "service.meter.relay",
   title: "Submit readings",
   summary: "Submit readings that devices have signed",
-  details: "Readings that are not newer than a unit's last one are skipped, so you can send the same file again.",
+  details:
+    "Readings that are not newer than a unit's last one are skipped, so you can send the same file again.",
   examples: ["readings.jsonl --as carl"],
-  input: { readings: field.textFile("Readings", "A file with one signed reading per line", parseReadings).positional() },
+  input: {
+    readings: field
+      .textFile("Readings", "A file with one signed reading per line", parseReadings)
+      .positional(),
+  },
   async execute(client, { readings }, run) {
     const submitted = new Set<string>();
     for (const [done, reading] of readings.toSorted((a, b) => Number(a.at - b.at)).entries()) {
@@ -211,8 +253,6 @@ export const relayReadings = task({
   }),
 });
 
-
-
 export const certifyTotals = task({
   name: "service.meter.certify",
   title: "Certify totals",
@@ -224,17 +264,18 @@ export const certifyTotals = task({
     totals: meterValuesField("Totals", "Such as hours=950").positional(),
     ...noteFields("The public evidence"),
   },
-  execute: (client, { unit, totals, ...note }, run) => submitWithDocument(client, run, noteDocument(note), async (evidence) => {
-    await requireOwnRole(client, "certifier");
-    const { chain, unit: record } = await readUnitUsage(client, unit);
-    const lines = totals.map(({ meter, value }) => ({
-      label: meter,
-      value: `${meterStateOf(chain, meter).total} → ${value}`,
-    }));
-    const notes = ["The passport shows both totals, your name and the evidence."];
-    await client.confirm({ title: `Certify the totals of ${record.serial}`, lines, notes });
-    return { readers: "public", ops: op("meter.certify", { unit, totals, evidence }) };
-  }),
+  execute: (client, { unit, totals, ...note }, run) =>
+    submitWithDocument(client, run, noteDocument(note), async (evidence) => {
+      await requireOwnRole(client, "certifier");
+      const { chain, unit: record } = await readUnitUsage(client, unit);
+      const lines = totals.map(({ meter, value }) => ({
+        label: meter,
+        value: `${meterStateOf(chain, meter).total} → ${value}`,
+      }));
+      const notes = ["The passport shows both totals, your name and the evidence."];
+      await client.confirm({ title: `Certify the totals of ${record.serial}`, lines, notes });
+      return { readers: "public", ops: op("meter.certify", { unit, totals, evidence }) };
+    }),
   report: ({ input, shown, result }) => ({
     message: `Certified ${shown.unit} at ${formatTotals(input.totals)}.`,
     fields: storedFile(result),
@@ -248,7 +289,10 @@ export const refreshLimits = task({
   summary: "Apply an installed part's limits to its assemblies",
   details: "Needed only if the part was installed before its design had a service plan.",
   examples: ["IMPELLER-1 --as mia"],
-  input: unitFields({ where: async (it, { client }) => it.parent !== undefined && (await client.get(servicePlans, it.version)) !== undefined }),
+  input: unitFields({
+    where: async (it, { client }) =>
+      it.parent !== undefined && (await client.get(servicePlans, it.version)) !== undefined,
+  }),
   execute: (_, { unit }, run) => run.submitOnly(() => op("meter.refresh", { unit })),
   report: ({ shown }) => `Applied the limits of ${shown.unit}.`,
 });

@@ -1,12 +1,30 @@
 /** Remanufacturing licences, remanufacture, reconditioning, repair and recycling (RM-1 to RM-3, RM-8). */
 
-import { type FileInput } from "@touchmark/client/files";
-import { durationInWords, formatMeasurement, type NamedMeasurement, quantityIn, shortId, timeToText } from "@touchmark/client/text";
 import { InputError, op } from "@touchmark/client";
 import { type LaterLife, readLaterLife } from "@touchmark/client/light";
+import { durationInWords, formatMeasurement, quantityIn, timeToText } from "@touchmark/client/text";
 import { addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
-import { designVersions, type Licence, licences, type MaterialQuantity, type Price, type PublicUnit, publicUnits, remanufactureQuotaAt, servicePlans, type Unit, unitMaterials, units, type WarrantyTerms, warrantyTermRange } from "@touchmark/state";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import {
+  designVersions,
+  type Licence,
+  licences,
+  type MaterialQuantity,
+  type PublicUnit,
+  publicUnits,
+  type Role,
+  remanufactureQuotaAt,
+  servicePlans,
+  type Unit,
+  unitMaterials,
+  units,
+  type WarrantyTerms,
+  warrantyTermRange,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { machineField, measurementsField } from "../fields/production.ts";
+import { priceField } from "../fields/transfer.ts";
+import { unitFields, wherePrivate } from "../fields/units.ts";
+import { submitWithDocument } from "../files/documents.ts";
 import { isUsableLicence } from "../files/file-access.ts";
 import { chooseInstrument, compareWithTolerances, formatTolerance } from "../production/inspections.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
@@ -14,7 +32,10 @@ import { requireLive } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import { type SummaryLine, type WorkflowClient } from "../runtime/client.ts";
+import { type Values, type Viewer } from "../runtime/field.ts";
+import { type AnyTask, suggest, task } from "../runtime/task.ts";
 import { chooseArbiters } from "../trade/order-terms.ts";
+import { storedFile, viewerHasRole } from "./unit-cases.ts";
 
 /** Like the passport's, with participants as names. */
 export async function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Promise<LaterLife<string>> {
@@ -34,7 +55,9 @@ export async function requireInHand(client: WorkflowClient, id: Id<"unit">, verb
   if (custodian === undefined || !equalBytes(custodian, await client.me()))
     throw new InputError(
       `you own ${serial}, but do not hold it`,
-      "Its holder must transfer custody to you first.", "CUSTODY_MISMATCH", { fix: suggest("unit.accept", idToText("unit", id)) },
+      "Its holder must transfer custody to you first.",
+      "CUSTODY_MISMATCH",
+      { fix: suggest("unit.accept", idToText("unit", id)) },
     );
   if (!isOffered) return unit;
   const fix = suggest("unit.cancel-transfer", idToText("unit", id));
@@ -43,16 +66,35 @@ export async function requireInHand(client: WorkflowClient, id: Id<"unit">, verb
 
 /** The fields for a unit that the viewer owns and holds, and on which its role lets it work. */
 function unitInHandFields(role: Role) {
-  const isInHand = (it: Unit, { isMe }: Viewer) => it.status === "LIVE" && isMe(it.owner) && isMe(it.custodian) && it.offer === undefined && it.flag === "none";
-  return unitFields({ where: wherePrivate((it, viewer) => isInHand(it, viewer) && viewerHasRole(viewer, role)) });
+  const isInHand = (it: Unit, { isMe }: Viewer) =>
+    it.status === "LIVE" &&
+    isMe(it.owner) &&
+    isMe(it.custodian) &&
+    it.offer === undefined &&
+    it.flag === "none";
+  return unitFields({
+    where: wherePrivate((it, viewer) => isInHand(it, viewer) && viewerHasRole(viewer, role)),
+  });
 }
 
 function workFields(defaultTerm: string) {
   return {
-    warranty: field.duration("Warranty", `The warranty that you give. The default is ${defaultTerm}`).optional(),
+    warranty: field
+      .duration("Warranty", `The warranty that you give. The default is ${defaultTerm}`)
+      .optional(),
     report: field.file("Report", "The report on the work. Anyone can read it").optional(),
-    arbiter: field.participant("Arbiter", "Rules on disputed claims. The default is the first independent arbiter", "arbiter").optional().under("Disputes"),
-    backupArbiter: field.participant("Backup arbiter", "Rules if the arbiter does not. The default is the next one", "arbiter").optional().under("Disputes"),
+    arbiter: field
+      .participant(
+        "Arbiter",
+        "Rules on disputed claims. The default is the first independent arbiter",
+        "arbiter",
+      )
+      .optional()
+      .under("Disputes"),
+    backupArbiter: field
+      .participant("Backup arbiter", "Rules if the arbiter does not. The default is the next one", "arbiter")
+      .optional()
+      .under("Disputes"),
     arbiterFee: priceField("Arbiter's fee", "What the loser of a dispute pays the arbiter").under("Disputes"),
   };
 }
@@ -78,7 +120,11 @@ async function warrantyTermsOf(
       "WARRANTY_TERM",
     );
   const fee = arbiterFee?.amount === 0 ? undefined : arbiterFee;
-  return { term, fee, ...(await chooseArbiters(client, { maker: await client.me(), arbiter, backupArbiter })) };
+  return {
+    term,
+    fee,
+    ...(await chooseArbiters(client, { maker: await client.me(), arbiter, backupArbiter })),
+  };
 }
 
 async function warrantyLines(client: WorkflowClient, terms: WarrantyTerms): Promise<readonly SummaryLine[]> {
@@ -110,55 +156,67 @@ async function chooseLicence(client: WorkflowClient, version: Id<"vers">) {
   if (renewal === undefined)
     throw new InputError(
       "you have no licence to remanufacture this design",
-      "Its owner can grant one.", "LICENCE_MISMATCH", { fix },
+      "Its owner can grant one.",
+      "LICENCE_MISMATCH",
+      { fix },
     );
   throw new InputError(
     "your remanufacturing quota for this period is used up",
-    `It renews at ${timeToText(renewal)}. The design's owner can also grant another licence.`, "REMANUFACTURE_QUOTA", { fix },
+    `It renews at ${timeToText(renewal)}. The design's owner can also grant another licence.`,
+    "REMANUFACTURE_QUOTA",
+    { fix },
   );
 }
-
-
 
 export const remanufactureUnit = task({
   name: "unit.remanufacture",
   title: "Remanufacture",
   summary: "Record that you restored a used unit to its original specification",
-  details: "You must own and hold the unit, and have a remanufacturing licence. You pay its royalty and owe a new warranty.",
+  details:
+    "You must own and hold the unit, and have a remanufacturing licence. You pay its royalty and owe a new warranty.",
   examples: ["WHEEL-HUB-1 --measure width=40.02mm --as mia"],
   input: {
     ...unitInHandFields("maker"),
-    measurements: measurementsField("Measurements", "A measured value with its unit, for each characteristic"),
-    instrument: machineField({ label: "Instrument", hint: "The default is your only calibrated instrument" }).optional(),
+    measurements: measurementsField(
+      "Measurements",
+      "A measured value with its unit, for each characteristic",
+    ),
+    instrument: machineField({
+      label: "Instrument",
+      hint: "The default is your only calibrated instrument",
+    }).optional(),
     ...workFields("the design's full term"),
   },
-  execute: (client, input, run) => submitWithDocument(client, run, input.report, async (digest) => {
-    const unit = await requireInHand(client, input.unit, "remanufacture");
-    await requireOwnRole(client, "maker");
-    const { characteristics } = await client.require(designVersions, unit.version);
-    const results = compareWithTolerances(characteristics, input.measurements ?? []);
-    const failed = results.find((it) => !it.isWithin);
-    if (failed !== undefined)
-      throw new InputError(
-        `${failed.code} is ${formatMeasurement(failed.value, failed.unit)}, outside the original tolerance of ${formatTolerance(failed)}`,
-        "Rework the unit and measure it again, or label it as reconditioned.", "OUT_OF_SPECIFICATION", { fix: suggest("unit.recondition", idToText("unit", input.unit)) },
-      );
-    const [{ id: licence, royalty, currency }, instrument, warranty] = await Promise.all([
-      chooseLicence(client, unit.version),
-      chooseInstrument(client, input.instrument),
-      warrantyTermsOf(client, unit, "remanufactured", input),
-    ]);
-    const lines = [
-      { label: "You pay a royalty of", value: await client.money(royalty, currency) },
-      ...(await warrantyLines(client, warranty)),
-    ];
-    await client.confirm({ title: `Remanufacture ${unit.serial}`, lines });
-    const values = results.map(({ code, value }) => ({ code, value }));
-    return {
-      readers: "public",
-      ops: op("unit.remanufacture", { unit: input.unit, licence, instrument, values, digest, warranty }),
-    };
-  }),
+  execute: (client, input, run) =>
+    submitWithDocument(client, run, input.report, async (digest) => {
+      const unit = await requireInHand(client, input.unit, "remanufacture");
+      await requireOwnRole(client, "maker");
+      const { characteristics } = await client.require(designVersions, unit.version);
+      const results = compareWithTolerances(characteristics, input.measurements ?? []);
+      const failed = results.find((it) => !it.isWithin);
+      if (failed !== undefined)
+        throw new InputError(
+          `${failed.code} is ${formatMeasurement(failed.value, failed.unit)}, outside the original tolerance of ${formatTolerance(failed)}`,
+          "Rework the unit and measure it again, or label it as reconditioned.",
+          "OUT_OF_SPECIFICATION",
+          { fix: suggest("unit.recondition", idToText("unit", input.unit)) },
+        );
+      const [{ id: licence, royalty, currency }, instrument, warranty] = await Promise.all([
+        chooseLicence(client, unit.version),
+        chooseInstrument(client, input.instrument),
+        warrantyTermsOf(client, unit, "remanufactured", input),
+      ]);
+      const lines = [
+        { label: "You pay a royalty of", value: await client.money(royalty, currency) },
+        ...(await warrantyLines(client, warranty)),
+      ];
+      await client.confirm({ title: `Remanufacture ${unit.serial}`, lines });
+      const values = results.map(({ code, value }) => ({ code, value }));
+      return {
+        readers: "public",
+        ops: op("unit.remanufacture", { unit: input.unit, licence, instrument, values, digest, warranty }),
+      };
+    }),
   report: ({ input, shown, result }) => ({
     message: `Remanufactured ${shown.unit}.`,
     fields: storedFile(result),
@@ -166,24 +224,29 @@ export const remanufactureUnit = task({
   }),
 });
 
-function refurbishment(work: Exclude<Work, "remanufactured">, defaultTerm: string, help: Pick<AnyTask, "name" | "title" | "summary">) {
+function refurbishment(
+  work: Exclude<Work, "remanufactured">,
+  defaultTerm: string,
+  help: Pick<AnyTask, "name" | "title" | "summary">,
+) {
   return task({
     ...help,
     details: `The passport labels it as ${work}, and you owe a warranty of at most half the design's term. You must own the unit, or have its owner's authorisation to service it.`,
     examples: ["WHEEL-HUB-1 --warranty 90d --as mia"],
     input: { ...unitInHandFields("maker"), ...workFields(defaultTerm) },
-    execute: (client, { unit: id, ...input }, run) => submitWithDocument(client, run, input.report, async (digest) => {
-    // A service organisation may not read the unit's private record.
-    const unit = (await client.get(publicUnits, id)) ?? (await client.require(units, id));
-    const warranty = await warrantyTermsOf(client, unit, work, input);
-    const notes = ["The passport will show this work permanently."];
-    await client.confirm({
-      title: `Label ${unit.serial} as ${work}`,
-      lines: await warrantyLines(client, warranty),
-      notes,
-    });
-    return { readers: "public", ops: op("unit.refurbish", { unit: id, work, digest, warranty }) };
-    }),
+    execute: (client, { unit: id, ...input }, run) =>
+      submitWithDocument(client, run, input.report, async (digest) => {
+        // A service organisation may not read the unit's private record.
+        const unit = (await client.get(publicUnits, id)) ?? (await client.require(units, id));
+        const warranty = await warrantyTermsOf(client, unit, work, input);
+        const notes = ["The passport will show this work permanently."];
+        await client.confirm({
+          title: `Label ${unit.serial} as ${work}`,
+          lines: await warrantyLines(client, warranty),
+          notes,
+        });
+        return { readers: "public", ops: op("unit.refurbish", { unit: id, work, digest, warranty }) };
+      }),
     report: ({ input, shown, result }) => ({
       message: `${shown.unit} is labelled as ${work}.`,
       fields: storedFile(result),
@@ -213,53 +276,55 @@ export async function recyclableMaterial(
   return ((await client.get(unitMaterials, unit)) ?? []).filter((it) => it.quantity > 0);
 }
 
-
-
 export const recycleUnit = task({
   name: "unit.recycle",
   title: "Recycle",
   summary: "Retire a unit, and register the material recovered from it",
-  details: "You must be a supplier, and own and hold the unit. It can yield at most its own share of the material that its batch consumed.",
+  details:
+    "You must be a supplier, and own and hold the unit. It can yield at most its own share of the material that its batch consumed.",
   examples: ["WHEEL-HUB-1 --yield PLA=15g --as sue"],
   input: {
     ...unitInHandFields("supplier"),
-    yields: measurementsField("Recovered material", "A material and the quantity recovered, which becomes a lot").flag("yield"),
+    yields: measurementsField(
+      "Recovered material",
+      "A material and the quantity recovered, which becomes a lot",
+    ).flag("yield"),
     report: field.file("Report", "For example a weighing ticket. It is stored encrypted").optional(),
   },
   async execute(client, input, run) {
     const { receipt, file } = await submitWithDocument(client, run, input.report, async (digest) => {
-    const { serial, children } = await requireInHand(client, input.unit, "recycle");
-    await requireOwnRole(client, "supplier");
-    if (children.length > 0)
-      throw new InputError(
-        `${serial} still has installed parts`,
-        "Remove each part first.", "UNIT_HAS_PARTS", { fix: suggest("unit.remove") },
-      );
-    const shares = await recyclableMaterial(client, input.unit);
-    const limits = shares
-      .map((it) => `${it.class}=${formatMeasurement(it.quantity, it.in)}`)
-      .join(", ");
-const yields = (input.yields ?? []).map(({ name, measurement }) => {
-      const share = shares.find((it) => it.class === name);
-      const quantity = share && quantityIn(measurement, share.in);
-      if (share !== undefined && quantity !== undefined && quantity <= share.quantity)
-        return { ...share, quantity };
-      const advice =
-        limits === ""
-          ? "It has no recorded material, so it yields nothing."
-          : `It can yield at most: ${limits}`;
-      throw new InputError(`${serial} does not contain that much ${name}`, advice, "YIELD_EXCEEDS_SHARE");
-    });
-    const lines = shares.map((share) => ({
-      label: `${share.class} recovered, of ${formatMeasurement(share.quantity, share.in)}`,
-      value: formatMeasurement(yields.find((it) => it.class === share.class)?.quantity ?? 0, share.in),
-    }));
-    await client.confirm({
-      title: `Recycle ${serial}`,
-      lines,
-      notes: ["The unit is retired. This cannot be undone."],
-    });
-    return { readers: [], ops: op("unit.recycle", { unit: input.unit, yields, digest }) };
+      const { serial, children } = await requireInHand(client, input.unit, "recycle");
+      await requireOwnRole(client, "supplier");
+      if (children.length > 0)
+        throw new InputError(
+          `${serial} still has installed parts`,
+          "Remove each part first.",
+          "UNIT_HAS_PARTS",
+          { fix: suggest("unit.remove") },
+        );
+      const shares = await recyclableMaterial(client, input.unit);
+      const limits = shares.map((it) => `${it.class}=${formatMeasurement(it.quantity, it.in)}`).join(", ");
+      const yields = (input.yields ?? []).map(({ name, measurement }) => {
+        const share = shares.find((it) => it.class === name);
+        const quantity = share && quantityIn(measurement, share.in);
+        if (share !== undefined && quantity !== undefined && quantity <= share.quantity)
+          return { ...share, quantity };
+        const advice =
+          limits === ""
+            ? "It has no recorded material, so it yields nothing."
+            : `It can yield at most: ${limits}`;
+        throw new InputError(`${serial} does not contain that much ${name}`, advice, "YIELD_EXCEEDS_SHARE");
+      });
+      const lines = shares.map((share) => ({
+        label: `${share.class} recovered, of ${formatMeasurement(share.quantity, share.in)}`,
+        value: formatMeasurement(yields.find((it) => it.class === share.class)?.quantity ?? 0, share.in),
+      }));
+      await client.confirm({
+        title: `Recycle ${serial}`,
+        lines,
+        notes: ["The unit is retired. This cannot be undone."],
+      });
+      return { readers: [], ops: op("unit.recycle", { unit: input.unit, yields, digest }) };
     });
     return { lots: receipt.ids("lot", "lot.registered", "lot"), file };
   },

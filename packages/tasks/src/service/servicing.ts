@@ -1,16 +1,19 @@
 /** Service plans, authorisations, service records and damage reports. */
 
-import { type FieldsOf, InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
+import { InputError, op } from "@touchmark/client";
 import { parseTolerances } from "@touchmark/client/files";
 import { durationInWords, formatMeasurement } from "@touchmark/client/text";
-import { type Duration, durationToText, equalBytes, HOUR, type Id, idToText } from "@touchmark/core";
+import { durationFromText, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Certificate,
   certificates,
   designs,
   designVersions,
+  METER_TOTAL_MAX,
+  METERS,
   machines,
+  type PlannedMeter,
+  SERVICE_WORK,
   type Service,
   type ServicePlan,
   type ServiceWork,
@@ -19,20 +22,27 @@ import {
   standards,
   unitUsage,
 } from "@touchmark/state";
-import {
-  type DocumentResult,
-  documentDigest,
-  storeDocument,
-  submitWithDocument,
-} from "../files/documents.ts";
+import { field } from "../fields/field.ts";
+import { standardField } from "../fields/production.ts";
+import { selectedUnits, unitField, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
+import { versionField } from "../fields/version.ts";
+import { documentDigest, storeDocument, submitWithDocument } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findMine, findRelated } from "../records/related.ts";
 import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { checkReading, type SignedReading } from "./meters.ts";
-
-
+import { type FieldContext, type Values } from "../runtime/field.ts";
+import { suggest, task } from "../runtime/task.ts";
+import {
+  checkedReading,
+  isInService,
+  meterValuesField,
+  parseMeter,
+  type SignedReading,
+  signReadingNow,
+} from "./meters.ts";
+import { storedFile } from "./unit-cases.ts";
 
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {
@@ -74,17 +84,42 @@ function parseRate(text: string): Pick<PlannedMeter, "meter" | "maxRate"> {
   const [amount, per] = [Number(digits), durationFromText(period)];
   if (name !== undefined && amount >= 1 && amount <= METER_TOTAL_MAX && per !== undefined && per > 0n)
     return { meter: parseMeter(name), maxRate: { amount, per } };
-  throw new InputError(`invalid maximum rate ${JSON.stringify(text)}`, "Write it as hours=1/1h or kilometres=250/1h.");
+  throw new InputError(
+    `invalid maximum rate ${JSON.stringify(text)}`,
+    "Write it as hours=1/1h or kilometres=250/1h.",
+  );
 }
 
 const METER_FIELDS = {
-  maxRate: field.parsed<ReturnType<typeof parseRate>>("Maximum rate", "Lets a unit count a meter with its own device, such as hours=1/1h. A part counts the usage of its assembly", { argument: "meter=amount/period", parse: parseRate }).list().optional(),
-  serviceEvery: meterValuesField("Service every", "The usage between two services, such as hours=500").optional(),
-  lifeLimit: meterValuesField("Life limit", "The total at which a unit expires, such as hours=9000").optional(),
-  track: field.choice("Meters without limits", "A meter whose total must be known, although it has no limit", METERS).list().optional().under("More terms"),
+  maxRate: field
+    .parsed<ReturnType<typeof parseRate>>(
+      "Maximum rate",
+      "Lets a unit count a meter with its own device, such as hours=1/1h. A part counts the usage of its assembly",
+      { argument: "meter=amount/period", parse: parseRate },
+    )
+    .list()
+    .optional(),
+  serviceEvery: meterValuesField(
+    "Service every",
+    "The usage between two services, such as hours=500",
+  ).optional(),
+  lifeLimit: meterValuesField(
+    "Life limit",
+    "The total at which a unit expires, such as hours=9000",
+  ).optional(),
+  track: field
+    .choice("Meters without limits", "A meter whose total must be known, although it has no limit", METERS)
+    .list()
+    .optional()
+    .under("More terms"),
 };
 
-function plannedMeters({ maxRate = [], serviceEvery = [], lifeLimit = [], track = [] }: Values<typeof METER_FIELDS>): readonly PlannedMeter[] {
+function plannedMeters({
+  maxRate = [],
+  serviceEvery = [],
+  lifeLimit = [],
+  track = [],
+}: Values<typeof METER_FIELDS>): readonly PlannedMeter[] {
   const named = [...[...maxRate, ...serviceEvery, ...lifeLimit].map((it) => it.meter), ...track];
   return METERS.filter((it) => named.includes(it)).map((meter) => ({
     meter,
@@ -105,32 +140,53 @@ export const declareServicePlan = task({
   ],
   input: {
     version: versionField({
-      where: async (it, { client, isMe }, id) => isMe((await client.get(designs, it.design))?.owner) && (await client.get(servicePlans, id)) === undefined,
+      where: async (it, { client, isMe }, id) =>
+        isMe((await client.get(designs, it.design))?.owner) &&
+        (await client.get(servicePlans, id)) === undefined,
     }).positional(),
     ...METER_FIELDS,
-    warranty: field.duration("Warranty", "The warranty period of a new unit. It does not cover earlier orders or jobs").optional(),
-    unmeteredMax: field.duration("Time without readings", "After this time, the usage of a removed part is unknown").default("1h").under("More terms"),
-    conditions: field.parsed<ServicePlan["conditions"][number]>("Allowed conditions", "A sensor report outside a range, such as temperature=2C..8C, requires an inspection", { argument: "name=min..max", parse: parseCondition }).list().optional().flag("condition").under("More terms"),
-    standard: standardField({ hint: "The standard under which a workshop needs a certified machine" }).optional().under("More terms"),
+    warranty: field
+      .duration("Warranty", "The warranty period of a new unit. It does not cover earlier orders or jobs")
+      .optional(),
+    unmeteredMax: field
+      .duration("Time without readings", "After this time, the usage of a removed part is unknown")
+      .default("1h")
+      .under("More terms"),
+    conditions: field
+      .parsed<ServicePlan["conditions"][number]>(
+        "Allowed conditions",
+        "A sensor report outside a range, such as temperature=2C..8C, requires an inspection",
+        { argument: "name=min..max", parse: parseCondition },
+      )
+      .list()
+      .optional()
+      .flag("condition")
+      .under("More terms"),
+    standard: standardField({ hint: "The standard under which a workshop needs a certified machine" })
+      .optional()
+      .under("More terms"),
   },
-  execute: (client, input, run) => run.submitOnly(async () => {
-    const { version, unmeteredMax, conditions = [], standard, warranty } = input;
-    const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
-    await requireActingAs(client, [owner], "declare the service plan");
-    if ((await client.get(servicePlans, version)) !== undefined)
-      throw new InputError(
-        "this version already has a service plan",
-        "A plan cannot change. Publish a new version.", "DUPLICATE", { fix: suggest("design.revise", idToText("vers", version)) },
-      );
-    const plan = { meters: plannedMeters(input), unmeteredMax, conditions, standard, warranty };
-    const notes = ["The plan cannot be changed later. It also applies to the units that already exist."];
-    await client.confirm({
-      title: "Declare the service plan",
-      lines: await describePlan(client, plan),
-      notes,
-    });
-    return op("service.plan", { version, ...plan });
-  }),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { version, unmeteredMax, conditions = [], standard, warranty } = input;
+      const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
+      await requireActingAs(client, [owner], "declare the service plan");
+      if ((await client.get(servicePlans, version)) !== undefined)
+        throw new InputError(
+          "this version already has a service plan",
+          "A plan cannot change. Publish a new version.",
+          "DUPLICATE",
+          { fix: suggest("design.revise", idToText("vers", version)) },
+        );
+      const plan = { meters: plannedMeters(input), unmeteredMax, conditions, standard, warranty };
+      const notes = ["The plan cannot be changed later. It also applies to the units that already exist."];
+      await client.confirm({
+        title: "Declare the service plan",
+        lines: await describePlan(client, plan),
+        notes,
+      });
+      return op("service.plan", { version, ...plan });
+    }),
   report: () => ({ message: "Declared the service plan.", next: [suggest("service.authorise")] }),
 });
 
@@ -144,14 +200,19 @@ export const authoriseService = task({
   examples: ["PUMP-1 IMPELLER-2 --to max --as mia"],
   input: {
     ...OWN_UNITS,
-    organisation: field.participant("Workshop or certifier", "Who may work on the units and their parts").flag("to"),
+    organisation: field
+      .participant("Workshop or certifier", "Who may work on the units and their parts")
+      .flag("to"),
     validFor: field.duration("Valid for", "How long it lasts, unless the unit is sold first").default("30d"),
   },
   inbox: ["unit.certifyUsage"],
-  execute: (client, { organisation, validFor, ...named }, run) => run.submitOnly(async () => {
-    const until = client.after(validFor);
-    return (await selectedUnits(client, named, run)).map((unit) => op("service.authorise", { unit, organisation, until }));
-  }),
+  execute: (client, { organisation, validFor, ...named }, run) =>
+    run.submitOnly(async () => {
+      const until = client.after(validFor);
+      return (await selectedUnits(client, named, run)).map((unit) =>
+        op("service.authorise", { unit, organisation, until }),
+      );
+    }),
   report: ({ shown }) => ({
     message: `Authorised ${shown.organisation} for ${shown.units || "the units of the order"}.`,
     next: ["service.record", "service.meter.bind"].map((it) => ({ ...suggest(it), by: shown.organisation })),
@@ -164,8 +225,10 @@ export const revokeService = task({
   summary: "End an authorisation to work on your units",
   examples: ["PUMP-1 --from max --as mia"],
   input: { ...OWN_UNITS, organisation: field.participant("Workshop or certifier").flag("from") },
-  execute: (client, { organisation, ...named }, run) => run.submitOnly(async () =>
-    (await selectedUnits(client, named, run)).map((unit) => op("service.revoke", { unit, organisation }))),
+  execute: (client, { organisation, ...named }, run) =>
+    run.submitOnly(async () =>
+      (await selectedUnits(client, named, run)).map((unit) => op("service.revoke", { unit, organisation })),
+    ),
   report: ({ shown }) => `Revoked the authorisation of ${shown.organisation}.`,
 });
 
@@ -188,16 +251,17 @@ async function findWorkshopCertificate(client: WorkflowClient, standard: Id<"stn
   const { code } = await client.require(standards, standard);
   throw new InputError(
     `${await participantName(client, await client.me())} has no machine that is certified under ${code}`,
-    "A certifier must certify one first.", "SERVICE_NOT_CERTIFIED", { fix: suggest("certification.certificate.create") },
+    "A certifier must certify one first.",
+    "SERVICE_NOT_CERTIFIED",
+    { fix: suggest("certification.certificate.create") },
   );
 }
-
-
 
 /** Parses `rotor=IMPELLER-2`. */
 async function parseInstallation(text: string, context: FieldContext): Promise<Service["installed"][number]> {
   const [, slot, part] = /^([^=]+)=(.+)$/.exec(text) ?? [];
-  if (slot !== undefined && part !== undefined) return { unit: await unitField().kind.parse([part], context), slot };
+  if (slot !== undefined && part !== undefined)
+    return { unit: await unitField().kind.parse([part], context), slot };
   throw new InputError(`invalid part to install ${JSON.stringify(text)}`, "Write it as SLOT=PART.");
 }
 
@@ -214,17 +278,34 @@ export const recordService = task({
   name: "service.record",
   title: "Record service",
   summary: "Record work on a unit, and exchange its parts",
-  details: "An inspection or overhaul clears a required inspection. Maintenance or an overhaul restarts the service intervals.",
-  examples: ["PUMP-1 --work repair --remove IMPELLER-1 --install rotor=IMPELLER-2 --reading hours=950 --as max"],
+  details:
+    "An inspection or overhaul clears a required inspection. Maintenance or an overhaul restarts the service intervals.",
+  examples: [
+    "PUMP-1 --work repair --remove IMPELLER-1 --install rotor=IMPELLER-2 --reading hours=950 --as max",
+  ],
   input: {
     ...unitFields({ where: isInService }),
     work: field.choice("Work", "The kind of work", SERVICE_WORK),
     summary: field.text("Summary", "What was done, in a sentence that the passport shows").optional(),
-    removed: unitField({ label: "Parts to remove", hint: "A part to take out" }).list().optional().flag("remove"),
-    installed: field.parsed<Service["installed"][number]>("Parts to install", "A slot and the part to put in, such as rotor=IMPELLER-2", { argument: "slot=part", parse: parseInstallation }).list().optional().flag("install"),
+    removed: unitField({ label: "Parts to remove", hint: "A part to take out" })
+      .list()
+      .optional()
+      .flag("remove"),
+    installed: field
+      .parsed<Service["installed"][number]>(
+        "Parts to install",
+        "A slot and the part to put in, such as rotor=IMPELLER-2",
+        { argument: "slot=part", parse: parseInstallation },
+      )
+      .list()
+      .optional()
+      .flag("install"),
     report: field.file("Report", "It is stored encrypted, and you can grant access later").optional(),
     isPublic: field.flag("Public report", "Let anyone read the report").flag("public"),
-    reading: meterValuesField("Reading", "A reading to submit first, if the device key is in your key store").optional(),
+    reading: meterValuesField(
+      "Reading",
+      "A reading to submit first, if the device key is in your key store",
+    ).optional(),
     // A repeated request has a newer reading, and must still resume the first one.
     signedReading: field.provided<SignedReading>("Signed reading", (it) => it.values).optional(),
   },
@@ -234,11 +315,15 @@ export const recordService = task({
     const store = () => storeDocument(client, run, input.report, input.isPublic ? "public" : []);
     const receipt = await run.submit("service.record", async () => {
       const held = await workshopCertificates(client, unit, work);
-      const reading = input.signedReading ?? (input.reading && (await signReadingNow(client, unit, input.reading)));
+      const reading =
+        input.signedReading ?? (input.reading && (await signReadingNow(client, unit, input.reading)));
       const first = reading === undefined ? [] : [await checkedReading(client, reading)];
       await confirmRemoval(client, unit, removed, reading);
       const document = { report: await documentDigest(input.report), file: await store() };
-      return [...first, op("service.record", { unit, work, summary, removed, installed, ...document, certificates: held })];
+      return [
+        ...first,
+        op("service.record", { unit, work, summary, removed, installed, ...document, certificates: held }),
+      ];
     });
     return { service: receipt.id("srvc", "service.recorded", "service"), file: await store() };
   },
@@ -253,20 +338,27 @@ export const reportDamage = task({
   name: "service.report-damage",
   title: "Report damage",
   summary: "Report damage or an incident, which requires an inspection",
-  details: "Until the inspection, the unit cannot be installed or certified, and its passport shows the reason.",
+  details:
+    "Until the inspection, the unit cannot be installed or certified, and its passport shows the reason.",
   examples: ['PUMP-1 --reason "Ran dry" --as mia'],
   input: {
     ...unitFields({ where: isInService }),
     reason: field.text("What happened", "A few words, which are public if an inspection is required"),
-    recordOnly: field.flag("Only record it", "Require no inspection. The unit can still be installed and certified"),
+    recordOnly: field.flag(
+      "Only record it",
+      "Require no inspection. The unit can still be installed and certified",
+    ),
     report: field.file("Report", "A report or photograph. It is stored encrypted").optional(),
   },
-  execute: (client, { unit, reason, recordOnly, report }, run) => submitWithDocument(client, run, report, async (evidence) => ({
-    readers: [],
-    ops: op("service.reportDamage", { unit, reason, evidence, needsInspection: !recordOnly }),
-  })),
+  execute: (client, { unit, reason, recordOnly, report }, run) =>
+    submitWithDocument(client, run, report, async (evidence) => ({
+      readers: [],
+      ops: op("service.reportDamage", { unit, reason, evidence, needsInspection: !recordOnly }),
+    })),
   report: ({ input: { unit, recordOnly }, shown, result }) => ({
-    message: recordOnly ? `Recorded the report on ${shown.unit}.` : `${shown.unit} now requires an inspection.`,
+    message: recordOnly
+      ? `Recorded the report on ${shown.unit}.`
+      : `${shown.unit} now requires an inspection.`,
     fields: storedFile(result),
     next: recordOnly ? [] : [suggest("service.record", idToText("unit", unit), { work: "inspection" })],
   }),

@@ -1,12 +1,16 @@
 /** The lookups and fields that core deposits and warranty claims share. */
 
 import { InputError } from "@touchmark/client";
-import { type Digest, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";
-import { fileDigests, type ListedEntity } from "@touchmark/state";
+import { type Digest, equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
+import { fileDigests, hasRole, type ListedEntity, participants, type Role } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { type DocumentResult } from "../files/documents.ts";
+import { noteFields } from "../files/notes.ts";
 import { type Found, resolve } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
+import { type Viewer } from "../runtime/field.ts";
 import { keyText } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
@@ -26,7 +30,9 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
 ): Promise<Found<Kind, V>> {
   if (text.startsWith(`${entity.idKind}1`)) return await resolve(client, entity, text);
   const { id: unit, record } = await resolveUnit(client, text);
-  const related = await findMine(client, entity, (it) => unitsOf(it).some((own) => own && equalBytes(own, unit)));
+  const related = await findMine(client, entity, (it) =>
+    unitsOf(it).some((own) => own && equalBytes(own, unit)),
+  );
   const all: Found<Kind, V>[] = [];
   for (const it of related) if (await fits(it.record, it.id)) all.push(it);
   const open = all.filter((it) => it.record.until !== undefined);

@@ -1,9 +1,8 @@
 /** Warranty claims (RM-12 to RM-14). The other side and the warranty's arbiters can read every document. */
 
-import { type FieldsOf, InputError, op } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
+import { InputError, op, type Suggestion } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   isClaimable,
   openWarrantyClaims,
@@ -13,11 +12,17 @@ import {
   type WarrantyClaim,
   warrantyClaims,
 } from "@touchmark/state";
-import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
+import { field } from "../fields/field.ts";
+import { priceField } from "../fields/transfer.ts";
+import { unitFields, wherePrivate } from "../fields/units.ts";
+import { submitWithDocument } from "../files/documents.ts";
+import { noteDocument, noteFields } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { resolveByUnit } from "./unit-cases.ts";
+import { type Viewer } from "../runtime/field.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { resolveByUnit, rulingFields, storedFile } from "./unit-cases.ts";
 
 interface ClaimInput {
   readonly claim: Id<"wclm">;
@@ -27,17 +32,19 @@ interface ClaimInput {
 export function resolveWarrantyClaim(
   client: WorkflowClient,
   text: string,
- fits?: (claim: WarrantyClaim, id: Id<"wclm">) => boolean | Promise<boolean>,
+  fits?: (claim: WarrantyClaim, id: Id<"wclm">) => boolean | Promise<boolean>,
 ): Promise<Found<"wclm", WarrantyClaim>> {
   return resolveByUnit(client, warrantyClaims, text, (it) => [it.unit], fits);
 }
 
 function claimField(where: (claim: WarrantyClaim, viewer: Viewer) => boolean) {
-  return field.record(warrantyClaims, {
-    hint: "The claim's id, or its unit's serial number",
-    where,
-    find: (text, { client }, fits) => resolveWarrantyClaim(client, text, fits),
-  }).positional();
+  return field
+    .record(warrantyClaims, {
+      hint: "The claim's id, or its unit's serial number",
+      where,
+      find: (text, { client }, fits) => resolveWarrantyClaim(client, text, fits),
+    })
+    .positional();
 }
 
 function showClaim(claim: Id<"wclm">): Suggestion {
@@ -77,8 +84,6 @@ export async function claimableWarranties(
     .toReversed();
 }
 
-
-
 export const createWarrantyClaim = task({
   name: "service.warranty.create",
   title: "Claim under warranty",
@@ -87,32 +92,38 @@ export const createWarrantyClaim = task({
   examples: ['WHEEL-HUB-1 --note "The rim has cracked" --as cy'],
   input: {
     ...unitFields({
-      where: wherePrivate(async (it, { isMe, client }, id) => it.status === "LIVE" && isMe(it.owner) && (await claimableWarranties(client, id)).length > 0),
+      where: wherePrivate(
+        async (it, { isMe, client }, id) =>
+          it.status === "LIVE" && isMe(it.owner) && (await claimableWarranties(client, id)).length > 0,
+      ),
     }),
     ...noteFields("The defect"),
-    warranty: field.integer("Warranty number", "The default is the newest warranty in force", 1, Number.MAX_SAFE_INTEGER).optional(),
+    warranty: field
+      .integer("Warranty number", "The default is the newest warranty in force", 1, Number.MAX_SAFE_INTEGER)
+      .optional(),
   },
   async execute(client, input, run) {
     const { unit } = input;
     const { receipt, file } = await submitWithDocument(client, run, noteDocument(input), async (digest) => {
-    const inForce = await claimableWarranties(client, unit);
-    const warranty = inForce.find((it) => it.number === (input.warranty ?? it.number));
-    if (warranty === undefined)
-      throw new InputError(
-        `the unit has no ${input.warranty === undefined ? "warranty" : `warranty ${input.warranty}`} in force that another participant owes`,
-        "Check the unit's warranties.", "NO_WARRANTY", { fix: suggest("unit.show", idToText("unit", unit)) },
-      );
-    const open = await client.get(openWarrantyClaims, { unit, claimant: await client.me() });
-    if (open !== undefined)
-      throw new InputError(
-        "you already have an open claim for this unit",
-        "", "DUPLICATE", { fix: showClaim(open) },
-      );
-    const { number, warrantor, arbiters } = warranty;
-    return {
-      readers: [warrantor, ...arbiters],
-      ops: op("warranty.claim", { unit, warranty: number, digest }),
-    };
+      const inForce = await claimableWarranties(client, unit);
+      const warranty = inForce.find((it) => it.number === (input.warranty ?? it.number));
+      if (warranty === undefined)
+        throw new InputError(
+          `the unit has no ${input.warranty === undefined ? "warranty" : `warranty ${input.warranty}`} in force that another participant owes`,
+          "Check the unit's warranties.",
+          "NO_WARRANTY",
+          { fix: suggest("unit.show", idToText("unit", unit)) },
+        );
+      const open = await client.get(openWarrantyClaims, { unit, claimant: await client.me() });
+      if (open !== undefined)
+        throw new InputError("you already have an open claim for this unit", "", "DUPLICATE", {
+          fix: showClaim(open),
+        });
+      const { number, warrantor, arbiters } = warranty;
+      return {
+        readers: [warrantor, ...arbiters],
+        ops: op("warranty.claim", { unit, warranty: number, digest }),
+      };
     });
     return { claim: receipt.id("wclm", "warranty.claimed", "claim"), file };
   },
@@ -136,29 +147,36 @@ export const answerWarrantyClaim = task({
   examples: ["WHEEL-HUB-1 --refund --amount 5 --as mia", 'WHEEL-HUB-1 --reject --note "Overloaded" --as mia'],
   input: {
     claim: claimField((it, { isMe }) => it.status === "OPEN" && isMe(it.warrantor)),
-    answer: field.choice("Answer", "You promise a repair or a replacement, and pay a refund at once", ["repair", "replace", "refund", "reject"], { isFlags: true }),
+    answer: field.choice(
+      "Answer",
+      "You promise a repair or a replacement, and pay a refund at once",
+      ["repair", "replace", "refund", "reject"],
+      { isFlags: true },
+    ),
     amount: priceField("Refund", "What you pay now").onlyIf("answer", "refund"),
     ...noteFields("Your explanation"),
   },
   inbox: ["warranty.answer"],
   execute(client, input, run) {
     const [claim, remedy, refund] = [input.claim, REMEDIES[input.answer], input.amount];
-    if (remedy === "refund" && !refund?.amount) throw new InputError("the refund has no amount", "Give a positive amount.");
-    const document = remedy === "none" || (input.note ?? input.report) !== undefined ? noteDocument(input) : undefined;
+    if (remedy === "refund" && !refund?.amount)
+      throw new InputError("the refund has no amount", "Give a positive amount.");
+    const document =
+      remedy === "none" || (input.note ?? input.report) !== undefined ? noteDocument(input) : undefined;
     return submitWithDocument(client, run, document, async (digest) => {
-    const { warrantor, claimant, arbiters, fee } = await requireClaim(client, input, "OPEN");
-    await requireActingAs(client, [warrantor], "answer this claim");
-    const name = await participantName(client, claimant);
-    const lines = [
-      ...(await priceLines(client, `You pay ${name}`, refund)),
-      ...(await priceLines(client, "Held for the arbiter's fee", fee)),
-    ];
-    const title = remedy === "none" ? `Reject ${name}'s claim` : `Answer ${name}'s claim with a ${remedy}`;
-    if (lines.length > 0) await client.confirm({ title, lines });
-    return {
-      readers: [claimant, ...arbiters],
-      ops: op("warranty.answer", { claim, remedy, refund, digest }),
-    };
+      const { warrantor, claimant, arbiters, fee } = await requireClaim(client, input, "OPEN");
+      await requireActingAs(client, [warrantor], "answer this claim");
+      const name = await participantName(client, claimant);
+      const lines = [
+        ...(await priceLines(client, `You pay ${name}`, refund)),
+        ...(await priceLines(client, "Held for the arbiter's fee", fee)),
+      ];
+      const title = remedy === "none" ? `Reject ${name}'s claim` : `Answer ${name}'s claim with a ${remedy}`;
+      if (lines.length > 0) await client.confirm({ title, lines });
+      return {
+        readers: [claimant, ...arbiters],
+        ops: op("warranty.answer", { claim, remedy, refund, digest }),
+      };
     });
   },
   report: ({ input: { claim, answer }, result }) => ({
@@ -174,14 +192,20 @@ export const closeWarrantyClaim = task({
   summary: "Accept the answer to your claim, or cancel a claim that has no answer",
   details: "Close a claim only after a promised repair or replacement has been delivered.",
   examples: ["WHEEL-HUB-1 --as cy"],
-  input: { claim: claimField((it, { isMe }) => (it.status === "OPEN" || it.status === "ANSWERED") && isMe(it.claimant)) },
+  input: {
+    claim: claimField(
+      (it, { isMe }) => (it.status === "OPEN" || it.status === "ANSWERED") && isMe(it.claimant),
+    ),
+  },
   inbox: ["warranty.review"],
-  execute: (client, input, run) => run.submitOnly(async () => {
-    const { claimant } = await requireClaim(client, input, "OPEN", "ANSWERED");
-    await requireActingAs(client, [claimant], "close this claim");
-    return op("warranty.close", input);
-  }),
-  report: async ({ client, input }) => `Closed the claim as ${(await client.require(warrantyClaims, input.claim)).status}.`,
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { claimant } = await requireClaim(client, input, "OPEN", "ANSWERED");
+      await requireActingAs(client, [claimant], "close this claim");
+      return op("warranty.close", input);
+    }),
+  report: async ({ client, input }) =>
+    `Closed the claim as ${(await client.require(warrantyClaims, input.claim)).status}.`,
 });
 
 export const disputeWarrantyAnswer = task({
@@ -192,17 +216,21 @@ export const disputeWarrantyAnswer = task({
   examples: ["WHEEL-HUB-1 --as cy"],
   input: { claim: claimField((it, { isMe }) => it.status === "ANSWERED" && isMe(it.claimant)) },
   inbox: ["warranty.review"],
-  execute: (client, input, run) => run.submitOnly(async () => {
-    const { claimant, fee } = await requireClaim(client, input, "ANSWERED");
-    await requireActingAs(client, [claimant], "dispute this answer");
-    const lines = await priceLines(client, "Held for the arbiter's fee", fee);
-    const notes = ["You get it back unless the arbiter rules against you."];
-    if (lines.length > 0) await client.confirm({ title: "Take the claim to the arbiter", lines, notes });
-    return op("warranty.dispute", input);
-  }),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { claimant, fee } = await requireClaim(client, input, "ANSWERED");
+      await requireActingAs(client, [claimant], "dispute this answer");
+      const lines = await priceLines(client, "Held for the arbiter's fee", fee);
+      const notes = ["You get it back unless the arbiter rules against you."];
+      if (lines.length > 0) await client.confirm({ title: "Take the claim to the arbiter", lines, notes });
+      return op("warranty.dispute", input);
+    }),
   async report({ client, input }) {
     const [arbiter] = (await client.require(warrantyClaims, input.claim)).arbiters;
-    const message = arbiter === undefined ? "Disputed the answer. An arbiter will be drawn." : `${await participantName(client, arbiter)} will rule on the claim.`;
+    const message =
+      arbiter === undefined
+        ? "Disputed the answer. An arbiter will be drawn."
+        : `${await participantName(client, arbiter)} will rule on the claim.`;
     return { message, next: [showClaim(input.claim)] };
   },
 });
@@ -217,22 +245,26 @@ export const ruleOnWarrantyClaim = task({
     ...rulingFields("the warranty is publicly recorded as not honoured", "the answer stands"),
   },
   inbox: ["warranty.rule"],
-  execute: (client, input, run) => submitWithDocument(client, run, noteDocument(input), async (digest) => {
-    const [claim, upheld] = [input.claim, input.decision === "uphold"];
-    const { claimant, warrantor, arbiters, fee } = await requireClaim(client, input, "DISPUTED");
-    await requireActingAs(client, [arbiters[0]], "rule on this claim");
-    const loser = await participantName(client, upheld ? warrantor : claimant);
-    const notes = [
-      upheld
-        ? `The warranty is publicly recorded as not honoured by ${loser}.`
-        : "The warrantor's answer stands.",
-    ];
-    const lines = await priceLines(client, `${loser} pays you`, fee);
-    await client.confirm({ title: `${upheld ? "Uphold" : "Dismiss"} the claim`, lines, notes });
-    return { readers: [claimant, warrantor], ops: op("warranty.rule", { claim, upheld, digest }) };
-  }),
+  execute: (client, input, run) =>
+    submitWithDocument(client, run, noteDocument(input), async (digest) => {
+      const [claim, upheld] = [input.claim, input.decision === "uphold"];
+      const { claimant, warrantor, arbiters, fee } = await requireClaim(client, input, "DISPUTED");
+      await requireActingAs(client, [arbiters[0]], "rule on this claim");
+      const loser = await participantName(client, upheld ? warrantor : claimant);
+      const notes = [
+        upheld
+          ? `The warranty is publicly recorded as not honoured by ${loser}.`
+          : "The warrantor's answer stands.",
+      ];
+      const lines = await priceLines(client, `${loser} pays you`, fee);
+      await client.confirm({ title: `${upheld ? "Uphold" : "Dismiss"} the claim`, lines, notes });
+      return { readers: [claimant, warrantor], ops: op("warranty.rule", { claim, upheld, digest }) };
+    }),
   report: ({ input, result }) => ({
-    message: input.decision === "uphold" ? "The warranty is recorded as not honoured." : "The warrantor's answer stands.",
+    message:
+      input.decision === "uphold"
+        ? "The warranty is recorded as not honoured."
+        : "The warrantor's answer stands.",
     fields: storedFile(result),
   }),
 });

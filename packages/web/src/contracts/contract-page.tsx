@@ -1,14 +1,18 @@
-import { Download } from "lucide-preact";
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
+import { contracts } from "@touchmark/state";
+import { tasksIn } from "@touchmark/tasks";
+import * as tasks from "@touchmark/tasks/contracts";
 import {
   CLOSING_TEXTS,
   type ContractParty,
   type ContractPage as ContractView,
   readContractPage,
 } from "@touchmark/tasks/contracts";
+import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
+import { useAction } from "../account/action.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
@@ -16,14 +20,16 @@ import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.t
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { AmountRow, Notes } from "../records/payouts.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
+import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import * as tasks from "@touchmark/tasks/contracts";
 import { ContractBadge } from "./contract-badge.tsx";
 import { Statements } from "./statements.tsx";
 
@@ -46,17 +52,28 @@ const HEADLINES: Readonly<Record<ContractView["contract"]["status"], string>> = 
 };
 
 const TASKS = tasksIn(tasks);
-const PRIMARY = [tasks.acceptContract, tasks.fundContract, tasks.returnContractUnit, tasks.closeContract, tasks.ruleOnContract];
+const PRIMARY = [
+  tasks.acceptContract,
+  tasks.fundContract,
+  tasks.returnContractUnit,
+  tasks.closeContract,
+  tasks.ruleOnContract,
+];
 
 function DownloadRight({ page: { id: contract, serial } }: PageProps) {
   const start = useAction();
-  const save = () => start({
-    title: "Download the right of use",
-    success: "You downloaded the file. Anyone who has a copy can present it to a lock.",
-    run: (client) => tasks.exportRightOfUse(client, { contract }),
-    onDone: ({ file }) => download(`${serial.replaceAll(/[^\w-]/g, "_")}.right`, JSON.stringify(file)),
-  });
-  return <Button icon={Download} onClick={save}>Right-of-use file</Button>;
+  const save = () =>
+    start({
+      title: "Download the right of use",
+      success: "You downloaded the file. Anyone who has a copy can present it to a lock.",
+      run: (client) => tasks.exportRightOfUse(client, { contract }),
+      onDone: ({ file }) => download(`${serial.replaceAll(/[^\w-]/g, "_")}.right`, JSON.stringify(file)),
+    });
+  return (
+    <Button icon={Download} onClick={save}>
+      Right-of-use file
+    </Button>
+  );
 }
 
 function Progress({ page, party }: PageProps & { readonly party: ContractParty | undefined }) {
@@ -87,8 +104,14 @@ function Progress({ page, party }: PageProps & { readonly party: ContractParty |
       )}
       {party && until !== undefined && (
         <div class="row">
-          <RecordTasks tasks={TASKS} entity={contracts} id={page.id} record={contract} primary={status === "ACTIVE" ? [] : PRIMARY} />
-{party === "customer" && status === "ACTIVE" && <DownloadRight page={page} />}
+          <RecordTasks
+            tasks={TASKS}
+            entity={contracts}
+            id={page.id}
+            record={contract}
+            primary={status === "ACTIVE" ? [] : PRIMARY}
+          />
+          {party === "customer" && status === "ACTIVE" && <DownloadRight page={page} />}
         </div>
       )}
     </Card>

@@ -2,7 +2,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Contract, contracts } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { serialOf } from "@touchmark/tasks/contracts";
+import { unitSerial } from "@touchmark/tasks";
 import { KeyRound, Plus } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
@@ -22,7 +22,7 @@ import { ContractBadge } from "./contract-badge.tsx";
 type Row = Found<"ctrt", Contract>;
 
 function Serial({ unit }: { readonly unit: Id<"unit"> }) {
-  const serial = useCached(`contract unit ${idToText("unit", unit)}`, (client) => serialOf(client, unit));
+  const serial = useCached(`contract unit ${idToText("unit", unit)}`, (client) => unitSerial(client, unit));
   return <bdi>{valueOfLoad(serial) ?? shortId("unit", unit)}</bdi>;
 }
 

@@ -1,29 +1,14 @@
-import { parseMoney } from "@touchmark/client/text";
-import { idToText } from "@touchmark/core";
 import { REWARD_ACTIVITIES } from "@touchmark/state";
-import { resolveParticipant, resolveVersion, type WorkflowClient } from "@touchmark/tasks";
-import { openReward, REWARD_ACTIVITY_NAMES, type RewardInput } from "@touchmark/tasks/rewards";
+import { type TaskReport } from "@touchmark/tasks";
+import { createReward } from "@touchmark/tasks/rewards";
 import { useLocation } from "preact-iso";
-import { ActionForm } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useCurrencyCodes } from "../records/currencies.ts";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { useTaskFields } from "../tasks/task-fields.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseDuration } from "../ui/forms/duration-field.tsx";
-import { Select, TextField } from "../ui/forms/fields.tsx";
-import { parseList } from "../ui/forms/form-input.ts";
-import { type Bind, useForm } from "../ui/forms/use-form.ts";
+import { Form } from "../ui/forms/fields.tsx";
 import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
-
-
-
-
-
-
-
-
-
-
 
 const BUDGET = ["currency", "ends", "budget", "cap"];
 const REVIEW = ["attestors", "reviewWithin"];
@@ -37,18 +22,24 @@ function NewRewardForm() {
         {fields.render("name")}
         <div class="columns">{fields.render(...BUDGET)}</div>
       </Card>
-      <Card title="Rewards" description="The amount for each unit or kit. Leave a field empty to pay nothing for it.">
+      <Card
+        title="Rewards"
+        description="The amount for each unit or kit. Leave a field empty to pay nothing for it."
+      >
         <div class="columns">{fields.render(...REWARD_ACTIVITIES)}</div>
         {fields.renderRest("name", ...BUDGET, ...REWARD_ACTIVITIES, ...REVIEW)}
       </Card>
       <Card title="Review of claims">{fields.render(...REVIEW)}</Card>
-      <div><Button submit variant="primary">Review the programme</Button></div>
+      <div>
+        <Button submit variant="primary">
+          Review the programme
+        </Button>
+      </div>
     </Form>
   );
 }
 
 export function NewRewardPage() {
-  
   return (
     <Page
       narrow
@@ -56,9 +47,7 @@ export function NewRewardPage() {
       description="The budget is held until the programme ends. What is left then returns to you."
       back={{ href: "/rewards", label: "Rewards" }}
     >
-      <SignedIn to="fund a programme">
-        {() => <NewRewardForm />}
-      </SignedIn>
+      <SignedIn to="fund a programme">{() => <NewRewardForm />}</SignedIn>
     </Page>
   );
 }

@@ -2,21 +2,19 @@
 
 import { equalBytes, idToText } from "@touchmark/core";
 import type { Reward, RewardClaim } from "@touchmark/state";
+import { rewardClaims, rewards } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
+import { tasksIn } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/rewards";
 import { type DescribedClaim, REWARD_ACTIVITY_NAMES } from "@touchmark/tasks/rewards";
 import { Gift } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { useMe } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { recordPath } from "../records/record-link.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Select, TextField } from "../ui/forms/fields.tsx";
-import { parseList } from "../ui/forms/form-input.ts";
-import { useForm } from "../ui/forms/use-form.ts";
 import { Empty } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
@@ -38,7 +36,20 @@ function ClaimStatus({ claim: { id, record } }: { readonly claim: DescribedClaim
   const canDecide = status === "PENDING" && attestors.some((it) => me !== undefined && equalBytes(it, me.id));
   return (
     <>
-      {canDecide ? <div class="row"><RecordTasks small tasks={TASKS} entity={rewardClaims} id={id} record={record} primary={[tasks.acceptRewardClaims]} /></div> : <Badge tone={tone}>{label}</Badge>}
+      {canDecide ? (
+        <div class="row">
+          <RecordTasks
+            small
+            tasks={TASKS}
+            entity={rewardClaims}
+            id={id}
+            record={record}
+            primary={[tasks.acceptRewardClaims]}
+          />
+        </div>
+      ) : (
+        <Badge tone={tone}>{label}</Badge>
+      )}
       {status === "PENDING" && (
         <p class="muted small">
           Lapses <Time relative value={until} />
@@ -81,7 +92,18 @@ export function RewardClaims({ reward, claims }: RewardClaimsProps) {
     { header: "Status", cell: (it) => <ClaimStatus claim={it} /> },
   ];
   return (
-    <Card title="Claims" actions={<RecordTasks tasks={TASKS} entity={rewards} {...reward} primary={[tasks.claimRewards]} choices={{ activity }} />}>
+    <Card
+      title="Claims"
+      actions={
+        <RecordTasks
+          tasks={TASKS}
+          entity={rewards}
+          {...reward}
+          primary={[tasks.claimRewards]}
+          choices={{ activity }}
+        />
+      }
+    >
       <PagedTable
         label="Claims"
         columns={columns}

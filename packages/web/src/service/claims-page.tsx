@@ -1,34 +1,24 @@
 import { idToText } from "@touchmark/core";
 import { type WarrantyClaim, warrantyClaims } from "@touchmark/state";
-import type { Found, WorkflowClient } from "@touchmark/tasks";
-import { textDocument } from "@touchmark/tasks/files";
-import {
-  answerWarrantyClaim,
-  closeWarrantyClaim,
-  disputeWarrantyAnswer,
-  ruleOnWarrantyClaim,
-  type WarrantyAnswerInput,
-} from "@touchmark/tasks/service";
+import type { Found } from "@touchmark/tasks";
+import { answerWarrantyClaim, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
 import { ShieldCheck } from "lucide-preact";
-import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { isMe, useProven } from "../records/own-records.tsx";
-import { usePriceField } from "../records/price-field.tsx";
+import { useProven } from "../records/own-records.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { RadioGroup, TextArea } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { DocumentLink, LaterLifePage, openFirst, RulingPrompt, UnitLink } from "./frame.tsx";
+import { DocumentLink, LaterLifePage, openFirst, SERVICE_TASKS, UnitLink } from "./frame.tsx";
 
 type Row = Found<"wclm", WarrantyClaim>;
 type Remedy = NonNullable<WarrantyClaim["answer"]>["remedy"];
@@ -131,13 +121,15 @@ function Claim(props: Row) {
       {status === "DISPUTED" && <ArbiterDraw of={{ kind: "warranty", id: props.id }} />}
       {until !== undefined && (
         <div class="row">
-          <RecordTasks small tasks={SERVICE_TASKS} entity={warrantyClaims} {...props} primary={[answerWarrantyClaim, ruleOnWarrantyClaim]} />
+          <RecordTasks
+            small
+            tasks={SERVICE_TASKS}
+            entity={warrantyClaims}
+            {...props}
+            primary={[answerWarrantyClaim, ruleOnWarrantyClaim]}
+          />
         </div>
       )}
     </Card>
   );
 }
-
-
-
-

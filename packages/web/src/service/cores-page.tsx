@@ -1,26 +1,23 @@
 import { idToText } from "@touchmark/core";
 import { type CoreDeposit, coreDeposits } from "@touchmark/state";
-import { type Found, resolveUnit, type WorkflowClient } from "@touchmark/tasks";
-import { textDocument } from "@touchmark/tasks/files";
-import { disputeCore, refundCoreDeposit, returnCore, ruleOnCore } from "@touchmark/tasks/service";
+import { type Found } from "@touchmark/tasks";
+import { returnCore, ruleOnCore } from "@touchmark/tasks/service";
 import { Undo2 } from "lucide-preact";
-import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { isMe, useProven } from "../records/own-records.tsx";
+import { useProven } from "../records/own-records.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { TextArea, TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { DocumentLink, LaterLifePage, openFirst, RulingPrompt, UnitLink } from "./frame.tsx";
+import { DocumentLink, LaterLifePage, openFirst, SERVICE_TASKS, UnitLink } from "./frame.tsx";
 
 type Row = Found<"core", CoreDeposit>;
 
@@ -98,13 +95,16 @@ function Deposit({ id: deposit, record }: Row) {
       {status === "DISPUTED" && <ArbiterDraw of={{ kind: "core", id: deposit }} />}
       {until !== undefined && (
         <div class="row">
-<RecordTasks small tasks={SERVICE_TASKS} entity={coreDeposits} id={deposit} record={record} primary={[returnCore, ruleOnCore]} />
+          <RecordTasks
+            small
+            tasks={SERVICE_TASKS}
+            entity={coreDeposits}
+            id={deposit}
+            record={record}
+            primary={[returnCore, ruleOnCore]}
+          />
         </div>
       )}
     </Card>
   );
 }
-
-
-
-

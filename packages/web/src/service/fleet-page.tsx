@@ -1,12 +1,14 @@
 import { getFleetMaintenance } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { resolveUnit } from "@touchmark/tasks";
+import { declareServicePlan } from "@touchmark/tasks/service";
 import { Gauge } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { type Me, useClient } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Form, TextField } from "../ui/forms/fields.tsx";
@@ -37,7 +39,10 @@ function Fleet({ me }: { readonly me: Me }) {
   );
   return (
     <>
-      <Card title="Your units" actions={me.roles.includes("designer") && <TaskButton task={declareServicePlan} />}>
+      <Card
+        title="Your units"
+        actions={me.roles.includes("designer") && <TaskButton task={declareServicePlan} />}
+      >
         <Loaded load={load}>{(it) => <DueTable {...it} empty={empty} />}</Loaded>
       </Card>
       <FindUnit />

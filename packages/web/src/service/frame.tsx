@@ -1,21 +1,16 @@
 /** The frame and the parts that the pages for claims, core deposits and licences share. */
 
-import type { FileInput } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type Digest, type Id, idToText } from "@touchmark/core";
 import { publicUnits } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
-import { type DocumentResult, textDocument } from "@touchmark/tasks/files";
+import { tasksIn } from "@touchmark/tasks";
 import * as service from "@touchmark/tasks/service";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { type Me, useClient } from "../account/account.ts";
-import { ActionPrompt } from "../account/action-controls.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
-import { RadioGroup, TextArea } from "../ui/forms/fields.tsx";
 import { Page } from "../ui/page.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 
@@ -66,9 +61,5 @@ export function DocumentLink({ by, digest }: { readonly by: Id<"acct">; readonly
   if (file !== undefined) return <a href={`/files/${idToText("file", file)}`}>Open the document</a>;
   return <span class="muted">{load.status === "loading" ? "Loading" : "None that you can read"}</span>;
 }
-
-
-
-
 
 export const SERVICE_TASKS = tasksIn(service);

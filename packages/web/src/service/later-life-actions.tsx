@@ -1,29 +1,26 @@
 /** What the owner of a unit can do in its later life: claim, remanufacture, refurbish and recycle. */
 
-import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
+import { formatMeasurement } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { designVersions, type Unit } from "@touchmark/state";
-import type { Found, WorkflowClient } from "@touchmark/tasks";
-import { textDocument } from "@touchmark/tasks/files";
+import type { Found } from "@touchmark/tasks";
 import { formatTolerance } from "@touchmark/tasks/production";
 import {
   claimableWarranties,
-  claimWarranty,
+  createWarrantyClaim,
   laterLifeOf,
+  reconditionUnit,
   recyclableMaterial,
   recycleUnit,
-  refurbishUnit,
   remanufactureUnit,
+  repairUnit,
 } from "@touchmark/tasks/service";
-import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
-import { ActionPrompt } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
-import { measurementOf } from "../production/inspect-units.tsx";
 import { isMe } from "../records/own-records.tsx";
-import { usePriceField } from "../records/price-field.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
-import { DurationField, inDays, parseOptionalDuration } from "../ui/forms/duration-field.tsx";
-import { RadioGroup, TextArea, TextField } from "../ui/forms/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
@@ -56,19 +53,19 @@ export function LaterLifeActions({ unit, me }: { readonly unit: Props; readonly 
       )}
       <div class="row">
         {isOwner && warranty && <TaskButton small task={createWarrantyClaim} fixed={fixed} />}
-        {isInHand && me.roles.includes("maker") && (<>
-          <TaskButton small task={[repairUnit, reconditionUnit]} fixed={fixed}>Record work</TaskButton>
-          <Remanufacture {...unit} />
-        </>)}
+        {isInHand && me.roles.includes("maker") && (
+          <>
+            <TaskButton small task={[repairUnit, reconditionUnit]} fixed={fixed}>
+              Record work
+            </TaskButton>
+            <Remanufacture {...unit} />
+          </>
+        )}
         {isInHand && me.roles.includes("supplier") && <Recycle {...unit} />}
       </div>
     </>
   );
 }
-
-
-
-
 
 interface Quantity {
   readonly name: string;
@@ -86,7 +83,13 @@ function useQuantities(quantities: readonly Quantity[], required: boolean) {
       return text ? [`${name}=${text}${unit}`] : [];
     }),
     controls: quantities.map(({ name, ...props }) => (
-      <TextField {...props} required={required} inputMode="decimal" {...bind(name)} value={values[name] ?? ""} />
+      <TextField
+        {...props}
+        required={required}
+        inputMode="decimal"
+        {...bind(name)}
+        value={values[name] ?? ""}
+      />
     )),
   };
 }
@@ -94,15 +97,34 @@ function useQuantities(quantities: readonly Quantity[], required: boolean) {
 function Remanufacture({ id, record }: Props) {
   const client = useClient();
   const version = valueOfLoad(useLoad(() => client.require(designVersions, record.version), [client]));
-  const quantities = (version?.characteristics ?? []).map((it) => ({ name: it.code, label: capitalize(it.code), hint: `Tolerance: ${formatTolerance(it)}`, unit: familiarUnit(it.upper, it.unit) }));
+  const quantities = (version?.characteristics ?? []).map((it) => ({
+    name: it.code,
+    label: capitalize(it.code),
+    hint: `Tolerance: ${formatTolerance(it)}`,
+    unit: familiarUnit(it.upper, it.unit),
+  }));
   const { entries: measurements, controls } = useQuantities(quantities, true);
-  return <TaskButton small task={remanufactureUnit} fixed={{ unit: idToText("unit", id), measurements }} controls={controls} />;
+  return (
+    <TaskButton
+      small
+      task={remanufactureUnit}
+      fixed={{ unit: idToText("unit", id), measurements }}
+      controls={controls}
+    />
+  );
 }
 
 function Recycle({ id }: Props) {
   const client = useClient();
   const shares = valueOfLoad(useLoad(() => recyclableMaterial(client, id), [client])) ?? [];
-  const quantities = shares.map((it) => ({ name: it.class, label: `${it.class} recovered`, hint: `At most ${formatMeasurement(it.quantity, it.in)}.`, unit: familiarUnit(it.quantity, it.in) }));
+  const quantities = shares.map((it) => ({
+    name: it.class,
+    label: `${it.class} recovered`,
+    hint: `At most ${formatMeasurement(it.quantity, it.in)}.`,
+    unit: familiarUnit(it.quantity, it.in),
+  }));
   const { entries: yields, controls } = useQuantities(quantities, false);
-  return <TaskButton small task={recycleUnit} fixed={{ unit: idToText("unit", id), yields }} controls={controls} />;
+  return (
+    <TaskButton small task={recycleUnit} fixed={{ unit: idToText("unit", id), yields }} controls={controls} />
+  );
 }

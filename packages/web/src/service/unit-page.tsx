@@ -1,19 +1,33 @@
 /** One unit's meters, limits and service history. Everything but the forecast is proven. */
+
 import { getUnitMaintenance } from "@touchmark/api";
 import { FAULT_TEXT, type MeterPoint, meterHistory, readThread } from "@touchmark/client/light";
 import { formatTotals, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
-import { getIfReadable, type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
-import { readServiceHistory, revokeService } from "@touchmark/tasks/service";
+import {
+  type AnyTask,
+  getIfReadable,
+  namedUnits,
+  readUnitUsage,
+  type WorkflowClient,
+} from "@touchmark/tasks";
+import {
+  authoriseService,
+  readServiceHistory,
+  recordService,
+  relayReadings,
+  revokeService,
+  submitReading,
+} from "@touchmark/tasks/service";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
@@ -25,6 +39,7 @@ import { Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { DueTable, formatCount, UnitLink } from "./due-table.tsx";
+import { SERVICE_TASKS } from "./frame.tsx";
 
 const SERVICES_SHOWN = 25;
 const CHART_STEPS = 60;
@@ -66,13 +81,24 @@ const UNIT_TASKS = SERVICE_TASKS.filter((it) => it.name.startsWith("service.") &
 function Actions({ view: { id, unit, parts, chain } }: { readonly view: UnitView }) {
   const canAct = useMe() !== undefined && unit.status !== "RETIRED" && unit.status !== "SCRAPPED";
   const text = idToText("unit", id);
-  const removed = parts.map((it) => ({ value: idToText("unit", it.unit), label: `${it.slot}: ${it.serial}` }));
+  const removed = parts.map((it) => ({
+    value: idToText("unit", it.unit),
+    label: `${it.slot}: ${it.serial}`,
+  }));
   return (
     <>
       <ButtonLink href={`/p/${text}`}>Passport</ButtonLink>
       <RecordTasks tasks={UNIT_TASKS} entity={namedUnits} id={id} record={unit} />
       {canAct && chain[0].device !== undefined && <TaskButton task={relayReadings} />}
-      {canAct && <TaskButton variant="primary" task={recordService} fixed={{ unit: text, reading: [], ...(parts.length === 0 && { removed: [] }) }} initial={{ work: "maintenance" }} choices={{ removed }} />}
+      {canAct && (
+        <TaskButton
+          variant="primary"
+          task={recordService}
+          fixed={{ unit: text, reading: [], ...(parts.length === 0 && { removed: [] }) }}
+          initial={{ work: "maintenance" }}
+          choices={{ removed }}
+        />
+      )}
     </>
   );
 }
@@ -238,7 +264,11 @@ function Authorisations({ me, unit }: { readonly me: Me; readonly unit: Id<"unit
               until <Time value={until} />
             </span>
           </span>
-          <TaskButton small task={revokeService} fixed={{ ...fixed, organisation: idToText("acct", organisation) }} />
+          <TaskButton
+            small
+            task={revokeService}
+            fixed={{ ...fixed, organisation: idToText("acct", organisation) }}
+          />
         </div>
       ))}
     </Card>
