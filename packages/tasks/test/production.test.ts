@@ -3,7 +3,7 @@ import { Quantity, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { compareWithTolerances } from "../src/production/inspections.ts";
 import { planConsumption, planReservations } from "../src/production/job-materials.ts";
-import { nextSerials, serialPrefixOf } from "../src/production/jobs.ts";
+import { nextSerials, serialPrefixOf } from "../src/production/serials.ts";
 
 const PLA = [{ class: "PLA", unit: "mg", min: Quantity.of(40_000), max: Quantity.of(60_000) }];
 

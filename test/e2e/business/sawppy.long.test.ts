@@ -10,14 +10,14 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, idToText, must, SECOND } from "@touchmark/core";
 import { jobs, lots, orderOutcomes, orders, rfqs } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
-import { createDesign } from "@touchmark/tasks/designs";
-import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
-import { awardedOrder, publishRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
+import { acceptLot, transferLot, createLot } from "@touchmark/tasks/production";
+import { awardedOrder, readBids, readOrderParts, receiveOrder, createRfq } from "@touchmark/tasks/trade";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";
 import { AgentProcess } from "./support/agent-process.ts";
+import { createDesign } from "@touchmark/tasks/designs";
 
 const DATA = outsideData("bom/sawppy-rover");
 const isAbsent = !hasOutsideData(DATA, "the Sawppy wheel drive");
@@ -72,8 +72,8 @@ async function publishDrive(ada: WorkflowClient) {
 
 async function equip(actors: Actors, maker: Maker) {
   const sue = await actors.once("sue", `servos for ${maker}`);
-  const { lot } = await registerLot(sue, { material: "LX-16A", quantity: parseMeasurement("10pcs") });
-  await offerLot(sue, { lot, to: actors.account(maker), expiresIn: DAY });
+  const { lot } = await createLot(sue, { material: "LX-16A", quantity: parseMeasurement("10pcs") });
+  await transferLot(sue, { lot, to: actors.account(maker), expires: DAY });
   await Promise.all([acceptLot(await actors.as(maker), { lot }), equipMaker(actors, maker)]);
   return lot;
 }
@@ -98,8 +98,8 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
     ] as const;
     for (const it of rivals) it.start();
     const killing = winner.runWithKills();
-    const { rfq } = await publishRfq(cy, {
-      ...{ version, qty: DRIVES, currency: "EUR", maxUnitPrice: Amount.of(9_000), bidding: { kind: "open" } },
+    const { rfq } = await createRfq(cy, {
+      ...{ version, qty: DRIVES, currency: "EUR", maxUnitPrice: Amount.of(9_000) },
       ...{ dueIn: Duration.of(14n * DAY), closesIn: Duration.of(BIDDING_SECONDS * SECOND) },
     });
     const id = await waitFor(
@@ -113,7 +113,7 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
       expect.any(String),
     ]);
     await Promise.race([killing, waitForStatus(cy, id, "SHIPPED")]);
-    await receiveOrder(cy, { order: id, chips: [] });
+    await receiveOrder(cy, { order: id });
     await winner.stop();
     const kills = await killing;
 

@@ -4,6 +4,7 @@ import { bytesSource } from "@touchmark/client/files";
 import type { AnyField, AnyTask, Entries, Entry } from "@touchmark/tasks";
 import { performTask } from "@touchmark/tasks";
 import { Argument, type Command, Option } from "commander";
+import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";
 import { collect, requiredOption } from "../terminal/flags.ts";
@@ -63,6 +64,7 @@ async function entryOf(cli: Invocation, field: AnyField, word: string): Promise<
     if (word !== "") return word;
     throw usageError(`"${field.options.label}" is empty`, "Pass a value, or leave the argument out.");
   }
+  if (field.kind.control.presets?.includes(word)) return word;
   if (word !== "-") return await fileInput(word);
   return { name: "standard input", source: bytesSource(await readFileOrInput(cli.session.io, word)) };
 }
@@ -92,6 +94,7 @@ export function addTaskCommand(
   const fields = Object.entries(task.input)
     .filter(([name, { kind }]) => kind.control.kind !== "provided" && !local?.omit?.includes(name))
     .map(([name, field]) => ({ name, field, read: addField(command, name, field) }));
+  if (task.hasTable) withCsv(command);
   if (task.usesChips) command.addOption(chipOption());
   return onWrite(command, sessionOf, async (cli) => {
     const entries: Record<string, Entry[]> = {};

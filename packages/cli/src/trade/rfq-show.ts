@@ -1,24 +1,26 @@
-import { shortId } from "@touchmark/client/text";
-import { type Id, idToText, toJson } from "@touchmark/core";
 import { type Bid, bids, type Rfq, rfqs } from "@touchmark/state";
-import { formatDeadline, participantName } from "@touchmark/tasks";
-import { describeGoods, findRfq, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
-import type { Command } from "commander";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { shortId } from "@touchmark/client/text";
+import { formatDeadline, participantName, preferring, resolve } from "@touchmark/tasks";
+import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
+import { type Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { group } from "../terminal/groups.ts";
 import { documentJson, printDocuments } from "./order-show.ts";
-import { RFQ_ARGUMENT } from "./rfq.ts";
 
 export function addRfqShowCommands(program: Command, sessionOf: SessionOf): void {
   const command = defineCommand(group(program, "trade rfq"), "show", {
     summary: "Show an RFQ with its terms, and the bids that you may see",
     examples: ['trade rfq show "Wheel hub" --as cy'],
-  }).argument("<rfq>", RFQ_ARGUMENT);
+  }).argument("<rfq>", "The RFQ's id or id prefix, or the title of its design");
   onRead(withCsv(command, "bids", "documents"), sessionOf, async (cli, name: string, _: object) => {
     const { client } = cli;
-    const found = await findRfq(client, name, (it) => it.until !== undefined);
+    const found = await preferring(
+      resolve(client, rfqs, name, { where: (it) => it.until !== undefined }),
+      () => resolve(client, rfqs, name),
+    );
     const { id } = found;
     const page = await readRfqPage(client, found);
     const { rfq, bids: placed, order, documents } = page;

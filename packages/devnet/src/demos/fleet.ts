@@ -5,19 +5,8 @@ import { op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
 import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
-import {
-  authoriseService,
-  bindMeter,
-  certifyTotals,
-  declareServicePlan,
-  readServiceHistory,
-  recordService,
-  relayReadings,
-  reportDamage,
-  type SignedReading,
-  signReading,
-} from "@touchmark/tasks/service";
-import { changeUnit, installUnit } from "@touchmark/tasks/units";
+import { authoriseService, bindMeter, certifyTotals, declareServicePlan, readServiceHistory, recordService, relayReadings, reportDamage, type SignedReading, signReading } from "@touchmark/tasks/service";
+import { installUnit, removeUnit } from "@touchmark/tasks/units";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 
@@ -187,8 +176,8 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
   const { demo, owner, workshop, certifier, engines, fans } = fleet;
   const [[, engine], [old, other]] = [engines, fans];
   await Promise.all([
-    changeUnit(owner, { unit: old.unit, action: "remove" }),
     reportDamage(owner, { unit: other.unit, reason: "Dropped in the store" }),
+    removeUnit(owner, { unit: old.unit }),
   ]);
   const fit = installUnit(owner, { unit: other.unit, into: engine.unit, slot: "fan" });
   await expectRefusal(

@@ -9,21 +9,9 @@ import { type CoreCharge, lots, unhonouredWarranties } from "@touchmark/state";
 import { grantRemanufacture, type PublishedDesign } from "@touchmark/tasks/designs";
 import { documentDigest, fetchFile } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
-import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
-import {
-  answerWarrantyClaim,
-  createWarrantyClaim,
-  declareServicePlan,
-  disputeWarrantyAnswer,
-  laterLifeOf,
-  recycleUnit,
-  refundCoreDeposit,
-  remanufactureUnit,
-  resolveCoreDeposit,
-  returnCore,
-  ruleOnWarrantyClaim,
-} from "@touchmark/tasks/service";
-import { acceptUnit, offerUnit } from "@touchmark/tasks/units";
+import { acceptLot, mergeLots, transferLot, createLot } from "@touchmark/tasks/production";
+import { answerWarrantyClaim, createWarrantyClaim, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
+import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { giveMoney } from "../faucet.ts";
@@ -67,13 +55,13 @@ async function sell(
   coreCharge?: CoreCharge,
 ): Promise<void> {
   const price = cents === 0 ? undefined : euros(cents);
-  await offerUnit(await actors.as(from), {
+  await transferUnit(await actors.as(from), {
     unit,
-    what: "both",
     to: actors.account(to),
     price,
-    coreCharge,
-    expiresIn: OFFER_TERM,
+    coreDeposit: coreCharge && { amount: coreCharge.amount, currency: coreCharge.currency },
+    coreTerm: coreCharge?.term,
+    expires: OFFER_TERM,
   });
   await acceptUnit(await actors.as(to), { unit });
 }
@@ -204,7 +192,7 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
   const { actors, out } = demo;
   const [sue, mia] = await Promise.all([actors.as("sue"), actors.as("mia")]);
   const [{ lot: virgin }] = await Promise.all([
-    registerLot(sue, { material: MATERIAL, quantity: parseMeasurement("30g"), programme: "none" }),
+    createLot(sue, { material: MATERIAL, quantity: parseMeasurement("30g"), programme: "none" }),
     sell(demo, unit, "otto", "sue", 0),
   ]);
   // The workflow would refuse this before signing, so the demo sends the operation itself.
@@ -222,7 +210,7 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
     yields: [{ name: MATERIAL, measurement: parseMeasurement("19g") }],
   });
   const { lot } = await mergeLots(sue, { lots: [...recycled.lots, virgin] });
-  await offerLot(sue, { lot, to: actors.account("mia"), expiresIn: OFFER_TERM });
+  await transferLot(sue, { lot, to: actors.account("mia"), expires: OFFER_TERM });
   await acceptLot(mia, { lot });
   const { left, unit: measure } = await mia.require(lots, lot);
   const [made] = (await makeStock(actors, design, { lots: [lot] })).units;

@@ -34,7 +34,8 @@ export type Control =
   /** A form lists the values that `load` returns. A command takes text. */
   | { readonly kind: "options"; load(client: WorkflowClient): readonly ControlOption[] | Promise<readonly ControlOption[]> }
   | { readonly kind: "participant"; readonly role: Role | undefined }
-  | { readonly kind: "file"; readonly accept: string | undefined }
+  /** `presets` are words that the user can enter instead of a file. */
+  | { readonly kind: "file"; readonly accept: string | undefined; readonly presets?: readonly string[] }
   | RecordControl
   /** The caller passes the value. Users cannot enter it. */
   | { readonly kind: "provided" };

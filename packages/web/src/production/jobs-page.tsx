@@ -2,10 +2,12 @@ import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Job, jobs } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
+import { createJob, startJob } from "@touchmark/tasks/production";
 import { Hammer } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { DesignLink } from "../records/links.tsx";
 import { isMe, ListingNote, useLinked } from "../records/own-records.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -50,6 +52,20 @@ const OPEN_COLUMNS: readonly Column<Row>[] = [
 const keyOf = ({ id }: Row) => idToText("job", id);
 const isOpen = ({ record }: Row) => record.status === "OPEN" || record.status === "RUNNING";
 
+/** The second task is for a machine whose key is not in this browser. */
+function StartWithoutOrder() {
+  return (
+    <>
+      <TaskButton task={[startJob, createJob]} fixed={{ type: "stock" }}>
+        Start a stock job
+      </TaskButton>
+      <TaskButton task={[startJob, createJob]} fixed={{ type: "test" }}>
+        Start a test job
+      </TaskButton>
+    </>
+  );
+}
+
 function Jobs({ me }: { readonly me: Me }) {
   const empty = (
     <Empty
@@ -57,7 +73,7 @@ function Jobs({ me }: { readonly me: Me }) {
       title="No open jobs"
       actions={<ButtonLink href="/orders">See your orders</ButtonLink>}
     >
-      Start a job from the page of an order that you have accepted.
+      Start a job from the page of an order that you have accepted. You can also make stock or test units.
     </Empty>
   );
   return (
@@ -69,7 +85,7 @@ function Jobs({ me }: { readonly me: Me }) {
         const ended = own.filter((it) => !isOpen(it)).reverse();
         return (
           <>
-            <Card title="Open jobs">
+            <Card title="Open jobs" actions={me.roles.includes("maker") && <StartWithoutOrder />}>
               <PagedTable
                 label="Your open jobs"
                 columns={OPEN_COLUMNS}

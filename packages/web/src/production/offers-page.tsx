@@ -1,21 +1,21 @@
+import { designVersions, type Offer, offers } from "@touchmark/state";
 import { durationInWords } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { designVersions, type Offer, offers } from "@touchmark/state";
-import type { Found } from "@touchmark/tasks";
-import { withdrawOffer } from "@touchmark/tasks/trade";
+import { type Found } from "@touchmark/tasks";
+import { cancelOffer } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe, ListingNote, useLinked } from "../records/own-records.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import type { Column } from "../ui/tables/table.tsx";
+import { type Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { TwoLines } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
@@ -48,14 +48,7 @@ const COLUMNS: readonly Column<Row>[] = [
     header: "Actions",
     number: true,
     cell: ({ id: offer }) => (
-      <ActionButton
-        small
-        title="Withdraw the offer"
-        success="You withdrew the offer."
-        run={(it) => withdrawOffer(it, { offer })}
-      >
-        Withdraw
-      </ActionButton>
+      <TaskButton small task={cancelOffer} fixed={{ offer: idToText("offr", offer) }} />
     ),
   },
 ];

@@ -109,7 +109,7 @@ function Remanufacture({ id, record }: Props) {
       small
       task={remanufactureUnit}
       fixed={{ unit: idToText("unit", id), measurements }}
-      controls={controls}
+      note={controls}
     />
   );
 }
@@ -125,6 +125,6 @@ function Recycle({ id }: Props) {
   }));
   const { entries: yields, controls } = useQuantities(quantities, false);
   return (
-    <TaskButton small task={recycleUnit} fixed={{ unit: idToText("unit", id), yields }} controls={controls} />
+    <TaskButton small task={recycleUnit} fixed={{ unit: idToText("unit", id), yields }} note={controls} />
   );
 }

@@ -20,15 +20,15 @@ interface ControlProps {
   readonly onChange: (entries: readonly Entry[]) => void;
   /** The currency of the amounts, if the page knows it. */
   readonly currency: string | undefined;
+  readonly choices?: readonly ControlOption[] | undefined;
 }
 
-function hintOf({ kind: { control }, options: { hint, isList } }: AnyField): string {
+function hintOf({ kind: { control }, options: { hint, isList } }: AnyField, isChosen = false): string {
   const notes = [
     hint,
     isList &&
       control.kind !== "file" &&
-      control.kind !== "choice" &&
-      control.kind !== "options" &&
+      !isChosen &&
       "Write one on each line",
     control.kind === "duration" && "For example 14d, 12h or 30m",
   ];
@@ -53,7 +53,7 @@ function ChoiceList({
         />
       ))}
       <p id={id} class="muted small">
-        {hintOf(field)}
+        {hintOf(field, true)}
       </p>
     </fieldset>
   );
@@ -118,6 +118,8 @@ function FieldControl(props: ControlProps) {
     ) : (
       select(control.choices, required ? "Choose one" : "Not set")
     );
+  const { choices } = props;
+  if (choices !== undefined) return <OptionsControl {...props} kind="options" load={() => choices} />;
   if (control.kind === "options") return <OptionsControl {...props} {...control} />;
   if (control.kind === "currency") return codes.length > 1 ? select(codes, "Automatic") : null;
   if (isList || control.kind === "paragraph") return <TextArea {...text} />;
@@ -142,6 +144,8 @@ export interface TaskFieldsOptions {
   /** The entries that the form starts with. */
   readonly initial?: Entries | undefined;
   readonly currency?: string | undefined;
+  /** By field name, the values that the page offers instead of a text input. */
+  readonly choices?: Readonly<Record<string, readonly ControlOption[]>> | undefined;
 }
 
 export interface TaskFields {
@@ -162,7 +166,7 @@ export function isShown(task: AnyTask, name: string, fixed: Entries): boolean {
 /** Holds the entries of a task's form. */
 export function useTaskFields(
   task: AnyTask,
-  { fixed = {}, initial = {}, currency }: TaskFieldsOptions = {},
+  { fixed = {}, initial = {}, currency, choices }: TaskFieldsOptions = {},
 ): TaskFields {
   const [entered, setEntered] = useState(initial);
   const all = { ...entered, ...fixed };
@@ -180,7 +184,7 @@ export function useTaskFields(
           key={name}
           field={field}
           entries={listOf(name)}
-          currency={unit}
+          currency={unit} choices={choices?.[name]}
           onChange={(it) => set(name, it)}
         />
       );
