@@ -1,15 +1,20 @@
-import { durationInWords } from "@touchmark/client/text";
+import { durationInWords, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Licence, licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
-import { type Found } from "@touchmark/tasks";
+import { type Found, findOwnVersions, versionTitle, WorkflowClient } from "@touchmark/tasks";
 import { grantRemanufacture, revokeLicence } from "@touchmark/tasks/designs";
 import { RefreshCw } from "lucide-preact";
+import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { useProven } from "../records/own-records.tsx";
-import { TaskButton } from "../tasks/task-controls.tsx";
+import { TaskButton, TaskForm } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { Dialog } from "../ui/dialog.tsx";
+import { Select } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
@@ -51,11 +56,7 @@ function Licences({ me }: { readonly me: Me }) {
     <Card
       title="Active licences"
       description="Licences that you granted or hold. Remanufacture a unit from My products."
-      actions={
-        <TaskButton small variant="primary" task={grantRemanufacture}>
-          Grant a licence
-        </TaskButton>
-      }
+      actions={<Grant />}
     >
       <Loaded load={load}>
         {(found) => (
@@ -71,5 +72,36 @@ function Licences({ me }: { readonly me: Me }) {
         )}
       </Loaded>
     </Card>
+  );
+}
+
+async function ownDesigns(client: WorkflowClient) {
+  const live = (await findOwnVersions(client)).filter((it) => it.record.status === "LIVE");
+  return await Promise.all(
+    live.map(async ({ id }) => ({
+      value: idToText("vers", id),
+      label: `${await versionTitle(client, id)} (${shortId("vers", id)})`,
+    })),
+  );
+}
+
+function Grant() {
+  const [client, [version, setVersion]] = [useClient(), useState<string>()];
+  const designs = valueOfLoad(useLoad(() => ownDesigns(client), [client])) ?? [];
+  const [[first], close] = [designs, () => setVersion(undefined)];
+  if (first === undefined) return null;
+  return (
+    <>
+      <Button small variant="primary" onClick={() => setVersion(first.value)}>
+        Grant a licence
+      </Button>
+      {version !== undefined && (
+        <Dialog title={grantRemanufacture.title} onClose={close}>
+          <TaskForm task={grantRemanufacture} fixed={{ version }} onDone={close} onCancel={close}>
+            <Select label="Design" options={designs} value={version} onChange={setVersion} />
+          </TaskForm>
+        </Dialog>
+      )}
+    </>
   );
 }
