@@ -1,10 +1,10 @@
 /** The second part of the rewards demo: an RFQ with a bonus for early bids. */
 import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
 import { bids, rfqs } from "@touchmark/state";
-import type { PublishedDesign } from "@touchmark/tasks/designs";
-import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
-import { awardedOrder, placeBid, publishRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import type { Actors } from "../actors.ts";
+import { type PublishedDesign } from "@touchmark/tasks/designs";
+import { finishJob, startJob } from "@touchmark/tasks/production";
+import { awardedOrder, receiveOrder, shipOrder, createBid, createRfq } from "@touchmark/tasks/trade";
+import { type Actors } from "../actors.ts";
 import { COMMUNITY_CURRENCY, communityBalance, formatCommunityMoney as money } from "./community-currency.ts";
 import { type Demo, mismatchError } from "./demo.ts";
 import { equipMaker } from "./products.ts";
@@ -25,8 +25,8 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
   const before = await readBalances();
   const biddingMs = Math.max(BIDDING_MS_MIN, Math.ceil(BIDDING_TIME_FACTOR * (performance.now() - start)));
   const carol = await actors.as("carol");
-  const { rfq } = await publishRfq(carol, {
-    ...{ version, qty: 1, currency: COMMUNITY_CURRENCY.code, bidding: { kind: "open" } },
+  const { rfq } = await createRfq(carol, {
+    ...{ version, qty: 1, currency: COMMUNITY_CURRENCY.code },
     maxUnitPrice: Amount.of(PRICES.max),
     bonus: Amount.of(BONUS),
     dueIn: Duration.of(14n * DAY),
@@ -38,7 +38,7 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
     `Carol asks for quotes, with a bonus that falls from ${money(BONUS)} to zero while bidding is open.`,
   );
   const bid = async (name: keyof typeof PRICES) =>
-    (await placeBid(await actors.as(name), { rfq, unitPrice: Amount.of(PRICES[name]) })).bid;
+    (await createBid(await actors.as(name), { rfq, unitPrice: Amount.of(PRICES[name]) })).bid;
   await bid("max");
   const winner = await bid("mia");
   out.note(
@@ -68,14 +68,12 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
 
 async function deliver(actors: Actors, order: Id<"ordr">): Promise<void> {
   const [mia, { machine, lot }] = await Promise.all([actors.as("mia"), equipMaker(actors, "mia")]);
-  const machineKeys = () => actors.signer("mia-printer");
-  const { job } = await openAndStartJob(mia, {
-    purpose: { kind: "order", order },
+  const { job } = await startJob(mia, {
+    target: { order },
     machine,
     lots: [lot],
-    machineKeys,
   });
-  await finishJob(mia, { job, machineKeys });
+  await finishJob(mia, { job, });
   await shipOrder(mia, { order });
-  await receiveOrder(await actors.as("carol"), { order, chips: [] });
+  await receiveOrder(await actors.as("carol"), { order });
 }

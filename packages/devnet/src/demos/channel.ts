@@ -1,26 +1,14 @@
 /** A manufacturer and two suppliers trade in a private channel, and disclose one finished unit. */
 import { randomBytes } from "node:crypto";
-import { NodePassportSource, readDisclosure, reportOf } from "@touchmark/client/light";
-import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { balances, channelPools } from "@touchmark/state";
-import { issueCertificate } from "@touchmark/tasks/certification";
-import {
-  type ChannelClients,
-  depositToChannel,
-  disclose,
-  withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+import { NodePassportSource, readDisclosure, reportOf } from "@touchmark/client/light";
+import { parseMeasurement } from "@touchmark/client/text";
+import { createCertificate } from "@touchmark/tasks/certification";
+import { type ChannelClients, depositToChannel, disclose, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
-import {
-  acceptLot,
-  finishJob,
-  inspectUnits,
-  offerLot,
-  openAndStartJob,
-  registerLot,
-} from "@touchmark/tasks/production";
-import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { acceptLot, finishJob, inspectUnits, transferLot, startJob, createLot } from "@touchmark/tasks/production";
+import { acceptOrder, receiveOrder, shipOrder, createOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, installUnit, createSeals } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
@@ -116,7 +104,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
     publishProduct(actors, { title: "Planetary gearbox", designer: "mia" }),
   ]);
   const text = `Confidential supply agreement ${randomBytes(8).toString("hex")}`;
-  const { order } = await placeOrder(mia, {
+  const { order } = await createOrder(mia, {
     ...{
       version,
       maker: actors.account("max"),
@@ -127,16 +115,14 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
     contract: await hashFile(sampleFile("agreement.txt", text)),
   });
   await acceptOrder(max, { order });
-  const machineKeys = () => actors.signer("max-printer");
-  const { job } = await openAndStartJob(max, {
-    purpose: { kind: "order", order },
+  const { job } = await startJob(max, {
+    target: { order },
     machine,
     lots: [lot],
-    machineKeys,
   });
-  const [first] = (await finishJob(max, { job, machineKeys })).units;
+  const [first] = (await finishJob(max, { job, })).units;
   await shipOrder(max, { order });
-  await receiveOrder(mia, { order, chips: [] });
+  await receiveOrder(mia, { order });
   if (first === undefined) throw mismatchError("no gearbox was produced");
   return first.unit;
 }
@@ -144,13 +130,13 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
 async function buyMaterial(actors: Actors): Promise<Id<"lot">> {
   const [sue, { standard }] = await Promise.all([actors.as("sue"), equipMaker(actors, "max")]);
   const programme = await setUpProgramme(actors, standard);
-  const { lot } = await registerLot(sue, {
+  const { lot } = await createLot(sue, {
     material: MATERIAL,
     quantity: parseMeasurement("40kg"),
     programme,
   });
   const price = { amount: MATERIAL_PRICE, currency: CURRENCY };
-  await offerLot(sue, { lot, to: actors.account("mia"), price, expiresIn: Duration.of(DAY) });
+  await transferLot(sue, { lot, to: actors.account("mia"), price, expires: Duration.of(DAY) });
   await acceptLot(await actors.as("mia"), { lot });
   return lot;
 }
@@ -167,10 +153,10 @@ async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): 
   await installUnit(mia, { unit: gearbox, into: unit, slot: "gearbox" });
   // A new part voids the earlier inspection.
   await inspectUnits(mia, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
-  await issueCertificate(await actors.as("certifier"), {
-    subject: { kind: "unit", id: unit },
+  await createCertificate(await actors.as("certifier"), {
+    kind: "unit", subject: unit,
     standard,
-    verdict: "PASS",
+    verdict: "pass",
   });
   const chips = await chipsNamed(actors, serials.join(), 1);
   await createSeals(await actors.as("sealer"), { chips });

@@ -1,94 +1,36 @@
 /** What an RFQ waits for, and the viewer's actions. */
 
-import { parseMoney } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { cancelRfq, placeBid, revealBid } from "@touchmark/tasks/trade";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
-import { Money } from "../records/money.tsx";
+import { rfqs } from "@touchmark/state";
+import { tasksIn } from "@touchmark/tasks";
+import * as trade from "@touchmark/tasks/trade";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { DurationField, inDays, parseOptionalDuration } from "../ui/forms/duration-field.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
-import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import type { RfqView } from "./rfq-view.ts";
+import { type RfqView } from "./rfq-view.ts";
 
-const DUE_LABEL = "Deliver within";
-
-function BidPrompt({ view: { id, rfq, ownBid } }: { readonly view: RfqView }) {
-  const [form, bind] = useForm({ price: "", due: inDays("") });
-  const { currency } = rfq.agreement;
-  const label = ownBid === undefined ? "Place a bid" : "Lower your bid";
-  return (
-    <ActionPrompt
-      variant="primary"
-      buttonLabel={label}
-      title={label}
-      success="Your bid is recorded."
-      run={async (client) =>
-        placeBid(client, {
-          rfq: id,
-          unitPrice: parseMoney(form.price.trim(), await client.currency(currency)),
-          dueIn: parseOptionalDuration(DUE_LABEL, form.due),
-        })
-      }
-    >
-      <TextField
-        label="Price per unit"
-        hint={
-          <>
-            At most <Money amount={rfq.maxUnitPrice} currency={currency} />, including royalties and fees.
-          </>
-        }
-        required
-        inputMode="decimal"
-        unit={currency}
-        {...bind("price")}
-      />
-      <DurationField
-        label={DUE_LABEL}
-        hint={
-          <>
-            Optional. The default is by <Time value={rfq.dueAt} />.
-          </>
-        }
-        {...bind("due")}
-      />
-    </ActionPrompt>
-  );
-}
+/** A bid is chosen in the table of bids, and revealed without a form. */
+const TASKS = tasksIn(trade).filter((it) => it !== trade.chooseBid && it !== trade.revealBid);
 
 function Action({ view }: { readonly view: RfqView }) {
-  const { id, rfq, isBuyer, isBidder, ownBid, order } = view;
+  const { id, rfq, ownBid, order } = view;
   if (order !== undefined)
     return (
       <ButtonLink variant="primary" href={`/orders/${idToText("ordr", order)}`}>
         View the order
       </ButtonLink>
     );
-  if (rfq.status === "OPEN" && isBuyer)
-    return (
-      <ActionButton
-        title="Cancel the request"
-        success="You cancelled the request."
-        run={(client) => cancelRfq(client, { rfq: id })}
-      >
-        Cancel the request
-      </ActionButton>
-    );
   if (rfq.status === "REVEALING" && ownBid?.status === "SEALED")
     return (
-      <ActionButton
+      <TaskButton
         variant="primary"
-        title="Reveal your bid"
-        success="You revealed your bid."
-        run={(client) => revealBid(client, { rfq: id })}
-      >
-        Reveal your bid
-      </ActionButton>
+        task={trade.revealBid}
+        fixed={{ rfq: idToText("rfq", id), shouldWait: "" }}
+      />
     );
-  return isBidder && ownBid?.status !== "SEALED" ? <BidPrompt view={view} /> : null;
+  return <RecordTasks tasks={TASKS} entity={rfqs} id={id} record={rfq} primary={[trade.createBid]} />;
 }
 
 /** A heading, and what follows the deadline or what happened. */

@@ -1,6 +1,11 @@
+import { type InboxAction } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { finalDeadline, orderTotal } from "@touchmark/state";
+import { finalDeadline, orders, orderTotal } from "@touchmark/state";
+import { tasksIn } from "@touchmark/tasks";
+import * as finance from "@touchmark/tasks/finance";
+import * as production from "@touchmark/tasks/production";
+import * as trade from "@touchmark/tasks/trade";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
@@ -12,10 +17,11 @@ import { parseId } from "../records/ids.ts";
 import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { OrderDocuments } from "../trade/order-documents.tsx";
 import { NextStep } from "../trade/order-next-step.tsx";
 import { OrderParts } from "../trade/order-parts.tsx";
-import { PendingDecisions, ProposeChange } from "../trade/order-proposals.tsx";
+import { PendingDecisions } from "../trade/order-proposals.tsx";
 import { OrderBadge, OrderSteps } from "../trade/order-status.tsx";
 import { OrderTimeline } from "../trade/order-timeline.tsx";
 import { type OrderView, readOrderView } from "../trade/order-view.ts";
@@ -28,6 +34,34 @@ import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 
 const BACK = { href: "/orders", label: "Orders" };
+
+/** The production panel and the cards of proposals and documents have their own controls for these. */
+const SHOWN_ELSEWHERE: readonly InboxAction[] = [
+  "order.make",
+  "order.assemble",
+  "order.inspect",
+  "order.ship",
+  "order.deliver",
+  "order.receive",
+  "order.approveProposal",
+  "order.giveEvidence",
+];
+const TASKS = [trade, finance, production]
+  .flatMap(tasksIn)
+  .filter((it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)));
+
+function OrderTasks({ view: { id, order, units, canSkipScans } }: { readonly view: OrderView }) {
+  return (
+    <RecordTasks
+      tasks={TASKS.filter((it) => canSkipScans || it !== trade.confirmOrder)}
+      entity={orders}
+      id={id}
+      record={order}
+      primary={[trade.acceptOrder, trade.ruleOnOrder]}
+      choices={{ voidUnits: units.map((it) => ({ value: idToText("unit", it.id), label: it.serial })) }}
+    />
+  );
+}
 
 function Payment({ view }: { readonly view: OrderView }) {
   const { order, outcome, payouts, payoutNotes, ruling } = view;
@@ -109,18 +143,14 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
     </>
   );
   return (
-    <Page
-      title={title}
-      badge={<OrderBadge status={order.status} />}
-      description={description}
-      back={BACK}
-      actions={<ProposeChange view={view} />}
-    >
+    <Page title={title} badge={<OrderBadge status={order.status} />} description={description} back={BACK}>
       <div class="with-aside">
         <div class="stack">
           <Card>
             <OrderSteps order={order} />
-            <NextStep view={view} />
+            <NextStep view={view}>
+              <OrderTasks view={view} />
+            </NextStep>
           </Card>
           <PendingDecisions view={view} />
           {order.committedAt !== undefined && <ProductionPanel order={id} />}
@@ -134,7 +164,7 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
             </Card>
           )}
           <Payment view={view} />
-          <OrderFinance id={id} page={view} />
+          <OrderFinance page={view} />
           <OrderExport id={id} page={view} />
           <OrderDocuments view={view} />
         </div>
