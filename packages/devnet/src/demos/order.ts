@@ -1,12 +1,11 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
-import { WorkflowClient } from "@touchmark/tasks";
 import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
 import { readAllBytes } from "@touchmark/client/files";
 import { type SealChip } from "@touchmark/client";
-import { issueCertificate } from "@touchmark/tasks/certification";
+import { createCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
-import { finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
-import { createBid, createRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
+import { finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
+import { receiveOrder, revealBid, shipOrder, createBid, createRfq } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -14,6 +13,7 @@ import { chipsNamed } from "../equipment.ts";
 import { mismatchError } from "./demo.ts";
 import { license, PASSING_MEASUREMENTS } from "./designs.ts";
 import { type Workshop } from "./workshop.ts";
+import { WorkflowClient } from "@touchmark/tasks";
 
 const UNITS = 3;
 const BIDS = { mia: 4_999, max: 5_150, moe: 4_999 } as const;
@@ -84,13 +84,11 @@ export async function produceUnits(
   workshop: Workshop,
 ): Promise<readonly Id<"unit">[]> {
   const mia = await actors.as("mia");
-  const machineKeys = () => actors.signer("mia-printer");
-  const { job } = await openAndStartJob(mia, {
+  const { job } = await startJob(mia, {
     ...workshop.mia,
-    purpose: { kind: "order", order },
-    machineKeys,
+    target: { order },
   });
-  const units = (await finishJob(mia, { job, machineKeys })).units.map((it) => it.unit);
+  const units = (await finishJob(mia, { job, })).units.map((it) => it.unit);
   await inspectUnits(await actors.as("ivo"), {
     units,
     instrument: workshop.ivosGauge,
@@ -107,7 +105,7 @@ export async function certifyUnits(
   const certifier = await actors.as("certifier");
   await Promise.all(
     units.map((id) =>
-      issueCertificate(certifier, { subject: { kind: "unit", id }, standard, verdict: "PASS" }),
+      createCertificate(certifier, { kind: "unit", subject: id, standard, verdict: "pass" }),
     ),
   );
 }

@@ -17,7 +17,21 @@ export interface TaskReport {
   readonly message: string;
   /** New ids and other results, which are the output with --json. The id of the task's record is added. */
   readonly fields?: Readonly<Record<string, Json | undefined>>;
+  /** Needs `hasTable` in the declaration. */
+  readonly table?: ReportTable;
   readonly next?: readonly Suggestion[];
+}
+
+/** Results with one row for each item, such as the units of a job. */
+export interface ReportTable {
+  readonly columns: readonly string[];
+  readonly rows: readonly Readonly<Record<string, Json>>[];
+  /** Shown instead of a table without rows. */
+  readonly empty?: string;
+  /** Further columns for CSV. */
+  readonly csvColumns?: readonly string[];
+  /** The fields that replace the table in JSON. */
+  readonly json: Readonly<Record<string, Json>>;
 }
 
 export interface TaskOutcome<F, Result> {
@@ -43,6 +57,8 @@ export interface AnyTask {
   readonly input: Fields;
   /** The task reads `client.chips()`, so its command has a flag for chip files. */
   readonly usesChips?: boolean;
+  /** The report has a table, so the command can print CSV. */
+  readonly hasTable?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
   /** By error code, the task that fixes the error for the same record. */
@@ -84,8 +100,10 @@ export function recordFieldOf(
   { input }: AnyTask,
   id?: string,
 ): { readonly name: string; readonly control: RecordControl } | undefined {
-  for (const [name, { kind }] of Object.entries(input)) {
+  for (const [name, { kind, options }] of Object.entries(input)) {
     const { control } = kind;
+    // A field in a section is a detail, such as the machine of a job.
+    if (id === undefined && options.section !== undefined) continue;
     if (control.kind === "record" && (id?.startsWith(`${control.entity.idKind}1`) ?? true))
       return { name, control };
   }

@@ -1,19 +1,33 @@
 /** One unit's meters, limits and service history. Everything but the forecast is proven. */
+
 import { getUnitMaintenance } from "@touchmark/api";
 import { FAULT_TEXT, type MeterPoint, meterHistory, readThread } from "@touchmark/client/light";
 import { formatTotals, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
-import { getIfReadable, type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
-import { readServiceHistory, revokeService } from "@touchmark/tasks/service";
+import {
+  type AnyTask,
+  getIfReadable,
+  namedUnits,
+  readUnitUsage,
+  type WorkflowClient,
+} from "@touchmark/tasks";
+import {
+  authoriseService,
+  readServiceHistory,
+  recordService,
+  relayReadings,
+  revokeService,
+  submitReading,
+} from "@touchmark/tasks/service";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
@@ -25,7 +39,7 @@ import { Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { DueTable, formatCount, UnitLink } from "./due-table.tsx";
-import { Authorise, BindDevice, CertifyTotals, RecordService, ReportDamage, type Subject, SubmitReadings } from "./unit-actions.tsx";
+import { SERVICE_TASKS } from "./frame.tsx";
 
 const SERVICES_SHOWN = 25;
 const CHART_STEPS = 60;
@@ -60,19 +74,31 @@ export function UnitMaintenancePage() {
   );
 }
 
-function Actions({ view: { id, unit, parts, chain, plan } }: { readonly view: UnitView }) {
-  const me = useMe();
-  const subject = { unit: id, serial: unit.serial };
-  const canAct = me !== undefined && unit.status !== "RETIRED" && unit.status !== "SCRAPPED";
-  const isCertifier = canAct && me.roles.includes("certifier");
+/** These tasks have their own buttons. A browser holds no device key, so it cannot sign a reading. */
+const OWN_BUTTONS: readonly AnyTask[] = [authoriseService, revokeService, recordService, submitReading];
+const UNIT_TASKS = SERVICE_TASKS.filter((it) => it.name.startsWith("service.") && !OWN_BUTTONS.includes(it));
+
+function Actions({ view: { id, unit, parts, chain } }: { readonly view: UnitView }) {
+  const canAct = useMe() !== undefined && unit.status !== "RETIRED" && unit.status !== "SCRAPPED";
+  const text = idToText("unit", id);
+  const removed = parts.map((it) => ({
+    value: idToText("unit", it.unit),
+    label: `${it.slot}: ${it.serial}`,
+  }));
   return (
     <>
-      <ButtonLink href={`/p/${idToText("unit", id)}`}>Passport</ButtonLink>
-      {isCertifier && plan?.meters.some((it) => it.maxRate !== undefined) && <BindDevice {...subject} />}
-      {isCertifier && <CertifyTotals {...subject} />}
-      {canAct && chain[0].device !== undefined && <SubmitReadings />}
-      {canAct && <ReportDamage {...subject} />}
-      {canAct && <RecordService {...subject} parts={parts} />}
+      <ButtonLink href={`/p/${text}`}>Passport</ButtonLink>
+      <RecordTasks tasks={UNIT_TASKS} entity={namedUnits} id={id} record={unit} />
+      {canAct && chain[0].device !== undefined && <TaskButton task={relayReadings} />}
+      {canAct && (
+        <TaskButton
+          variant="primary"
+          task={recordService}
+          fixed={{ unit: text, reading: [], ...(parts.length === 0 && { removed: [] }) }}
+          initial={{ work: "maintenance" }}
+          choices={{ removed }}
+        />
+      )}
     </>
   );
 }
@@ -114,7 +140,7 @@ function Sections({ view }: { readonly view: UnitView }) {
         </Loaded>
       </Card>
       <History view={view} />
-      {me && <Authorisations unit={id} serial={unit.serial} me={me} />}
+      {me && <Authorisations unit={id} me={me} />}
     </>
   );
 }
@@ -216,18 +242,19 @@ function History({ view: { id, chain } }: { readonly view: UnitView }) {
 }
 
 /** Shown only to the owner of a top-level unit. */
-function Authorisations({ me, ...subject }: Subject & { readonly me: Me }) {
+function Authorisations({ me, unit }: { readonly me: Me; readonly unit: Id<"unit"> }) {
   const client = useClient();
   const read = async () => {
-    const owner = (await getIfReadable(client, units, subject.unit))?.owner;
+    const owner = (await getIfReadable(client, units, unit))?.owner;
     if (owner === undefined || !equalBytes(owner, me.id)) return undefined;
-    const entries = (await client.get(serviceAuthorisations, subject.unit)) ?? [];
+    const entries = (await client.get(serviceAuthorisations, unit)) ?? [];
     return entries.filter((it) => equalBytes(it.owner, owner) && it.until > client.now());
   };
   const entries = valueOfLoad(useLoad(read, [client], { live: true }));
   if (entries === undefined) return null;
+  const fixed = { units: idToText("unit", unit) };
   return (
-    <Card title="Who may work on it" actions={<Authorise {...subject} />}>
+    <Card title="Who may work on it" actions={<TaskButton small task={authoriseService} fixed={fixed} />}>
       {entries.length === 0 && <p class="muted small">Only you.</p>}
       {entries.map(({ organisation, until }) => (
         <div key={idToText("acct", organisation)} class="row-between">
@@ -237,14 +264,11 @@ function Authorisations({ me, ...subject }: Subject & { readonly me: Me }) {
               until <Time value={until} />
             </span>
           </span>
-          <ActionButton
+          <TaskButton
             small
-            title="Revoke the authorisation"
-            success="You revoked the authorisation."
-            run={(it) => revokeService(it, { units: [subject.unit], organisation })}
-          >
-            Revoke
-          </ActionButton>
+            task={revokeService}
+            fixed={{ ...fixed, organisation: idToText("acct", organisation) }}
+          />
         </div>
       ))}
     </Card>
