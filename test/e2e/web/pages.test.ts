@@ -21,9 +21,9 @@ const pathOf = await demoPaths((await webDevnet()).actors);
 
 test("the list of pages has every route of the app", () => {
   const listed = [...Object.values(PAGES), CHANNEL_PAGES].flatMap((paths) =>
-    paths.map((it) => it.split("?")[0]),
+    paths.map((it) => it.split("?")[0]?.replace(/^\/tasks\/.+/, "/tasks/:task")),
   );
-  const routes = globSync(join(SOURCE, "*/routes.ts")).flatMap((file) =>
+  const routes = globSync(join(SOURCE, "*/*routes.ts")).flatMap((file) =>
     [...readFileSync(file, "utf8").matchAll(/path: "(.*?)"/g)].map(([, path]) => path),
   );
   expect(routes).toContain("/");

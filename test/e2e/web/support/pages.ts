@@ -49,6 +49,8 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/rewards/new",
     "/rewards/:reward",
     "/inbox",
+    "/tasks",
+    "/tasks/finance.receivable.sell",
     "/balances",
     "/units",
     "/units/check/:seal",

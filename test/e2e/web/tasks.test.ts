@@ -1,0 +1,39 @@
+/** The generated forms. The stories in test/tasks run the tasks themselves. */
+import { loadAllTasks } from "@touchmark/tasks/domains";
+import { expect, test } from "vitest";
+import { goTo, settled, visit } from "./support/browser.ts";
+import { fill, press } from "./support/controls.ts";
+
+const tasks = await loadAllTasks();
+
+test("every task is listed, and its form has a labelled control for each field or links to its own page", async () => {
+  const page = await visit("/tasks", "cy");
+  await expect.poll(() => page.locator("main .items a").count()).toBe(tasks.length);
+  for (const { name, title, input } of tasks) {
+    await goTo(page, `/tasks/${name}`);
+    await page.getByRole("heading", { name: title, exact: true, level: 1 }).waitFor();
+    const texts = await page.locator("main :is(label, legend, a)").allTextContents();
+    const fields = Object.values(input);
+    if (texts.includes("This task has its own page.")) continue;
+    const labels = fields
+      .filter(({ kind, options }) => !["provided", "currency"].includes(kind.control.kind) && !options.condition)
+      .map((it) => it.options.label);
+    expect.soft(new Set(labels).size, `${name} has two fields with one label`).toBe(labels.length);
+    expect.soft(labels.filter((label) => !texts.some((it) => it.startsWith(label))), name).toEqual([]);
+    const unobtainable = fields.filter((it) => it.kind.control.kind === "provided" && it.options.isRequired);
+    expect.soft(unobtainable, `${name} needs a page of its own`).toEqual([]);
+  }
+});
+
+test("a generated form explains an invalid value, and then runs its task", async () => {
+  const page = await visit("/tasks/pay.transfer", "cy");
+  await settled(page);
+  const { title, input } = tasks.find((it) => it.name === "pay.transfer") ?? expect.unreachable();
+  const [payee = "", amount = ""] = Object.values(input).map((it) => it.options.label);
+  await fill(page, { [payee]: "ben", [amount]: "1.005" });
+  await expect(press(page, title)).rejects.toThrow("EUR has 2 decimal places");
+  await page.getByRole("button", { name: "Close", exact: true }).last().click();
+  await fill(page, { [amount]: "1.00" });
+  await press(page, title);
+  await page.locator("main").getByText("Sent 1.00 EUR to ben.").waitFor();
+});
