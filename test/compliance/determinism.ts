@@ -9,7 +9,7 @@ import {
 } from "@touchmark/state";
 import { expect } from "vitest";
 import { CHAIN, type History, Ledger, makeHistory } from "./history.ts";
-import { importAll, SnapshotCopier } from "./snapshots.ts";
+import { importAll, SnapshotCopier } from "./storage/snapshots.ts";
 import { openLevelStore, temporaryDirectory } from "./temporary.ts";
 
 const EVENTS = new Set(

@@ -5,22 +5,10 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { balances, channelPools } from "@touchmark/state";
 import { issueCertificate } from "@touchmark/tasks/certification";
-import {
-  type ChannelClients,
-  depositToChannel,
-  disclose,
-  withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+import { type ChannelClients, depositToChannel, disclose, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
-import {
-  acceptLot,
-  finishJob,
-  inspectUnits,
-  offerLot,
-  openAndStartJob,
-  registerLot,
-} from "@touchmark/tasks/production";
-import { acceptOrder, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { acceptLot, finishJob, inspectUnits, offerLot, openAndStartJob, registerLot } from "@touchmark/tasks/production";
+import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, installUnit, createSeals } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
@@ -116,7 +104,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
     publishProduct(actors, { title: "Planetary gearbox", designer: "mia" }),
   ]);
   const text = `Confidential supply agreement ${randomBytes(8).toString("hex")}`;
-  const { order } = await placeOrder(mia, {
+  const { order } = await createOrder(mia, {
     ...{
       version,
       maker: actors.account("max"),
@@ -136,7 +124,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
   });
   const [first] = (await finishJob(max, { job, machineKeys })).units;
   await shipOrder(max, { order });
-  await receiveOrder(mia, { order, chips: [] });
+  await receiveOrder(mia, { order });
   if (first === undefined) throw mismatchError("no gearbox was produced");
   return first.unit;
 }

@@ -1,7 +1,8 @@
 /** The price breakdown beside the order form, which follows the user's input. */
-import { durationInWords } from "@touchmark/client/text";
+
 import { balances, escrowTotal, makerShare, orderTotal } from "@touchmark/state";
-import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { durationInWords } from "@touchmark/client/text";
+import { type Entries, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/trade";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -15,7 +16,7 @@ import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import { isComplete, type OrderChoices, type OrderForm, orderInputOf } from "./order-form.ts";
+import { type OrderChoices } from "./order-form.ts";
 
 /** A preview needs dozens of proofs, so it waits for a pause in the typing. */
 const TYPING_PAUSE_MS = 250;
@@ -29,8 +30,8 @@ function useAfterPause<T>(value: T): T {
   return delayed;
 }
 
-async function readPreview(client: WorkflowClient, choices: OrderChoices, form: OrderForm) {
-  const preview = await previewOrder(client, await orderInputOf(client, choices, form));
+async function readPreview(client: WorkflowClient, entries: Entries) {
+  const preview = await previewOrder(client, entries);
   const { terms } = preview;
   const [notes, lacksLicence, balance] = await Promise.all([
     describeTerms(client, terms),
@@ -100,19 +101,17 @@ function Breakdown({ preview, choices }: { readonly preview: Preview; readonly c
   );
 }
 
+/** `entries` is undefined while the form is incomplete. */
 export function OrderSummary({
   choices,
-  form,
+  entries,
 }: {
   readonly choices: OrderChoices;
-  readonly form: OrderForm;
+  readonly entries: Entries | undefined;
 }) {
-  const client = useClient();
+  const [client, form] = [useClient(), JSON.stringify(entries)];
   const typed = useAfterPause(form);
-  const load = useLoad(
-    async () => (isComplete(typed) ? await readPreview(client, choices, typed) : undefined),
-    [typed],
-  );
+  const load = useLoad(async () => entries && (await readPreview(client, entries)), [typed]);
   // The previous amounts stay until the new ones arrive, so that the button does not move.
   const latest = useRef<Preview | undefined>(undefined);
   if (load.status !== "loading") latest.current = valueOfLoad(load);

@@ -1,12 +1,11 @@
 /** Every page of the app, with the records of the demo. */
 
 import { randomUUID } from "node:crypto";
-import { listBlocks } from "@touchmark/api";
-import { type Actors } from "@touchmark/devnet";
+import { Amount, bytesToHex, DAY, idToText, equalBytes, type Id, must } from "@touchmark/core";
+import { advances, type Order, orders, rfqs } from "@touchmark/state";
 import { bytesSource } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
-import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
-import { advances, type Order, orders, rfqs } from "@touchmark/state";
+import { type Actors } from "@touchmark/devnet";
 import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
 import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
@@ -14,10 +13,11 @@ import { proposeSpending } from "@touchmark/tasks/governance";
 import { registerLot } from "@touchmark/tasks/production";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { openReward } from "@touchmark/tasks/rewards";
-import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
+import { acceptOrder, approveOrderChange, createOrder, proposeOrderChange } from "@touchmark/tasks/trade";
 import { type Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
+import { listBlocks } from "@touchmark/api";
 
 /** The paths to open as each participant. A visitor has no name. */
 export const PAGES: Readonly<Record<string, readonly string[]>> = {
@@ -99,11 +99,11 @@ export const CHANNEL_PAGES: readonly string[] = ["/channels/:channel"];
 async function financedOrder(version: Id<"vers">, actors: Actors) {
   const [cy, max, financier] = await Promise.all([actors.as("cy"), actors.as("max"), actors.as("financier")]);
   const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
-  const { order } = await placeOrder(cy, deal);
+  const { order } = await createOrder(cy, deal);
   await acceptOrder(max, { order });
   const loan = { financier: await financier.me(), amount: Amount.of(1_000), repayment: Amount.of(1_020) };
   const { advance } = await createAdvance(max, { order, ...loan });
-  await proposeOrderChange(max, { order, change: { kind: "cancel" } });
+  await proposeOrderChange(max, { order, isCancellation: true });
   await acceptAdvance(financier, { advance });
   await consentToChange(financier, { advance });
   await approveOrderChange(cy, { order });

@@ -2,8 +2,8 @@
 import { Amount, boolean, type Digest, digestSchema, type Id, must } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import { type Contract, type ContractOutcome, contracts, rightsOfUse } from "../../records/contracts.ts";
 import { choice } from "../../records/fields.ts";
 import { units } from "../../records/units.ts";

@@ -7,8 +7,8 @@
 import { Amount, addNanos, bytesToKey, type Id, Nanos, optional, type TupleOf, text } from "@touchmark/core";
 import { requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import { designs } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";

@@ -1,7 +1,7 @@
 import { bytesToKey, encode, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
-import type { Allowance } from "../../../src/engine/budgets.ts";
+import type { Allowance } from "../../../src/engine/limits/budgets.ts";
 import { keys, participants } from "../../../src/records/identity.ts";
 import { parameterOf, parameters } from "../../../src/records/parameters.ts";
 import { type StateView, storeKey } from "../../../src/store/keyspace.ts";
