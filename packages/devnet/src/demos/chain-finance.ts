@@ -3,17 +3,10 @@
 import { op, TransactionError } from "@touchmark/client";
 import { Amount, DAY, Duration, type Id, SECOND } from "@touchmark/core";
 import { balances, invoices, type Op, orderOutcomes, receivables } from "@touchmark/state";
-import {
-  acceptAdvance,
-  acceptReceivable,
-  createAdvance,
-  payInvoice,
-  sellReceivable,
-  transferReceivable,
-} from "@touchmark/tasks/finance";
-import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
-import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import type { Actors } from "../actors.ts";
+import { acceptAdvance, acceptReceivable, createAdvance, payInvoice, sellReceivable, transferReceivable } from "@touchmark/tasks/finance";
+import { finishJob, startJob } from "@touchmark/tasks/production";
+import { acceptOrder, receiveOrder, shipOrder, createOrder } from "@touchmark/tasks/trade";
+import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
 import { type Demo, formatCents, mismatchError } from "./demo.ts";
@@ -86,14 +79,12 @@ async function fulfil(actors: Actors, id: Id<"ordr">): Promise<Id<"inv"> | undef
     actors.as("alice"),
     equipMaker(actors, "otto"),
   ]);
-  const machineKeys = () => actors.signer("otto-printer");
-  const { job } = await openAndStartJob(otto, {
-    purpose: { kind: "order", order: id },
+  const { job } = await startJob(otto, {
+    target: { order: id },
     machine,
     lots: [lot],
-    machineKeys,
   });
-  await finishJob(otto, { job, machineKeys });
+  await finishJob(otto, { job, });
   await shipOrder(otto, { order: id });
   await receiveOrder(alice, { order: id });
   const outcome = await alice.get(orderOutcomes, id);

@@ -6,16 +6,9 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, equalBytes, type Id } from "@touchmark/core";
 import { holds, recallFunds } from "@touchmark/state";
 import { readBalances } from "@touchmark/tasks/payments";
-import { acceptLot, mergeLots, offerLot, registerLot, splitLot } from "@touchmark/tasks/production";
-import { acceptRemedy, createRecall, fundRecall, offerRemedy } from "@touchmark/tasks/recalls";
-import {
-  acceptUnit,
-  assignMarket,
-  checkCode,
-  createCodes,
-  installUnit,
-  transferUnit,
-} from "@touchmark/tasks/units";
+import { acceptLot, mergeLots, transferLot, createLot, splitLot } from "@touchmark/tasks/production";
+import { acceptRemedy, fundRecall, offerRemedy, createRecall } from "@touchmark/tasks/recalls";
+import { acceptUnit, assignMarket, checkCode, installUnit, createCodes, transferUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
@@ -43,12 +36,12 @@ function itemOf<T>(items: readonly T[], index: number): T {
 
 async function supplyLot(actors: Actors, quantity: string): Promise<Id<"lot">> {
   const [sue, mia] = await Promise.all([actors.as("sue"), actors.as("mia")]);
-  const { lot } = await registerLot(sue, {
+  const { lot } = await createLot(sue, {
     material: MATERIAL,
     quantity: parseMeasurement(quantity),
     programme: "none",
   });
-  await offerLot(sue, { lot, to: actors.account("mia"), price: undefined, expiresIn: DAY });
+  await transferLot(sue, { lot, to: actors.account("mia"), price: undefined, expires: DAY });
   await acceptLot(mia, { lot });
   return lot;
 }

@@ -2,7 +2,6 @@
 
 import { type WorkflowStore } from "@touchmark/client";
 import { decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
-import type { MachineKeys } from "../production/machines.ts";
 import { WorkflowClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { getOrCreate } from "../runtime/store.ts";
@@ -40,7 +39,6 @@ export interface AgentContext {
   readonly me: Id<"acct">;
   readonly policy: AgentPolicy;
   readonly commitments: Commitments;
-  readonly machineKeys: MachineKeys | undefined;
   log(kind: AgentEvent["kind"], message: string): void;
 }
 

@@ -1,23 +1,23 @@
 /** Every page of the app, with the records of the demo. */
 
 import { randomUUID } from "node:crypto";
-import { Amount, bytesToHex, DAY, idToText, equalBytes, type Id, must } from "@touchmark/core";
-import { advances, type Order, orders, rfqs } from "@touchmark/state";
+import { listBlocks } from "@touchmark/api";
+import { type Actors } from "@touchmark/devnet";
 import { bytesSource } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
-import { type Actors } from "@touchmark/devnet";
+import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { advances, type Order, orders, rfqs } from "@touchmark/state";
 import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
-import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
+import { cancelContract, createContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
-import { registerLot } from "@touchmark/tasks/production";
-import { createRecall } from "@touchmark/tasks/recalls";
-import { openReward } from "@touchmark/tasks/rewards";
-import { acceptOrder, approveOrderChange, createOrder, proposeOrderChange } from "@touchmark/tasks/trade";
+import { createReward } from "@touchmark/tasks/rewards";
+import { acceptOrder, approveOrderChange, proposeOrderChange, createOrder } from "@touchmark/tasks/trade";
 import { type Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
-import { listBlocks } from "@touchmark/api";
+import { createLot } from "@touchmark/tasks/production";
+import { createRecall } from "@touchmark/tasks/recalls";
 
 /** The paths to open as each participant. A visitor has no name. */
 export const PAGES: Readonly<Record<string, readonly string[]>> = {
@@ -141,16 +141,16 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     },
     async contract() {
       const rental = { unit, customer: maker, currency: "EUR", periodPrice: amount, period: DAY, periods: 7 };
-      const { contract } = await offerContract(cy, rental);
+      const { contract } = await createContract(cy, rental);
       // Cancelled at once, so that other tests find the unit unchanged.
       await cancelContract(cy, { contract });
       return idToText("ctrt", contract);
     },
     async reward() {
-      const terms = { name: "Repairs", currency: "EUR", budget: amount, cap: amount, endsIn: DAY };
-      const { reward } = await openReward(cy, {
+      const terms = { name: "Repairs", currency: "EUR", budget: amount, cap: amount, ends: DAY };
+      const { reward } = await createReward(cy, {
         ...terms,
-        rates: [{ activity: "repair", amount }],
+        repair: amount,
         attestors: [arbiter],
       });
       return idToText("rwrd", reward);
@@ -158,7 +158,7 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     async recall() {
       // No unit is made from this lot, so other tests see no recall.
       const sue = await actors.as("sue");
-      const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
+      const { lot } = await createLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
       const { recall } = await createRecall(sue, {
         lot,
         reason: "Wrong hardness",
