@@ -8,7 +8,7 @@ import { idParameter } from "../declaration/parameters.ts";
 
 export const INBOX_ITEMS_MAX = 500;
 
-const INBOX_ACTIONS = [
+export const INBOX_ACTIONS = [
   "order.accept",
   "order.make",
   "order.sourceParts",

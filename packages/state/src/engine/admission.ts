@@ -8,7 +8,7 @@ import { parameterOf, parameters } from "../records/parameters.ts";
 import { decodeStored, type Keyspace, numberOfKey, type StateView } from "../store/keyspace.ts";
 import type { Reader, Write } from "../store/store.ts";
 import { payerOf } from "./actor.ts";
-import { type Allowance, allowanceOf, storageLimits } from "./budgets.ts";
+import { type Allowance, allowanceOf, storageLimits } from "./limits/budgets.ts";
 import { validatorSet, validators } from "./validators.ts";
 
 const ENABLED = 1;

@@ -1,6 +1,6 @@
 import { DAY, MINUTE, must, Nanos, toId } from "@touchmark/core";
 import { isDelegable } from "../../src/engine/actor.ts";
-import { budgetUsage, stateUsage } from "../../src/engine/budgets.ts";
+import { budgetUsage, stateUsage } from "../../src/engine/limits/budgets.ts";
 import { DEFAULT_VIA, type Module, type Operation, type Via } from "../../src/engine/module.ts";
 import { createRegistry, type Named } from "../../src/engine/registry.ts";
 import { SUPPORTED_VERSION, withdrawn } from "../../src/engine/versions.ts";

@@ -1,8 +1,8 @@
 /** A running contract: its funds, the settlement of each period, the right of use, outages and termination. */
 
 import { Amount, Duration, durationBetween, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
-import { chargeRepeatedTimer } from "../../engine/budgets.ts";
 import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
+import { chargeRepeatedTimer } from "../../engine/limits/budgets.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import {

@@ -6,9 +6,9 @@
 import { Amount, addNanos, DAY, Duration, type Id, must, type Nanos } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
-import { businessTime } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
+import { businessTime } from "../../engine/timers/outages.ts";
 import {
   creditRecords,
   type Invoice,

@@ -3,7 +3,7 @@
 import { Amount, addNanos, type Duration, type Id, type Nanos } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { type BusinessTime, businessTime, withoutPauses } from "../../engine/outages.ts";
+import { type BusinessTime, businessTime, withoutPauses } from "../../engine/timers/outages.ts";
 import { designVersions } from "../../records/designs.ts";
 import { servicePlans } from "../../records/meters.ts";
 import type { Order } from "../../records/orders.ts";

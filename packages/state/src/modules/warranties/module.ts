@@ -12,8 +12,8 @@
 import { boolean, type Digest, digestSchema, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
-import { businessTime, postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { businessTime, postponeUntil } from "../../engine/timers/outages.ts";
 import { countSchema } from "../../records/fields.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { unitId, units } from "../../records/units.ts";

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { Order, Ruling } from "../../../src/records/orders.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
-import { settlement } from "../../walk/oracle/settlement.ts";
+import { settlement } from "../../walk/oracle/modules/settlement.ts";
 import { OrderFixture } from "./order-fixture.ts";
 
 const PARTIES = ["Cy", "Mia", "Ada", "Ben", "Otto", "Fund", "Ivo", "Arb", "Sue"] as const;

@@ -1,5 +1,5 @@
 import { Amount, DAY, type Id } from "@touchmark/core";
-import { businessTime } from "../../../src/engine/outages.ts";
+import { businessTime } from "../../../src/engine/timers/outages.ts";
 import { ADVANCE_ORDER_STATUSES } from "../../../src/modules/finance/advances.ts";
 import { amountDue } from "../../../src/modules/finance/interest.ts";
 import type { financeModule } from "../../../src/modules/finance/module.ts";
