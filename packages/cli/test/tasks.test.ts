@@ -1,5 +1,5 @@
 /** Checks every task's declaration. The stories in test/tasks run the examples, and test/e2e/web/tasks.test.ts renders the forms. */
-import { INBOX_ACTIONS } from "@touchmark/client";
+import { INBOX_ACTIONS } from "@touchmark/api";
 import { idToText, toId } from "@touchmark/core";
 import { DOMAINS, findTask, loadAllTasks } from "@touchmark/tasks/domains";
 import { inboxSuggestions } from "@touchmark/tasks/views";

@@ -30,8 +30,8 @@ import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { TIMESTAMP_TTL } from "../records/parameters.ts";
 import { type HashSecret, NO_SECRET } from "../store/key-table.ts";
 import { keyspace } from "../store/keyspace.ts";
+import { chargedSchema, QuotaUsage } from "./limits/quota.ts";
 import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
-import { chargedSchema, QuotaUsage } from "./quota.ts";
 import { ReplayMarkers } from "./replay-markers.ts";
 
 /** The maximum cost of one transaction. */

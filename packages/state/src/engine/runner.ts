@@ -14,14 +14,14 @@ import { keys } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
+import type { Charged } from "./limits/quota.ts";
+import { StorageMeter } from "./limits/storage-meter.ts";
 import type { Chain, Operation } from "./module.ts";
-import type { Charged } from "./quota.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
-import { StorageMeter } from "./storage-meter.ts";
-import type { TimerRunner } from "./timer-runner.ts";
+import type { TimerRunner } from "./timers/timer-runner.ts";
 import type { Transaction } from "./transaction.ts";
 import { isWithdrawn, requiredVersion, versionAt } from "./versions.ts";
 

@@ -1,14 +1,14 @@
 import type { VariantOf } from "@touchmark/core";
-import { blocks } from "../engine/block-ring.ts";
-import { budgetUsage, stateUsage, storageLimits } from "../engine/budgets.ts";
 import { type CustomModule, checkCustomModules } from "../engine/custom-module.ts";
 import { chainSpace } from "../engine/genesis.ts";
 import { ledgerHead } from "../engine/ledger-header.ts";
+import { blocks } from "../engine/limits/block-ring.ts";
+import { budgetUsage, stateUsage, storageLimits } from "../engine/limits/budgets.ts";
 import type { Module, Operation } from "../engine/module.ts";
-import { pauses } from "../engine/outages.ts";
-import { parkedTimers, parking } from "../engine/parked-timers.ts";
 import { recent } from "../engine/recent-transactions.ts";
 import { createRegistry, type Registry, updateRegistry } from "../engine/registry.ts";
+import { pauses } from "../engine/timers/outages.ts";
+import { parkedTimers, parking } from "../engine/timers/parked-timers.ts";
 import { validatorSet, validators } from "../engine/validators.ts";
 import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";

@@ -1,8 +1,8 @@
 import { Amount, addNanos, DAY, Height, type Id, must, Nanos } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Context } from "../../src/engine/module.ts";
-import { parkedTimers, parkingOf } from "../../src/engine/parked-timers.ts";
 import { refuse } from "../../src/engine/refusal.ts";
+import { parkedTimers, parkingOf } from "../../src/engine/timers/parked-timers.ts";
 import { versions } from "../../src/engine/versions.ts";
 import * as tm from "../../src/module-api.ts";
 import { type Op, registry, setCustomModules } from "../../src/modules/all.ts";

@@ -10,8 +10,8 @@
 import { compareBytes, concatBytes, type Digest, type Duration, type Id, Nanos } from "@touchmark/core";
 import { fromNow, isSameId } from "../../engine/checks.ts";
 import { type Context, chainDigest, event } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "../../records/arbitration.ts";
 import { fileDigests, files } from "../../records/files.ts";
 import { arbiterRoster } from "../../records/governance.ts";

@@ -20,8 +20,8 @@
 import { Amount, boolean, type Digest, digestSchema, type Id, Nanos } from "@touchmark/core";
 import { fromNow, requireActing, withoutId } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import {
   BPS,
   type Contest,

@@ -21,11 +21,11 @@ import {
   Nanos,
   text,
 } from "@touchmark/core";
-import { storageLimits } from "../../engine/budgets.ts";
 import { requireWithin } from "../../engine/checks.ts";
+import { storageLimits } from "../../engine/limits/budgets.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
-import { recordPause } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { recordPause } from "../../engine/timers/outages.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
 import { ACTIVATIONS_MAX, isWithdrawn, versions, withdrawn } from "../../engine/versions.ts";
 import type { RefusalCode } from "../../records/all.ts";

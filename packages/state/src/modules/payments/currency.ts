@@ -6,8 +6,8 @@
 import { Amount, digestSchema, type Id, idSchema, Nanos } from "@touchmark/core";
 import { fromNow, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { type Currency, currencies, currencyIssuer, holds, newCurrency } from "../../records/payments.ts";

@@ -1,6 +1,6 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { budgetUsage } from "../../../src/engine/budgets.ts";
+import { budgetUsage } from "../../../src/engine/limits/budgets.ts";
 import { holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { change } from "../../refusals/cases.ts";

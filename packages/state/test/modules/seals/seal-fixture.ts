@@ -1,6 +1,6 @@
 import { type Height, type Id, must } from "@touchmark/core";
 import { expect } from "vitest";
-import { blocks } from "../../../src/engine/block-ring.ts";
+import { blocks } from "../../../src/engine/limits/block-ring.ts";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";

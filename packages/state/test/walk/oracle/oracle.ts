@@ -9,20 +9,8 @@ import { keys, participants, type Scope } from "../../../src/records/identity.ts
 import { parameters } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { AdmissionModel, costOfEvents, minCostOf } from "./admission.ts";
-import { BillModel } from "./bills.ts";
-import { channelEffect, followSettlement } from "./channels.ts";
 import { differences } from "./compare.ts";
-import { followContract, followContractMeters } from "./contracts.ts";
-import { expireDeposit, noteCoreCharge } from "./cores.ts";
-import { designEffect, expireDesignOffer, lapseContest } from "./designs.ts";
 import { show } from "./encoding.ts";
-import { followFile } from "./files.ts";
-import { followFinance } from "./finance.ts";
-import { IdentityModel } from "./identity.ts";
-import { endJob, inspectionViolations, jobEffect } from "./jobs.ts";
-import { followLicence } from "./licences.ts";
-import { expireLotOffer, lotEffect } from "./lots.ts";
-import { MeterModel } from "./meters.ts";
 import {
   type ExpectedEvent,
   isBefore,
@@ -35,18 +23,30 @@ import {
   type StateEntries,
   TIMERS,
 } from "./model.ts";
-import { followJobAbort, followOrder } from "./orders.ts";
-import { type Effect, expireHold, paymentEffect } from "./payments.ts";
-import { expireProgramme, programmeEffect } from "./programmes.ts";
-import { proposalEffect } from "./proposals.ts";
-import { endRecallFund, recallEffect } from "./recalls.ts";
-import { laterLifeEffect } from "./remanufacture.ts";
-import { endReward, endRewardClaim, rewardEffect } from "./rewards.ts";
-import { followRfq } from "./rfqs.ts";
-import { followSeal } from "./seals.ts";
+import { BillModel } from "./modules/bills.ts";
+import { channelEffect, followSettlement } from "./modules/channels.ts";
+import { followContract, followContractMeters } from "./modules/contracts.ts";
+import { expireDeposit, noteCoreCharge } from "./modules/cores.ts";
+import { designEffect, expireDesignOffer, lapseContest } from "./modules/designs.ts";
+import { followFile } from "./modules/files.ts";
+import { followFinance } from "./modules/finance.ts";
+import { IdentityModel } from "./modules/identity.ts";
+import { endJob, inspectionViolations, jobEffect } from "./modules/jobs.ts";
+import { followLicence } from "./modules/licences.ts";
+import { expireLotOffer, lotEffect } from "./modules/lots.ts";
+import { MeterModel } from "./modules/meters.ts";
+import { followJobAbort, followOrder } from "./modules/orders.ts";
+import { type Effect, expireHold, paymentEffect } from "./modules/payments.ts";
+import { expireProgramme, programmeEffect } from "./modules/programmes.ts";
+import { proposalEffect } from "./modules/proposals.ts";
+import { endRecallFund, recallEffect } from "./modules/recalls.ts";
+import { laterLifeEffect } from "./modules/remanufacture.ts";
+import { endReward, endRewardClaim, rewardEffect } from "./modules/rewards.ts";
+import { followRfq } from "./modules/rfqs.ts";
+import { followSeal } from "./modules/seals.ts";
+import { expireClaim, followWarranty } from "./modules/warranties.ts";
 import type { Execution } from "./stakes.ts";
 import { isModelled } from "./unmodelled.ts";
-import { expireClaim, followWarranty } from "./warranties.ts";
 
 type TransactionReceipt = Extract<Receipt, { kind: "transaction" }>;
 type TimerReceipt = Extract<Receipt, { kind: "timer" }>;
