@@ -28,8 +28,8 @@ import {
 } from "../records/identity.ts";
 import type { StateView } from "../store/keyspace.ts";
 import { isSameId } from "./checks.ts";
+import type { Payer } from "./limits/quota.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
-import type { Payer } from "./quota.ts";
 import { validators } from "./validators.ts";
 
 /** Identifies the session or delegation record whose spending limits apply. */

@@ -1,6 +1,6 @@
 import { must, Nanos, Prng, SECOND, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { type Payer, QuotaUsage } from "../../src/engine/quota.ts";
+import { type Payer, QuotaUsage } from "../../src/engine/limits/quota.ts";
 import { QUOTA_PERIOD } from "../../src/records/parameters.ts";
 import { NO_SECRET } from "../../src/store/key-table.ts";
 

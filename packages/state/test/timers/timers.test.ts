@@ -1,8 +1,8 @@
 import { must, Nanos } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { storageLimits } from "../../src/engine/budgets.ts";
 import { BLOCK_TIMERS_MAX } from "../../src/engine/engine.ts";
+import { storageLimits } from "../../src/engine/limits/budgets.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { type LedgerSecret, ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";

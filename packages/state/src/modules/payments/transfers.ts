@@ -3,8 +3,8 @@
 import { Amount, digestSchema, equalBytes, type Id, idSchema, Nanos } from "@touchmark/core";
 import { requireWithin } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
 import { type Balance, currencyIssuer, type Hold, type HoldOwner, holds } from "../../records/payments.ts";

@@ -21,8 +21,8 @@ import {
 } from "@touchmark/core";
 import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import { designVersions } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
 import { type CoreDeposit, coreDepositId, coreDeposits } from "../../records/remanufacture.ts";

@@ -26,11 +26,11 @@ import {
   variant,
   withEncoded,
 } from "@touchmark/core";
-import { blocks } from "../../engine/block-ring.ts";
 import { fromNow, includesId, isSameId, requireActing } from "../../engine/checks.ts";
+import { blocks } from "../../engine/limits/block-ring.ts";
 import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { countSchema, currencyCode } from "../../records/fields.ts";
 import { arbiterRoster } from "../../records/governance.ts";

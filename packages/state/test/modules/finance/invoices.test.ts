@@ -1,6 +1,6 @@
 import { DAY, Duration, must, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { businessTime } from "../../../src/engine/outages.ts";
+import { businessTime } from "../../../src/engine/timers/outages.ts";
 import { amountDue } from "../../../src/modules/finance/interest.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";

@@ -31,7 +31,7 @@ import { meterViolations } from "../../invariants/meters.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { signerOf } from "../../walk/keys.ts";
-import { MeterModel } from "../../walk/oracle/meters.ts";
+import { MeterModel } from "../../walk/oracle/modules/meters.ts";
 import { idIn } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 

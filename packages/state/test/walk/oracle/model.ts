@@ -3,12 +3,12 @@ import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Transaction } from "../../../src/engine/transaction.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
-import { ChannelModel } from "./channel-model.ts";
-import type { ContractUsage, ModelReading } from "./contract-usage.ts";
 import { idOf, timerIdOf } from "./encoding.ts";
-import type { ModelAdvance, ModelInvoice, ModelReceivable } from "./finance-model.ts";
-import { LaterLifeModel } from "./later-life-model.ts";
-import type { Ancestor } from "./payouts.ts";
+import { ChannelModel } from "./modules/channel-model.ts";
+import type { ContractUsage, ModelReading } from "./modules/contract-usage.ts";
+import type { ModelAdvance, ModelInvoice, ModelReceivable } from "./modules/finance-model.ts";
+import { LaterLifeModel } from "./modules/later-life-model.ts";
+import type { Ancestor } from "./modules/payouts.ts";
 
 /**
  * The oracle's model of the ledger state. Ids are hex strings and numbers are bigints. Records are immutable,

@@ -7,7 +7,7 @@ import type { Named } from "../../../src/engine/registry.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { show } from "./encoding.ts";
 import type { OracleContext, StateEntries } from "./model.ts";
-import { addFree, addHeld, deductFromHold, refundHold, spend } from "./payments.ts";
+import { addFree, addHeld, deductFromHold, refundHold, spend } from "./modules/payments.ts";
 
 /** A completed transaction or timer, with all its events. */
 export interface Execution {
