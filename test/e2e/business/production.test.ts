@@ -135,7 +135,7 @@ test("a request that fails its checks stores no document", async () => {
     await errorOf(`certification standard create X-1 --document ${path("text.txt")} --as ben`),
   ).toContain("ROLE_MISSING");
   expect(await errorOf("certification standard create X-1 --audit-max-age 0s --as bureau")).toContain(
-    "invalid --audit-max-age",
+    "invalid maximum audit age",
   );
   expect(await run("file list --of ben --as ben")).not.toContain("text/plain");
 });

@@ -127,3 +127,17 @@ test("a supplier registers a lot and offers a part of it, which the maker accept
   await press(row, "Accept the lot");
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
 });
+
+test("a maker starts a stock job and a test job from the jobs page", async () => {
+  const page = await visit("/workshop/jobs", "max");
+  for (const [type, purpose] of [
+    ["stock", "For stock"],
+    ["test", "Test"],
+  ] as const) {
+    const { title } = await newDesign();
+    await submitForm(page, `Start a ${type} job`, { "Order or design": title });
+    const row = page.locator("tr", { hasText: title });
+    expect(await row.filter({ hasText: "Running" }).innerText()).toContain(purpose);
+    await press(row, "Cancel the job");
+  }
+});

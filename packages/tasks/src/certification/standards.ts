@@ -49,7 +49,7 @@ export const createStandard = task({
     code: field.text("Code", "The standard's short name, such as AM-100").positional(),
     document,
     edition: field.integer("Edition", "A number, such as a year", 1, Number.MAX_SAFE_INTEGER).default("1"),
-    auditMaxAge: field.duration("Audits count for", AUDIT_AGE_HINT).default("365d"),
+    auditMaxAge: field.duration("Maximum audit age", AUDIT_AGE_HINT).default("365d"),
   },
   execute: (client, { code, edition: version, auditMaxAge, document }, run) =>
     submitWithDocument(client, run, document, async (digest) => {
@@ -82,7 +82,7 @@ export const reviseStandard = task({
     edition: field
       .integer("Edition", "Leave it out for the next number", 1, Number.MAX_SAFE_INTEGER)
       .optional(),
-    auditMaxAge: field.duration("Audits count for", `${AUDIT_AGE_HINT}. Leave it out to keep it`).optional(),
+    auditMaxAge: field.duration("Maximum audit age", `${AUDIT_AGE_HINT}. Leave it out to keep it`).optional(),
   },
   execute: (client, { standard, document, ...input }, run) =>
     submitWithDocument(client, run, document, async (digest) => {

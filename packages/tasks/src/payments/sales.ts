@@ -1,19 +1,12 @@
 /** Summaries of the payments for lots and units outside an order. */
 
 import { durationInWords } from "@touchmark/client/text";
-import type { Duration, Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import type { CoreCharge, Job, Price } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
 
-export interface TransferOffer {
-  readonly to: Id<"acct">;
-  /** Without a price, the transfer is free. */
-  readonly price?: Price;
-  /** How long the recipient has to accept. */
-  readonly expiresIn: Duration;
-}
 
 /** Asks the recipient of an offer to agree to its price and its core deposit, if it has either. */
 export async function confirmPurchase(

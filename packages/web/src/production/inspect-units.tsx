@@ -54,7 +54,7 @@ export function InspectUnits(props: InspectProps) {
   );
 }
 
-export function measurementOf({ code, upper, unit }: Characteristic, text: string): NamedMeasurement {
+function measurementOf({ code, upper, unit }: Characteristic, text: string): NamedMeasurement {
   return { name: code, measurement: parseMeasurement(text.trim() + familiarUnit(upper, unit)) };
 }
 
