@@ -7,7 +7,9 @@ taskStories("certification", {
     await story.example(certification.createStandard);
     const { standard } = await story.example(certification.reviseStandard);
     await story.example(certification.retireStandard);
-    expect(await story.json(`certification standard show ${standard} --as bureau`)).toMatchObject({ record: { version: 2, status: "WITHDRAWN" } });
+    expect(await story.json(`certification standard show ${standard} --as bureau`)).toMatchObject({
+      record: { version: 2, status: "WITHDRAWN" },
+    });
 
     const { certificate = "" } = await story.example(certification.createCertificate);
     await story.example(certification.revokeCertificate, { cert1k3v9x2mq: certificate });

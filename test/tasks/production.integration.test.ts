@@ -17,7 +17,9 @@ taskStories("production", {
     await story.example(production.transferMachine);
     expect(await story.example(production.acceptMachine, PLAIN)).toEqual({ machine, key: "sls-7-3" });
     await story.example(production.retireMachine);
-    expect(await story.json(`production machine show ${machine} --as max`)).toMatchObject({ record: { status: "RETIRED" } });
+    expect(await story.json(`production machine show ${machine} --as max`)).toMatchObject({
+      record: { status: "RETIRED" },
+    });
 
     await story.example(production.updateMachine);
     expect(await story.run("production machine show mia-printer --as mia")).toContain("material:PETG");
@@ -43,19 +45,26 @@ taskStories("production", {
 
     const { lot = "" } = await story.json("production lot create PLA 1kg --as sue");
     await story.example(production.blockLot, { lot1k3v9x2mq: lot });
-    expect(await story.json(`production lot show ${lot} --as sue`)).toMatchObject({ record: { status: "BLOCKED" } });
+    expect(await story.json(`production lot show ${lot} --as sue`)).toMatchObject({
+      record: { status: "BLOCKED" },
+    });
     await story.example(production.unblockLot, { lot1k3v9x2mq: lot });
   },
 
   async "jobs make and inspect the units of an order, and a stock job pays its royalty once"(story) {
-    await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --step print --tolerance width=40mm+-0.1mm --as ada');
+    await story.run(
+      'design create hub.stl --title "Wheel hub" --price 1.00 --policy open --step print --tolerance width=40mm+-0.1mm --as ada',
+    );
     await story.run('order create "Wheel hub" --qty 2 --maker mia --price 100.00 --inspector ivo --as cy');
     await story.run('order accept "Wheel hub" --as mia');
     await story.example(production.createJob);
     await story.example(production.cancelJob);
     await story.example(production.startJob);
     await story.example(production.recordStep);
-    expect(await story.example(production.finishJob)).toMatchObject({ units: [{ serial: "WHEEL-HUB-1" }], isClosed: false });
+    expect(await story.example(production.finishJob)).toMatchObject({
+      units: [{ serial: "WHEEL-HUB-1" }],
+      isClosed: false,
+    });
     await story.example(production.closeJob);
     expect(await story.example(production.inspectUnits)).toMatchObject({ verdict: "PASS" });
 

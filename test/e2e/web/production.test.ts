@@ -5,7 +5,7 @@ import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { openChips } from "@touchmark/client/native";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { checkSeal, chipOf } from "@touchmark/tasks";
-import { retireMachine, readOrderProduction, createMachine } from "@touchmark/tasks/production";
+import { createMachine, readOrderProduction, retireMachine } from "@touchmark/tasks/production";
 import { shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";

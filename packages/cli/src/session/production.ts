@@ -1,21 +1,9 @@
 /** The flag and the lookup with which reading commands find a unit. */
 
-import { type PublicUnit } from "@touchmark/state";
+import type { PublicUnit } from "@touchmark/state";
 import { type Found, resolveUnit } from "@touchmark/tasks";
 import { Option } from "commander";
-import { type Invocation } from "./invocation.ts";
-
-
-
-
-
-
-
-
-
-
-
-
+import type { Invocation } from "./invocation.ts";
 
 export interface UnitFlags {
   readonly maker?: string;
@@ -36,6 +24,3 @@ export async function findUnit(
   const maker = flags.maker === undefined ? undefined : await cli.participant(flags.maker);
   return await resolveUnit(cli.client, text, { maker });
 }
-
-
-

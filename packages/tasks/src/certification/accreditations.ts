@@ -19,8 +19,8 @@ import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName, resolve, resolveParticipant } from "../records/names.ts";
 import { findMine, findRelated, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type FieldContext, type Values } from "../runtime/field.ts";
-import { Run } from "../runtime/run.ts";
+import type { FieldContext, Values } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ownStandardField, requireOwnStandard } from "./standards.ts";
 
@@ -100,7 +100,7 @@ function accreditationFields(statuses: readonly Accreditation["status"][]) {
 function sanction(action: "suspend" | "revoke", statuses: readonly Accreditation["status"][]) {
   const input = { ...accreditationFields(statuses), reason: field.text("Reason", "Anyone can read it") };
   return {
-    examples: ['ivo --standard DEV-1 --reason "Failed the review" --as bureau'] as const,
+    examples: ['ben --standard DEV-1 --reason "Failed the review" --as bureau'] as const,
     input,
     execute: (client: WorkflowClient, { accreditation, reason: text }: Values<typeof input>, run: Run) =>
       submitWithDocument(client, run, textDocument(text), async (reason) => {
@@ -133,7 +133,7 @@ export const reinstateAccreditation = task({
   name: "certification.accreditation.reinstate",
   title: "Reinstate the accreditation",
   summary: "Lift the suspension of an accreditation",
-  examples: ["ivo --standard DEV-1 --as bureau"],
+  examples: ["ben --standard DEV-1 --as bureau"],
   input: accreditationFields(["SUSPENDED"]),
   execute: (_, { accreditation }, run) =>
     run.submitOnly(() => op("accreditation.reinstate", { accreditation })),

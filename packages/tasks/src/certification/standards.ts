@@ -9,7 +9,7 @@ import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { StepReceipt } from "../runtime/receipt.ts";
+import type { StepReceipt } from "../runtime/receipt.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 
 export const ownStandardField = standardField({

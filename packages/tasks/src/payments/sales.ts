@@ -7,7 +7,6 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
 
-
 /** Asks the recipient of an offer to agree to its price and its core deposit, if it has either. */
 export async function confirmPurchase(
   client: WorkflowClient,
