@@ -28,7 +28,7 @@ export async function requireOwnStandard(
 }
 
 const AUDIT_AGE_HINT = "How long a passed audit can support a certification";
-const document = field.file("Document", "The text of the standard. It is public").optional();
+const documentField = field.file("Document", "The text of the standard. It is public").optional();
 
 function published({ receipt, file }: DocumentResult & { readonly receipt: StepReceipt }) {
   return { standard: receipt.id("stnd", "standard.published", "standard"), file };
@@ -47,7 +47,7 @@ export const createStandard = task({
   examples: ["AM-100 --document am-100.pdf --as bureau"],
   input: {
     code: field.text("Code", "The standard's short name, such as AM-100").positional(),
-    document,
+    document: documentField,
     edition: field.integer("Edition", "A number, such as a year", 1, Number.MAX_SAFE_INTEGER).default("1"),
     auditMaxAge: field.duration("Maximum audit age", AUDIT_AGE_HINT).default("365d"),
   },
@@ -78,7 +78,7 @@ export const reviseStandard = task({
     standard: standardField({
       where: (it, { isMe }) => isMe(it.body) && it.status === "CURRENT",
     }).positional(),
-    document,
+    document: documentField,
     edition: field
       .integer("Edition", "Leave it out for the next number", 1, Number.MAX_SAFE_INTEGER)
       .optional(),
