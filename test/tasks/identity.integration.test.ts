@@ -1,11 +1,16 @@
 import { writeFileSync } from "node:fs";
-import { buildTransaction, bytesToHex, newKey, op, signerOf } from "@touchmark/client";
+import { buildTransaction, op } from "@touchmark/client";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { bytesToHex } from "@touchmark/core";
 import * as identity from "@touchmark/tasks/identity";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
 
 async function admitDana(story: Story): Promise<void> {
-  writeFileSync("dana.json", JSON.stringify(await story.json("participant request --name Dana --country DE")));
+  writeFileSync(
+    "dana.json",
+    JSON.stringify(await story.json("participant request --name Dana --country DE")),
+  );
   await story.example(identity.approveRegistration);
 }
 
@@ -65,7 +70,10 @@ taskStories("identity", {
     await story.example(identity.objectToKeyChange);
     expect(await show(story, "dana")).not.toHaveProperty("pendingRecoveryKey");
 
-    writeFileSync("recovery.json", JSON.stringify(await story.json("participant request-recovery dana --key dana-new")));
+    writeFileSync(
+      "recovery.json",
+      JSON.stringify(await story.json("participant request-recovery dana --key dana-new")),
+    );
     await story.example(identity.recoverAccount);
     story.advance("8d");
     const recovered = await story.json("key show dana-new");

@@ -1,8 +1,8 @@
-import { participants } from "@touchmark/client";
 import { chmodSync } from "node:fs";
 import { newKey, parseKeyFile, signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
 import { bytesToHex, must } from "@touchmark/core";
+import { participants } from "@touchmark/state";
 import { WorkflowClient } from "@touchmark/tasks";
 import {
   activeSessions,

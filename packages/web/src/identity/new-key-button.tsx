@@ -1,4 +1,4 @@
-import { encryptKeyFile, newKey } from "@touchmark/client";
+import { encryptKeyFile, newKey } from "@touchmark/client/keys";
 import type { AnyTask } from "@touchmark/tasks";
 import { useState } from "preact/hooks";
 import { TaskForm } from "../tasks/task-controls.tsx";
