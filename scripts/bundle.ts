@@ -64,7 +64,10 @@ function rewriteSourceUrls(location: string): Plugin {
 }
 
 export async function bundle({ programs, directory, publishedAs }: BundleOptions): Promise<void> {
-  const workers = globSync("touchmark-node" in programs ? WORKERS : [], { cwd: ROOT }).map((it) => [basename(it, ".ts"), it]);
+  const workers = globSync("touchmark-node" in programs ? WORKERS : [], { cwd: ROOT }).map((it) => [
+    basename(it, ".ts"),
+    it,
+  ]);
   const isPublished = publishedAs !== undefined;
   const { output } = await build({
     cwd: ROOT,

@@ -136,7 +136,13 @@ async function buildPackage(name: Package): Promise<void> {
   const parts = new Set(Object.values(manifest.exports).map((file) => file.split("/")[1] ?? "src"));
   for (const part of parts) emit(name, part);
   if (name === "cli") writeReference(to);
-  pack(to, publishedManifest(name, name === "cli" || name === "node" ? await bundleBinary(name, manifest) : manifest));
+  pack(
+    to,
+    publishedManifest(
+      name,
+      name === "cli" || name === "node" ? await bundleBinary(name, manifest) : manifest,
+    ),
+  );
 }
 
 /** The web package is published as built files, so it needs no dependencies. */

@@ -26,7 +26,7 @@ describe("package manifests", () => {
     ["a forbidden dependency", dependingOn("@touchmark/node", "workspace:*"), "cli must not depend on"],
     [
       "a forbidden development dependency",
-      { name: "@touchmark/cli", devDependencies: { "@touchmark/core": "workspace:*" } },
+      { name: "@touchmark/cli", devDependencies: { "@touchmark/simulator": "workspace:*" } },
       "cli must not depend on",
     ],
     ["an alias", dependingOn("engine", "workspace:@touchmark/node@*"), "expected a version number"],

@@ -1,12 +1,21 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { type Outbox, type OutboxEntry } from "@touchmark/client";
-import { createDirectory } from "./files.ts";
+import type { Outbox, OutboxEntry } from "@touchmark/client";
 import { bytesToHex, hexToBytes, type Json } from "@touchmark/core";
+import { InputError, inputErrorFrom } from "../src/errors.ts";
 import { RUN_REQUEST_KEY, type WorkflowStore } from "../src/submission/run-store.ts";
 import { hasCode, writeDurably } from "./durable-files.ts";
-import { InputError, inputErrorFrom } from "../src/errors.ts";
+import { createDirectory } from "./files.ts";
 
 const EXTENSION = ".json";
 /** A process holds a lock for one disk write, so a lock that lasts 10 seconds was left by a crash. */

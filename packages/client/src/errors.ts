@@ -183,7 +183,12 @@ export class InputError extends Error {
   /** The task that removes the cause, or the command that explains it. */
   fix: Suggestion | undefined;
 
-  constructor(message: string, advice: string, code = "USAGE", options?: ErrorOptions & { readonly fix?: Suggestion | undefined }) {
+  constructor(
+    message: string,
+    advice: string,
+    code = "USAGE",
+    options?: ErrorOptions & { readonly fix?: Suggestion | undefined },
+  ) {
     super(message, options);
     this.fix = options?.fix;
     this.code = code;

@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { Journal } from "../native/index.ts";
 import { expect, onTestFinished, test } from "vitest";
+import { Journal } from "../native/index.ts";
 
 test("an unattended store waits for a recent lock, and takes over one that a crash has left", async () => {
   const home = mkdtempSync(join(tmpdir(), "touchmark-journal-"));

@@ -56,7 +56,8 @@ test("the installed node includes the licences of the packages in its bundles", 
 test("the installed type declarations compile in strict mode", async () => {
   writeFileSync(
     join(directory, "use.ts"),
-    `import { Api, type StatusResponse } from "@touchmark/client";
+    `import type { StatusResponse } from "@touchmark/api";
+import { Api } from "@touchmark/client";
 export const status: Promise<StatusResponse> = new Api({ url: "http://127.0.0.1:7702" }).status();
 `,
   );

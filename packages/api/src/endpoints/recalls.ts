@@ -84,8 +84,14 @@ export const recallProgress = tuple({
 export type RecallProgress = ValueOf<typeof recallProgress>;
 
 /** The share of units that are remedied or out of service, in whole percent, rounded down. */
-export function completionOf({ units, repaired, replaced, refunded, outOfService }: RecallProgress): number {
-  return units === 0 ? 0 : Math.floor((100 * (repaired + replaced + refunded + outOfService)) / units);
+export function completionOf({
+  units: all,
+  repaired,
+  replaced,
+  refunded,
+  outOfService,
+}: RecallProgress): number {
+  return all === 0 ? 0 : Math.floor((100 * (repaired + replaced + refunded + outOfService)) / all);
 }
 
 export const getRecallProgress = get("/v1/recalls/{id}/progress", {

@@ -12,8 +12,6 @@ import {
 } from "@touchmark/state";
 import type { OpOf } from "../submission/transaction.ts";
 
-export { type ChipResponse, counterDigest } from "@touchmark/state";
-
 /** A software chip, or a reader connected to a real one. */
 export interface SealChip {
   readonly uid: Uint8Array;

@@ -4,7 +4,7 @@ import { detailText } from "@touchmark/api";
 import { bytesToHex, type Txid } from "@touchmark/core";
 import { type Op, REFUSALS, type RefusalRecord } from "@touchmark/state";
 import { ApiError, ClientError, type Suggestion } from "../errors.ts";
-import { type Api } from "../http/api.ts";
+import type { Api } from "../http/api.ts";
 import { type Outcome, refusalTitle } from "./submit.ts";
 
 export interface FailureDetails {

@@ -1,6 +1,9 @@
 import { Problem, RETRY_AFTER } from "@touchmark/api";
+import { Nanos } from "@touchmark/core";
 import type { Sql } from "../indexer/database.ts";
 import type { Index } from "../indexer/indexer.ts";
+import type { Present } from "../indexer/records.ts";
+import type { Service } from "./service.ts";
 
 /** With the wait for metadata files, this stays below a client's default timeout. */
 const CATCH_UP_MS = 7_000;
@@ -27,4 +30,9 @@ export async function currentIndex({ index, finality, link }: Source): Promise<S
         throw new Problem("INDEX_UNAVAILABLE", "", RETRY_AFTER);
       }),
   };
+}
+
+/** The latest state, with the time up to which transactions are final. */
+export function presentOf({ chain, finality }: Service): Present {
+  return { state: chain.view, now: finality.horizon ?? Nanos.min };
 }

@@ -17,7 +17,6 @@ import type { ShareRelay } from "../custody/share-relay.ts";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
-import type { Present } from "../indexer/records.ts";
 import { createShareRelay } from "./custody.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
@@ -96,11 +95,6 @@ export class Service {
     this.salts = salts;
     this.limits = limits;
     this.shares = createShareRelay({ chain, finality, link, chainId: salts.chainId, keys: encryptionKeys });
-  }
-
-  /** The latest state, with the time up to which transactions are final. */
-  get present(): Present {
-    return { state: this.chain.view, now: this.finality.horizon ?? Nanos.min };
   }
 
   viewerOf(caller: Caller): Viewer {

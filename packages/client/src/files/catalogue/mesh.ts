@@ -7,7 +7,7 @@ export type Mesh = Float32Array;
 
 export const TRIANGLE_COORDINATES = 9;
 /** 36 MB of coordinates, which a phone can still display. */
-export const MESH_TRIANGLES_MAX = 1_000_000;
+const MESH_TRIANGLES_MAX = 1_000_000;
 const TRIANGLES_INITIAL = 1_024;
 
 export function checkMeshSize(triangles: number): void {

@@ -13,7 +13,7 @@ import { indexedEntities } from "../../indexer/ids.ts";
 import { collectInbox } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
 import { entityPage, lotUnitsPage } from "../entity-lists.ts";
-import { currentIndex } from "../index-access.ts";
+import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import { type EntryPage, entryPage, recordAt } from "../state-queries.ts";
 
@@ -55,6 +55,6 @@ export const RECORD_ROUTES: readonly Route[] = [
   }),
   route(getInbox, async (service, { query: { participant }, viewer }) => {
     viewer.requireSelf(participant);
-    return await collectInbox(await currentIndex(service), service.present, participant);
+    return await collectInbox(await currentIndex(service), presentOf(service), participant);
   }),
 ];

@@ -3,17 +3,17 @@ import { Amount } from "@touchmark/core";
 import { bids, orders, rfqs, subOrders } from "@touchmark/state";
 import { findMakers } from "../../indexer/trade/makers.ts";
 import { findMatches } from "../../indexer/trade/rfq-matches.ts";
-import { currentIndex } from "../index-access.ts";
+import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 
 export const TRADE_ROUTES: readonly Route[] = [
   route(searchMakers, async (service, { query }) =>
-    findMakers(await currentIndex(service), service.present, query),
+    findMakers(await currentIndex(service), presentOf(service), query),
   ),
   route(matchMakers, async (service, { path: { id }, query, viewer }) => {
     const rfq = service.chain.view.get(rfqs, id);
     if (rfq === undefined || !viewer.canSeeEntry(rfqs, id, rfq)) throw new Problem("RECORD_NOT_FOUND");
-    return await findMatches(await currentIndex(service), service.present, rfq, query);
+    return await findMatches(await currentIndex(service), presentOf(service), rfq, query);
   }),
   route(getBestPrice, ({ chain: { view } }, { path: { id }, viewer }) => {
     const rfq = view.get(rfqs, id);

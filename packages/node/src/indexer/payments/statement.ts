@@ -1,5 +1,5 @@
 /** The queries behind a participant's holds, movements and earnings. */
-import { findRecords } from "../records.ts";
+
 import {
   EARNING_SOURCES,
   EARNINGS_ROWS_MAX,
@@ -14,6 +14,7 @@ import type { Receipt, StateView } from "@touchmark/state";
 import { numberIn, type Row, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
 import type { IndexedChain } from "../index-writer.ts";
+import { findRecords } from "../records.ts";
 import { heightsInSet, lastHeightOfSet } from "./block-sets.ts";
 import { movementsOf } from "./movements.ts";
 import { timeOfReceipt } from "./statement-rows.ts";
