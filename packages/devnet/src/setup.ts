@@ -3,8 +3,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount } from "@touchmark/core";
-import { issueSeals } from "@touchmark/tasks/units";
 import { writeDurably } from "@touchmark/client/native";
+import { createSeals } from "@touchmark/tasks/units";
 import { type Actors } from "./actors.ts";
 import { addGauge, addPrinter, chipsNamed, setUpProgramme, setUpStandard, supplyMaterial } from "./equipment.ts";
 import { coverWithReserves, mint } from "./faucet.ts";
@@ -37,7 +37,7 @@ async function fund(actors: Actors): Promise<void> {
 }
 
 async function stockSeals(actors: Actors): Promise<void> {
-  await issueSeals(await actors.once("sealer", "stock"), {
+  await createSeals(await actors.once("sealer", "stock"), {
     chips: await chipsNamed(actors, "stock", BLANK_SEALS),
   });
 }

@@ -25,8 +25,8 @@ function touchmark(as: string, ...args: readonly string[]) {
   return devnet.attempt(args.map((it) => `"${it}"`).join(" "), { env: { TOUCHMARK_AS: as } });
 }
 
-async function rows(as: string, ...args: readonly string[]): Promise<readonly Record<string, string>[]> {
-  const { code, out, err } = await touchmark(as, ...args, "--csv");
+async function rows(as: string, command: string, ...args: readonly string[]): Promise<readonly Record<string, string>[]> {
+  const { code, out, err } = await touchmark(as, ...command.split(" "), ...args, "--csv");
   expect(code, err).toBe(0);
   return parse<Record<string, string>>(out, { columns: true });
 }
@@ -67,23 +67,23 @@ const NOT_RUN = [
   "finance reward show",
   "unit inspect",
   "node admin api-key list",
-  "clocks",
-  "peers",
+  "chain clocks",
+  "chain peers",
 ];
 
 async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (readonly string[])[]>>> {
   const first = async (noun: string) => (await rows("mia", noun, "list"))[0]?.["id"] ?? "";
   const [order, rfq, unit, lot] = [
     await first("order"),
-    await first("rfq"),
+    await first("trade rfq"),
     (await rows("cy", "unit", "list"))[0]?.["id"] ?? "",
-    await first("lot"),
+    await first("production lot"),
   ];
-  const block = (await rows("mia", "block")).find((it) => it["transactionCount"] !== "0")?.["height"] ?? "";
+  const block = (await rows("mia", "chain block")).find((it) => it["transactionCount"] !== "0")?.["height"] ?? "";
   return {
-    block: [[], [block]],
-    "chain tx get": [[(await rows("mia", "block", block))[0]?.["txid"] ?? ""]],
-    events: [["--from", "0.0", "--limit", "5"]],
+    "chain block": [[], [block]],
+    "chain tx get": [[(await rows("mia", "chain block", block))[0]?.["txid"] ?? ""]],
+    "chain events": [["--from", "0.0", "--limit", "5"]],
     "file log": [["Guide roller"]],
     "node genesis show": [[join(devnet.home, "genesis.json")]],
     "finance invoice show": [["Idler wheel"]],
@@ -125,13 +125,13 @@ test("an export has the rows of every page, decimal amounts, and only what the c
   const all = await rows("mia", "participant", "list");
   expect(all.length).toBeGreaterThan(20);
   expect(await rows("mia", "participant", "list", "--limit", "3")).toEqual(all.slice(0, 3));
-  const heights = (await rows("mia", "block")).map((it) => Number(it["height"]));
+  const heights = (await rows("mia", "chain block")).map((it) => Number(it["height"]));
   expect(heights.length).toBeGreaterThan(10);
   expect(heights).toEqual(heights.map((_, at) => (heights[0] ?? 0) - at));
-  expect(await rows("cy", "invoice", "list")).toMatchObject([
+  expect(await rows("cy", "finance", "invoice", "list")).toMatchObject([
     { amount: "195.00", pooled: "45.00", currency: "EUR" },
   ]);
-  expect(await rows("dave", "invoice", "list")).toEqual([]);
+  expect(await rows("dave", "finance", "invoice", "list")).toEqual([]);
 });
 
 test("a command without a table fails with --csv, and signs nothing", async () => {
@@ -158,7 +158,7 @@ test("the server exports the organisation's records to a key with the scope, and
   ];
   onTestFinished(() => server.close());
   await server.start();
-  const [{ id: invoice = "", order = "" } = {}] = await rows("mia", "invoice", "list");
+  const [{ id: invoice = "", order = "" } = {}] = await rows("mia", "finance", "invoice", "list");
   const get = (path: string, headers = {}) => fetch(`${server.url}${path}`, { headers });
 
   const response = await get(`/invoices/${invoice}/ubl?number=7`, erp);

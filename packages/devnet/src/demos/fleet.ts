@@ -1,16 +1,16 @@
 /** The fleet demo. Two engines report their hours, and a fan with a life limit moves between them. */
 
-import { getUnitMaintenance } from "@touchmark/api";
-import { op } from "@touchmark/client";
-import { newKey, signerOf } from "@touchmark/client/keys";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
+import { newKey, signerOf } from "@touchmark/client/keys";
+import { op } from "@touchmark/client";
 import { type PlannedMeter } from "@touchmark/state";
-import { type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
+import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
 import { textDocument } from "@touchmark/tasks/files";
 import { authoriseService, bindMeter, certifyTotals, declareServicePlan, readServiceHistory, recordService, reportDamage, type SignedReading, signReading, submitReading } from "@touchmark/tasks/service";
-import { changeUnit, installUnit } from "@touchmark/tasks/units";
+import { removeUnit, installUnit } from "@touchmark/tasks/units";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
+import { getUnitMaintenance } from "@touchmark/api";
 
 const SERVICE_HOURS = 500;
 const FAN_LIFE_HOURS = 1_000;
@@ -169,7 +169,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
   const { demo, owner, workshop, certifier, engines, fans } = fleet;
   const [[, engine], [old, other]] = [engines, fans];
   await Promise.all([
-    changeUnit(owner, { unit: old.unit, action: "remove" }),
+    removeUnit(owner, { unit: old.unit }),
     reportDamage(owner, { unit: other.unit, reason: "Dropped in the store", needsInspection: true }),
   ]);
   const fit = installUnit(owner, { unit: other.unit, into: engine.unit, slot: "fan" });
