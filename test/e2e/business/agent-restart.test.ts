@@ -1,7 +1,7 @@
 import { publishProduct } from "@touchmark/devnet";
 import { Amount, idToText } from "@touchmark/core";
 import { rfqs } from "@touchmark/state";
-import { cancelRfq, placeOrder, receiveOrder } from "@touchmark/tasks/trade";
+import { cancelRfq, createOrder, receiveOrder } from "@touchmark/tasks/trade";
 import { expect, onTestFinished, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";
@@ -34,7 +34,7 @@ test("an agent that is killed after signing each transaction delivers an assembl
   const before = await provenBalance(actors, "mia");
   const { height } = (await cy.light.readHead()).header;
   const maker = actors.account("mia");
-  const { order } = await placeOrder(cy, {
+  const { order } = await createOrder(cy, {
     version,
     maker,
     qty: 1,
@@ -51,7 +51,7 @@ test("an agent that is killed after signing each transaction delivers an assembl
     );
     await cancelRfq(mia, { rfq: id });
     await waitForStatus(cy, order, "SHIPPED");
-    await receiveOrder(cy, { order, chips: [] });
+    await receiveOrder(cy, { order });
     await agent.stop();
   };
   const [kills] = await Promise.all([killing, buy()]);

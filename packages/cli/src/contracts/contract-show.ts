@@ -1,31 +1,34 @@
-import { type ContractStep } from "@touchmark/api";
 import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/light";
-import { shortId } from "@touchmark/client/text";
-import { type Id, idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
+import { writeDurably } from "@touchmark/client/native";
+import { idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
 import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state";
 import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
-import { CLOSING_TEXTS, type ContractPage, exportRightOfUse, readContractPage, readContractStatements, resolveContract, STATEMENTS_PAGE } from "@touchmark/tasks/contracts";
+import {
+  CLOSING_TEXTS,
+  type ContractPage,
+  exportRightOfUse,
+  nextContractTask,
+  readContractPage,
+  readContractStatements,
+  resolveContract,
+  STATEMENTS_PAGE,
+} from "@touchmark/tasks/contracts";
 import { type Command } from "commander";
 import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
 import { type SessionOf } from "../session/session.ts";
-import { shellQuote } from "../session/suggestions.ts";
+import { shellQuote, suggestedCommand } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { readJson } from "../terminal/files.ts";
-import { writeDurably } from "@touchmark/client/native";
 import { checkName, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { documentJson, printDocuments } from "../trade/order-show.ts";
 import { statementColumns, statementRows } from "./contract-output.ts";
 
-export const CONTRACT_ARGUMENT = "The contract's id, or its unit's serial number";
+const CONTRACT_ARGUMENT = "The contract's id, or its unit's serial number";
 
 export function addContractShowCommands(program: Command, sessionOf: SessionOf): void {
   const noun = group(program, "trade contract");
   for (const add of [addShow, addRight, addVerify]) add(noun, sessionOf);
-}
-
-export function nextCommand(id: Id<"ctrt">, step: ContractStep | undefined): string | undefined {
-  return step?.command.replace("ID", shortId("ctrt", id));
 }
 
 function addShow(noun: Command, sessionOf: SessionOf): void {
@@ -59,7 +62,7 @@ function addShow(noun: Command, sessionOf: SessionOf): void {
             record: toJson(contractStatements.value, it),
           })),
           documents: documents.map(documentJson),
-          next: next && { ...next, command: nextCommand(id, next) },
+          next: next && { ...next, command: await suggestedCommand(nextContractTask(id, contract)) },
         });
       await printContract(cli, page);
       const rows = await statementRows(client, contract.terms, statements, isCsv);
@@ -92,7 +95,7 @@ async function printContract(cli: Invocation, page: ContractPage): Promise<void>
     outage: account?.outageSince && `since ${formatDeadline(account.outageSince)}`,
     next:
       next &&
-      `${await participantName(client, terms[next.by])}: ${cli.session.commandLine(nextCommand(id, next) ?? "")}`,
+      `${await participantName(client, terms[next.by])}: ${cli.session.commandLine(await suggestedCommand(nextContractTask(id, contract)))}`,
     deadline: until && `${formatDeadline(until)}. ${next?.otherwise ?? "The current period settles."}`,
   });
   out.note("");

@@ -3,7 +3,6 @@ import type { SessionOf } from "../session/session.ts";
 import { addUnitPassportCommands } from "./unit-passport.ts";
 import { addUnitDocumentCommands } from "./unit-documents.ts";
 import { addUnitExportCommands } from "./unit-export.ts";
-import { addUnitCommands } from "./unit.ts";
 import { addGtinCommands } from "./gtin.ts";
 import { addSealCommands } from "./seal.ts";
 import { addNtagCommands } from "./ntag.ts";
@@ -15,7 +14,6 @@ export function addCommands(program: Command, sessionOf: SessionOf): void {
   addUnitPassportCommands(program, sessionOf);
   addUnitDocumentCommands(program, sessionOf);
   addUnitExportCommands(program, sessionOf);
-  addUnitCommands(program, sessionOf);
   addGtinCommands(program, sessionOf);
   addSealCommands(program, sessionOf);
   addNtagCommands(program, sessionOf);

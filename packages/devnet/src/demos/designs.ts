@@ -1,13 +1,19 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
 
-import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { searchDesigns } from "@touchmark/api";
 import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
-import { searchDesigns } from "@touchmark/api";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { type Input, type WorkflowClient } from "@touchmark/tasks";
-import { issueCertificate } from "@touchmark/tasks/certification";
-import { createDesign, createKit, grantLicence, type PublishedDesign, reviseDesign } from "@touchmark/tasks/designs";
-import { endJob, finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
+import { createCertificate } from "@touchmark/tasks/certification";
+import {
+  createDesign,
+  createKit,
+  grantLicence,
+  type PublishedDesign,
+  reviseDesign,
+} from "@touchmark/tasks/designs";
+import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
@@ -73,10 +79,11 @@ export async function publishHinges(
     price: Amount.of(349),
     parents: [{ version: original.version }],
   });
-  await issueCertificate(await actors.as("certifier"), {
-    subject: { kind: "version", id: remix.version },
+  await createCertificate(await actors.as("certifier"), {
+    kind: "design",
+    subject: remix.version,
     standard,
-    verdict: "PASS",
+    verdict: "pass",
   });
   return remix;
 }
@@ -105,17 +112,17 @@ export async function publishSettings(
 ): Promise<Id<"kit">> {
   const licence = await license(actors, version, "otto", { quota: 0, tests: 1 });
   const otto = await actors.as("otto");
-  const machineKeys = () => actors.signer("otto-printer");
   const settings = sampleFile("hinge.ini", `; demo ${run}\nlayer_height = 0.2\nfill_density = 40%\n`);
-  const { job } = await openAndStartJob(otto, {
+  const { job } = await startJob(otto, {
     ...workshop.otto,
-    purpose: { kind: "test", version, licence },
+    target: { version },
+    type: "test",
+    licence,
     settings: await digestOfSource(settings.source),
-    machineKeys,
   });
-  const made = await finishJob(otto, { job, machineKeys });
+  const made = await finishJob(otto, { job });
   const units = made.units.map((it) => it.unit);
   await inspectUnits(otto, { units, instrument: workshop.ottosGauge, measurements: PASSING_MEASUREMENTS });
-  await endJob(otto, { job, action: "close" });
+  await closeJob(otto, { job });
   return (await createKit(otto, { job, settings, fee: Amount.of(80) })).kit;
 }

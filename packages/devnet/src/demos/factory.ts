@@ -6,9 +6,9 @@ import { Amount, DAY, Duration, type Id, idToText, MILLISECOND } from "@touchmar
 import { balances, orders, rfqs } from "@touchmark/state";
 import { memoryStore, type WorkflowClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
-import { acceptLot, offerLot, registerLot } from "@touchmark/tasks/production";
-import { awardedOrder, publishRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
-import type { Actors } from "../actors.ts";
+import { acceptLot, transferLot, createLot } from "@touchmark/tasks/production";
+import { awardedOrder, readOrderParts, receiveOrder, createRfq } from "@touchmark/tasks/trade";
+import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
 import { type Demo, formatCents, mismatchError } from "./demo.ts";
@@ -45,8 +45,8 @@ const BIDDING_PERIODS_MAX = 30;
 async function supplyBearings(actors: Actors, maker: Maker): Promise<void> {
   const step = `${maker} bearings`;
   const sue = await actors.once("sue", step);
-  const { lot } = await registerLot(sue, { material: "bearing-608", quantity: parseMeasurement("10000pcs") });
-  await offerLot(sue, { lot, to: actors.account(maker), expiresIn: DAY });
+  const { lot } = await createLot(sue, { material: "bearing-608", quantity: parseMeasurement("10000pcs") });
+  await transferLot(sue, { lot, to: actors.account(maker), expires: DAY });
   await acceptLot(await actors.once(maker, step), { lot });
 }
 
@@ -119,8 +119,8 @@ async function waitFor<T>(
 async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPaid: () => boolean) {
   const client = await actors.as(BUYER);
   const deadline = performance.now() + BIDDING_PERIODS_MAX * biddingMs;
-  const { rfq } = await publishRfq(client, {
-    ...{ version, qty: QTY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000), bidding: { kind: "open" } },
+  const { rfq } = await createRfq(client, {
+    ...{ version, qty: QTY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000) },
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
   });
@@ -133,7 +133,7 @@ async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPai
   await waitFor(client, { deadline, goal: "ship" }, async () => {
     return (await client.require(orders, order)).status === "SHIPPED";
   });
-  await receiveOrder(client, { order, chips: [] });
+  await receiveOrder(client, { order });
   out.note(`  ${BUYER}  Received the modules, which released the payment`);
   await waitFor(client, { deadline, goal: "see the payment" }, () => Promise.resolve(isPaid()));
   return order;

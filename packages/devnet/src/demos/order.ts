@@ -1,18 +1,19 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
-import type { SealChip } from "@touchmark/client";
-import { readAllBytes } from "@touchmark/client/files";
 import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
-import { issueCertificate } from "@touchmark/tasks/certification";
+import { readAllBytes } from "@touchmark/client/files";
+import { type SealChip } from "@touchmark/client";
+import { createCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
-import { finishJob, inspectUnits, openAndStartJob } from "@touchmark/tasks/production";
-import { placeBid, publishRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
+import { finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
+import { receiveOrder, revealBid, shipOrder, createBid, createRfq } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
-import type { Actors } from "../actors.ts";
+import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { chipsNamed } from "../equipment.ts";
 import { mismatchError } from "./demo.ts";
 import { license, PASSING_MEASUREMENTS } from "./designs.ts";
-import type { Workshop } from "./workshop.ts";
+import { type Workshop } from "./workshop.ts";
+import { WorkflowClient } from "@touchmark/tasks";
 
 const UNITS = 3;
 const BIDS = { mia: 4_999, max: 5_150, moe: 4_999 } as const;
@@ -29,13 +30,13 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
   for (const maker of Object.keys(BIDS))
     licences.set(maker, await license(actors, version, maker, { quota: 10 }));
   const biddingMs = Math.max(BIDDING_MS_MIN, Math.ceil(BIDDING_TIME_FACTOR * (performance.now() - start)));
-  const { rfq } = await publishRfq(await actors.as("cy"), {
+  const { rfq } = await createRfq(await actors.as("cy"), {
     ...{
       version,
       qty: UNITS,
       currency: CURRENCY,
       maxUnitPrice: Amount.of(6_000),
-      bidding: { kind: "sealed", revealWithin: DAY },
+      isSealed: true, revealWithin: DAY,
     },
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
@@ -52,7 +53,7 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
     },
   });
   const bid = async (name: Bidder) =>
-    placeBid(await actors.as(name), {
+    createBid(await actors.as(name), {
       rfq,
       unitPrice: Amount.of(BIDS[name]),
       kit,
@@ -83,13 +84,11 @@ export async function produceUnits(
   workshop: Workshop,
 ): Promise<readonly Id<"unit">[]> {
   const mia = await actors.as("mia");
-  const machineKeys = () => actors.signer("mia-printer");
-  const { job } = await openAndStartJob(mia, {
+  const { job } = await startJob(mia, {
     ...workshop.mia,
-    purpose: { kind: "order", order },
-    machineKeys,
+    target: { order },
   });
-  const units = (await finishJob(mia, { job, machineKeys })).units.map((it) => it.unit);
+  const units = (await finishJob(mia, { job, })).units.map((it) => it.unit);
   await inspectUnits(await actors.as("ivo"), {
     units,
     instrument: workshop.ivosGauge,
@@ -106,7 +105,7 @@ export async function certifyUnits(
   const certifier = await actors.as("certifier");
   await Promise.all(
     units.map((id) =>
-      issueCertificate(certifier, { subject: { kind: "unit", id }, standard, verdict: "PASS" }),
+      createCertificate(certifier, { kind: "unit", subject: id, standard, verdict: "pass" }),
     ),
   );
 }
@@ -127,5 +126,6 @@ export async function sealUnits(
 /** Mia ships the units, and Cy scans each seal to prove receipt. The last scan releases the payment. */
 export async function handOver(actors: Actors, order: Id<"ordr">, chips: readonly SealChip[]): Promise<void> {
   await shipOrder(await actors.as("mia"), { order });
-  await receiveOrder(await actors.as("cy"), { order, chips });
+  const { options } = await actors.as("cy");
+  await receiveOrder(new WorkflowClient({ ...options, chips: async () => chips }), { order });
 }

@@ -1,15 +1,16 @@
 /** The remanufacture demo follows one pump impeller from its first sale into the material of a new one. */
+
 import { op, TransactionError } from "@touchmark/client";
 import { readAllBytes } from "@touchmark/client/files";
 import { recycledShareText } from "@touchmark/client/light";
 import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
 import { type CoreCharge, lots, unhonouredWarranties } from "@touchmark/state";
-import { type PublishedDesign, grantRemanufacture } from "@touchmark/tasks/designs";
-import { documentDigest, fetchFile, textDocument } from "@touchmark/tasks/files";
+import { grantRemanufacture, type PublishedDesign } from "@touchmark/tasks/designs";
+import { documentDigest, fetchFile } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
-import { acceptLot, mergeLots, offerLot, registerLot } from "@touchmark/tasks/production";
-import { answerWarrantyClaim, claimWarranty, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
+import { acceptLot, mergeLots, transferLot, createLot } from "@touchmark/tasks/production";
+import { answerWarrantyClaim, createWarrantyClaim, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
@@ -122,7 +123,7 @@ async function remanufacture(
     unit,
     instrument: gauge,
     measurements: PRODUCT_MEASUREMENTS,
-    warranty: { fee: euros(PRICES.arbiterFee) },
+    arbiterFee: euros(PRICES.arbiterFee),
   };
   await Promise.all([
     fetchFile(otto, { file, save: async (plaintext) => void (await readAllBytes(plaintext)) }),
@@ -151,7 +152,7 @@ async function exchange(demo: Demo, sold: Id<"unit">, core: Id<"unit">): Promise
   });
   const { id: deposit, record } = await resolveCoreDeposit(carol, idToText("unit", sold));
   expectEqual("the deposit", `${record.status} ${record.amount}`, `HELD ${PRICES.deposit}`);
-  await returnCore(carol, { deposit, unit: core });
+  await returnCore(carol, { deposit, core });
   await refundCoreDeposit(otto, { deposit });
   out.note(
     "",
@@ -167,16 +168,16 @@ async function claim({ actors, out }: Demo, unit: Id<"unit">): Promise<void> {
     actors.as("arbiter"),
   ]);
   const before = (await carol.get(unhonouredWarranties, actors.account("otto"))) ?? 0;
-  const { claim: id } = await claimWarranty(carol, {
+  const { claim: id } = await createWarrantyClaim(carol, {
     unit,
-    document: textDocument("A vane broke after a week."),
+    note: "A vane broke after a week.",
   });
-  await answerWarrantyClaim(otto, { claim: id, remedy: "none" });
+  await answerWarrantyClaim(otto, { claim: id, answer: "reject", note: "The pump ran dry." });
   await disputeWarrantyAnswer(carol, { claim: id });
   await ruleOnWarrantyClaim(arbiter, {
     claim: id,
-    upheld: true,
-    document: textDocument("The vane had an old crack."),
+    decision: "uphold",
+    note: "The vane had an old crack.",
   });
   const [warranty] = (await laterLifeOf(arbiter, unit)).warranties;
   expectEqual("Otto's count of unhonoured warranties", warranty?.warrantorUnhonoured, before + 1);
@@ -191,7 +192,7 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
   const { actors, out } = demo;
   const [sue, mia] = await Promise.all([actors.as("sue"), actors.as("mia")]);
   const [{ lot: virgin }] = await Promise.all([
-    registerLot(sue, { material: MATERIAL, quantity: parseMeasurement("30g"), programme: "none" }),
+    createLot(sue, { material: MATERIAL, quantity: parseMeasurement("30g"), programme: "none" }),
     sell(demo, unit, "otto", "sue", 0),
   ]);
   // The workflow would refuse this before signing, so the demo sends the operation itself.
@@ -209,7 +210,7 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
     yields: [{ name: MATERIAL, measurement: parseMeasurement("19g") }],
   });
   const { lot } = await mergeLots(sue, { lots: [...recycled.lots, virgin] });
-  await offerLot(sue, { lot, to: actors.account("mia"), expiresIn: OFFER_TERM });
+  await transferLot(sue, { lot, to: actors.account("mia"), expires: OFFER_TERM });
   await acceptLot(mia, { lot });
   const { left, unit: measure } = await mia.require(lots, lot);
   const [made] = (await makeStock(actors, design, { lots: [lot] })).units;

@@ -30,17 +30,17 @@ import { SINGLETON_KEY } from "../store/keyspace.ts";
 import { DEFAULT_CACHE_SIZE, Overlay } from "../store/overlay.ts";
 import { type Reader, readAll, type Write } from "../store/store.ts";
 import { acceptsSender } from "./admission.ts";
-import { BlockRing } from "./block-ring.ts";
 import { RunContext } from "./context.ts";
 import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
+import { BlockRing } from "./limits/block-ring.ts";
 import type { Chain } from "./module.ts";
 import { encodeReceipts, type Receipt, receiptSchema } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
 import { RecentTransactions, recent } from "./recent-transactions.ts";
 import type { Registry } from "./registry.ts";
 import { costOfEvents, Runner } from "./runner.ts";
-import { TimerRunner } from "./timer-runner.ts";
+import { TimerRunner } from "./timers/timer-runner.ts";
 import { decodeTransaction, type Envelope, envelopeSchema, type Transaction } from "./transaction.ts";
 import {
   advanceEpoch,

@@ -13,7 +13,7 @@ import {
   toId,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { pauses } from "../../src/engine/outages.ts";
+import { pauses } from "../../src/engine/timers/outages.ts";
 import type { Op } from "../../src/modules/all.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";

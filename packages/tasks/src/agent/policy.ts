@@ -8,12 +8,18 @@ import {
   parseMoney,
   storageUnitOf,
 } from "@touchmark/client/text";
-import { type Amount, type Duration, durationToText, equalBytes, type Id } from "@touchmark/core";
-import { designVersions, machines } from "@touchmark/state";
+import {
+  type Amount,
+  type Duration,
+  durationFromText,
+  durationToText,
+  equalBytes,
+  type Id,
+} from "@touchmark/core";
+import { BPS, designVersions, machines } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
-import { durationOf, oneOf, parsePercent } from "../trade/order-terms.ts";
+import { type WorkflowClient } from "../runtime/client.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
 
 /** `per` of the material's `unit` cost `price`. */
@@ -187,4 +193,30 @@ export async function readPolicy(
     sourcing: values.hasSection("sourcing") ? await readSourcing(client, values) : undefined,
     limits: await readLimits(values, currency),
   };
+}
+
+/** Parses a percentage such as "2.5%" into basis points. */
+function parsePercent(text: string): number {
+  const [, whole, fraction = ""] = /^(\d{1,3})(?:\.(\d{1,2}))?%$/.exec(text) ?? [];
+  const bps = Number(`${whole}${fraction.padEnd(2, "0")}`);
+  if (bps <= BPS) return bps;
+  throw new InputError(
+    `invalid percentage ${JSON.stringify(text)}`,
+    "Write a value from 0% to 100%, such as 2.5%.",
+  );
+}
+
+function oneOf<const Word extends string>(text: string, words: readonly Word[]): Word {
+  const word = words.find((it) => it === text);
+  if (word !== undefined) return word;
+  throw new InputError(`invalid value ${JSON.stringify(text)}`, `Write one of: ${words.join(", ")}.`);
+}
+
+function durationOf(text: string): Duration {
+  const duration = durationFromText(text);
+  if (duration !== undefined) return duration;
+  throw new InputError(
+    `invalid duration ${JSON.stringify(text)}`,
+    "Write a number with a unit, such as 7d or 12h.",
+  );
 }

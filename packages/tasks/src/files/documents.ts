@@ -26,6 +26,7 @@ export interface DocumentResult {
   readonly file: Id<"file"> | undefined;
 }
 
+
 export interface DocumentPlan {
   /** Who may read the document besides the caller. */
   readonly readers: "public" | readonly (Id<"acct"> | undefined)[];

@@ -1,24 +1,11 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
 
-import { shortId } from "@touchmark/client/text";
-import type { Id, Nanos } from "@touchmark/core";
-import {
-  type Advance,
-  type CancellationReason,
-  fileDigests,
-  type Order,
-  type OrderOutcome,
-  orderDocuments,
-  orderOutcomes,
-  orderProposals,
-  orders,
-  publicUnits,
-  type StateView,
-} from "@touchmark/state";
+import { type Id, type Nanos } from "@touchmark/core";
+import { type Advance, type CancellationReason, fileDigests, type Order, type OrderOutcome, orderDocuments, orderOutcomes, orderProposals, orders, publicUnits, type StateView } from "@touchmark/state";
 import { sealsOnUnits } from "../chips/seal-scans.ts";
 import { consentNotes, describeAdvance, readAdvanceOf } from "../finance/invoice-page.ts";
 import { type Found, participantName } from "../records/names.ts";
-import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import { type Summary, type WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { orderBonusNotes } from "../trade/bid-bonus.ts";
@@ -55,8 +42,8 @@ export interface OrderPage {
 }
 
 export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = {
-  declined: "The maker declined the order.",
-  withdrawn: "The buyer withdrew the order.",
+  declined: "The maker rejected the order.",
+  withdrawn: "The buyer cancelled the order.",
   unanswered: "The maker did not accept the order in time.",
   agreed: "The buyer and the maker agreed to cancel the order.",
   left: "The maker left the order, because an arbiter ruled that its file was unusable.",
@@ -81,10 +68,7 @@ export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Pro
     documentsOf(client, id, order),
     readOrderParts(client, { id, record: order }),
   ]);
-  const next =
-    partsStep(id, order, parts) ??
-    (await inspectorStep(client, id, order, units)) ??
-    nextOrderStep(id, order);
+  const next = partsStep(order, parts) ?? (await inspectorStep(client, order, units)) ?? nextOrderStep(order);
   const found = await readAdvanceOf(client, order);
   const advance = found && { ...found, description: await describeAdvance(client, found.record) };
   return {
@@ -119,31 +103,30 @@ async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage[
 }
 
 /** Installing a part resets an inspection, so this step comes first. */
-function partsStep(id: Id<"ordr">, { status }: Order, parts: readonly OrderPart[]): OrderStep | undefined {
+function partsStep({ status }: Order, parts: readonly OrderPart[]): OrderStep | undefined {
   if (status !== "READY" || parts.every((it) => it.installed >= it.needed)) return undefined;
-  return { by: "maker", command: `order assemble ${shortId("ordr", id)}`, otherwise: "the order fails" };
+  return { by: "maker", task: "order.assemble", otherwise: "the order fails" };
 }
 
 /** The order's record does not show that its units wait for the inspector. */
 async function inspectorStep(
   client: WorkflowClient,
-  id: Id<"ordr">,
   { status, terms }: Order,
   units: OrderPage["units"],
 ): Promise<OrderStep | undefined> {
   if (status !== "READY" || terms.inspector === undefined) return undefined;
-  const step = (command: string): OrderStep => ({
+  const step = (task: string): OrderStep => ({
     by: "inspector",
-    command: `${command} --order ${shortId("ordr", id)}`,
+    task,
     otherwise: "the order goes to the arbiter",
   });
-  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("unit inspect");
+  if (terms.releaseInspection && units.some((it) => it.quality === "NONE")) return step("unit.inspect");
   if (terms.activation !== "inspector") return undefined;
   const seals = await sealsOnUnits(
     client,
     units.map((it) => it.id),
   );
-  return seals.some(({ record }) => record.status === "BOUND") ? step("unit seal activate") : undefined;
+  return seals.some(({ record }) => record.status === "BOUND") ? step("unit.seal.activate") : undefined;
 }
 
 async function describeOutcome(

@@ -8,16 +8,16 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { advances, type Order, orders, rfqs } from "@touchmark/state";
 import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
-import { cancelContract, offerContract } from "@touchmark/tasks/contracts";
+import { cancelContract, createContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
-import { registerLot } from "@touchmark/tasks/production";
-import { createRecall } from "@touchmark/tasks/recalls";
-import { openReward } from "@touchmark/tasks/rewards";
-import { acceptOrder, approveOrderChange, placeOrder, proposeOrderChange } from "@touchmark/tasks/trade";
+import { createReward } from "@touchmark/tasks/rewards";
+import { acceptOrder, approveOrderChange, proposeOrderChange, createOrder } from "@touchmark/tasks/trade";
 import { type Page } from "playwright-core";
 import { expect } from "vitest";
 import { goTo, settled } from "./browser.ts";
+import { createLot } from "@touchmark/tasks/production";
+import { createRecall } from "@touchmark/tasks/recalls";
 
 /** The paths to open as each participant. A visitor has no name. */
 export const PAGES: Readonly<Record<string, readonly string[]>> = {
@@ -49,6 +49,8 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/rewards/new",
     "/rewards/:reward",
     "/inbox",
+    "/tasks",
+    "/tasks/finance.receivable.sell",
     "/balances",
     "/units",
     "/units/check/:seal",
@@ -97,11 +99,11 @@ export const CHANNEL_PAGES: readonly string[] = ["/channels/:channel"];
 async function financedOrder(version: Id<"vers">, actors: Actors) {
   const [cy, max, financier] = await Promise.all([actors.as("cy"), actors.as("max"), actors.as("financier")]);
   const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
-  const { order } = await placeOrder(cy, deal);
+  const { order } = await createOrder(cy, deal);
   await acceptOrder(max, { order });
   const loan = { financier: await financier.me(), amount: Amount.of(1_000), repayment: Amount.of(1_020) };
   const { advance } = await createAdvance(max, { order, ...loan });
-  await proposeOrderChange(max, { order, change: { kind: "cancel" } });
+  await proposeOrderChange(max, { order, isCancellation: true });
   await acceptAdvance(financier, { advance });
   await consentToChange(financier, { advance });
   await approveOrderChange(cy, { order });
@@ -139,16 +141,16 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     },
     async contract() {
       const rental = { unit, customer: maker, currency: "EUR", periodPrice: amount, period: DAY, periods: 7 };
-      const { contract } = await offerContract(cy, rental);
+      const { contract } = await createContract(cy, rental);
       // Cancelled at once, so that other tests find the unit unchanged.
       await cancelContract(cy, { contract });
       return idToText("ctrt", contract);
     },
     async reward() {
-      const terms = { name: "Repairs", currency: "EUR", budget: amount, cap: amount, endsIn: DAY };
-      const { reward } = await openReward(cy, {
+      const terms = { name: "Repairs", currency: "EUR", budget: amount, cap: amount, ends: DAY };
+      const { reward } = await createReward(cy, {
         ...terms,
-        rates: [{ activity: "repair", amount }],
+        repair: amount,
         attestors: [arbiter],
       });
       return idToText("rwrd", reward);
@@ -156,7 +158,7 @@ function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Ord
     async recall() {
       // No unit is made from this lot, so other tests see no recall.
       const sue = await actors.as("sue");
-      const { lot } = await registerLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
+      const { lot } = await createLot(sue, { material: "TPU", quantity: parseMeasurement("1kg") });
       const { recall } = await createRecall(sue, {
         lot,
         reason: "Wrong hardness",

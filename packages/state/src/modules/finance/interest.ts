@@ -1,7 +1,7 @@
 /** FI-9: what the debtor of an invoice owes at a given time. Nothing here reads state. */
 
 import { Amount, DAY } from "@touchmark/core";
-import { type BusinessTime, withoutPauses } from "../../engine/outages.ts";
+import { type BusinessTime, withoutPauses } from "../../engine/timers/outages.ts";
 import { BPS } from "../../records/designs.ts";
 import type { Invoice } from "../../records/finance.ts";
 

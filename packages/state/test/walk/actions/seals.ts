@@ -1,5 +1,5 @@
 import { type Digest, Height, type Id } from "@touchmark/core";
-import { blocks } from "../../../src/engine/block-ring.ts";
+import { blocks } from "../../../src/engine/limits/block-ring.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type ChipResponse, counterDigest } from "../../../src/modules/seals/chip.ts";
