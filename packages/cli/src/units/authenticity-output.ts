@@ -111,9 +111,9 @@ export async function printAuthenticity(
 
 const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], string>>> = {
   CHALLENGE_FAILED: "Scan the chip again. If the ledger refuses the proof again, do not accept the item.",
-  NO_SEAL: "Its owner can attach one with `touchmark seal attach`. Until then, do not rely on this record.",
+  NO_SEAL: "Its owner can attach one with `touchmark unit seal attach`. Until then, do not rely on this record.",
   SEAL_NOT_ACTIVATED:
-    "The order's inspector or buyer, or an independent participant, must run `touchmark seal activate`, or `touchmark ntag activate` for an NFC tag.",
+    "The order's inspector or buyer, or an independent participant, must run `touchmark unit seal activate`, or `touchmark unit ntag activate` for an NFC tag.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",
   NOT_PROVEN:
     "Run `touchmark network trust`, which checks the trusted validators and says how to renew them. Otherwise check the genesis file, or choose another node with --node URL.",
@@ -128,7 +128,7 @@ export function requireGenuine({ result, reasons }: Authenticity): void {
       "NOT_GENUINE",
       EXIT.notGenuine,
       "the unit is recalled, or contains a recalled part",
-      "Follow the recall's instructions. The owner gets a remedy with `touchmark recall accept UNIT`.",
+      "Follow the recall's instructions. The owner gets a remedy with `touchmark service recall accept UNIT`.",
     );
   // The reason that ended the check comes last.
   const fixes = result === "unverified" ? reasons.flatMap((it) => ADVICE[it.code] ?? []) : [];

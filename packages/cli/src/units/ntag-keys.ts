@@ -48,7 +48,7 @@ async function tagFileText(tag: SoftwareTag): Promise<string> {
 
 function withTagFlags(command: Command): Command {
   return command
-    .addOption(requiredOption("--master-key <file>", "The file from `touchmark ntag create-key`"))
+    .addOption(requiredOption("--master-key <file>", "The file from `touchmark unit ntag create-key`"))
     .addOption(requiredOption("--url <url>", "The verifier's public URL, followed by /ntag"))
     .option("--tamper-loop", "The chip is an NTAG 424 DNA TagTamper")
     .option("--plain", "Show the UID and the counter in the URL instead of encrypting them");
@@ -142,7 +142,7 @@ function addSoftwareTagCommands(noun: Command, sessionOf: SessionOf): void {
       const { softwareTagSchema, tapSoftwareTag } = await standards();
       const before = fromJson(softwareTagSchema, await readJson(io, file));
       if (isRejection(before))
-        throw usageError(`${file} is not a software tag`, "Create one with `touchmark ntag new`.");
+        throw usageError(`${file} is not a software tag`, "Create one with `touchmark unit ntag create`.");
       if (openLoop && !before.hasTamperLoop)
         throw usageError(`${file} has no tamper loop`, "Create a tag with --tamper-loop.");
       const { url, tag } = tapSoftwareTag({ ...before, isLoopOpen: before.isLoopOpen || openLoop });

@@ -98,7 +98,7 @@ async function findByGtin<Kind extends IdKind>(
   if (id !== undefined) return toId(kind, id);
   throw new InputError(
     `no ${kind} has the GTIN ${gtin} with the ${kind === "unit" ? "serial" : "batch"} number ${JSON.stringify(number)}`,
-    `Check the spelling and the case. \`touchmark gtin show ${gtin}\` names the brand.`,
+    `Check the spelling and the case. \`touchmark unit gtin show ${gtin}\` names the brand.`,
     "NOT_FOUND",
   );
 }
