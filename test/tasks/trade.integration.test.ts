@@ -1,0 +1,115 @@
+/** The stories of the trade domain. finance.integration.test.ts explains how to write one. */
+import * as trade from "@touchmark/tasks/trade";
+import { expect } from "vitest";
+import { type Story, taskStories } from "./support/story.ts";
+
+function createHub(story: Story, policy = "licensed"): Promise<string> {
+  return story.run(`design create hub.stl --title "Wheel hub" --price 1.00 --policy ${policy} --as ada`);
+}
+
+async function make(story: Story, title = "Wheel hub", flags = ""): Promise<void> {
+  await story.run(`production job start "${title}" ${flags} --as mia`);
+  await story.run(`production job finish "${title}" --as mia`);
+}
+
+taskStories("trade", {
+  async "an order is refunded unless it is accepted, and an amended order pays for its new quantity"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy", "mia", "ada");
+    for (const end of [trade.cancelOrder, trade.rejectOrder]) {
+      await story.example(trade.createOrder);
+      expect(await changes()).toEqual({ cy: -3_780, mia: 0, ada: 0 });
+      await story.example(end);
+      expect(await changes()).toEqual({ cy: 3_780, mia: 0, ada: 0 });
+    }
+    await story.example(trade.createOrder);
+    await story.example(trade.acceptOrder);
+    await story.example(trade.proposeOrderChange);
+    await story.example(trade.approveOrderChange);
+    await make(story);
+    await story.example(trade.shipOrder);
+    expect(await story.example(trade.receiveOrder)).toMatchObject({ status: "SETTLED" });
+    expect(await changes()).toEqual({ cy: -6_000, mia: 5_410, ada: 500 });
+  },
+
+  async "the arbiter that the buyer chose rules on a delivery by a carrier"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy", "arbiter");
+    const terms = "--carrier carl --arbiter arbiter --backup-arbiter backup --arbiter-fee 1.00";
+    await story.run(`order create "Wheel hub" --maker mia --qty 2 --price 12.00 ${terms} --as cy`);
+    await story.run('order accept "Wheel hub" --as mia');
+    await make(story);
+    await story.run('order ship "Wheel hub" --as mia');
+    await story.example(trade.deliverOrder);
+    await story.interrupted('order receive "Wheel hub" --custody-only --as cy');
+    expect(await story.example(trade.disputeOrder)).toMatchObject({ status: "DISPUTED" });
+    await story.example(trade.noteOrder);
+    await story.example(trade.ruleOnOrder);
+    await story.interrupted('order approve "Wheel hub" --as cy');
+    expect(await changes()).toEqual({ cy: -1_200, arbiter: 100 });
+  },
+
+  async "a buyer takes an offer, and pays without scanning the seal"(story) {
+    await createHub(story);
+    await story.example(trade.createOffer);
+    const changes = await story.watchBalances("cy");
+    await story.interrupted('order create "Wheel hub" --maker mia --as cy');
+    await story.example(trade.cancelOffer);
+    await story.run('order accept "Wheel hub" --as mia');
+    await make(story);
+    await story.run('unit seal attach --order "Wheel hub" --as mia');
+    await story.run('order ship "Wheel hub" --as mia');
+    await story.run('order receive "Wheel hub" --custody-only --as cy');
+    expect(await story.example(trade.confirmOrder)).toMatchObject({ status: "SETTLED" });
+    expect(await changes()).toEqual({ cy: -1_200 });
+  },
+
+  async "a sealed bid wins when it is revealed, and a cancelled request without bids costs nothing"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy");
+    await story.example(trade.createRfq);
+    await story.example(trade.cancelRfq);
+    expect(await changes()).toEqual({ cy: 0 });
+    await story.example(trade.createRfq);
+    await story.example(trade.createBid);
+    expect(await story.example(trade.revealBid)).toMatchObject({ status: "AWARDED" });
+    expect(await changes()).toEqual({ cy: -3_675 });
+  },
+
+  async "a buyer chooses a bid that is not the lowest"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy");
+    await story.run('trade rfq create "Wheel hub" --max-price 20 --sealed --closes 5m --choose-within 1d --as cy');
+    await story.run('trade bid create "Wheel hub" --price 12 --as mia');
+    await story.interrupted('trade bid create "Wheel hub" --price 11 --wait --as max');
+    await story.run('trade bid reveal "Wheel hub" --as mia');
+    expect(await story.example(trade.chooseBid)).toMatchObject({ status: "ACCEPTED" });
+    expect(await changes()).toEqual({ cy: -1_300 });
+  },
+
+  async "an assembly ships only when its parts are installed"(story) {
+    await createHub(story, "open");
+    await make(story, "Wheel hub", "--stock --qty 2");
+    const design = '--title "Wheel module" --price 1.00 --policy open --part "Wheel hub=2"';
+    await story.run(`design create module.stl ${design} --as ada`);
+    await story.run('order create "Wheel module" --maker mia --price 40.00 --as cy');
+    await story.run('order accept "Wheel module" --as mia');
+    await make(story, "Wheel module");
+    expect(await story.failure('order ship "Wheel module" --as mia')).toContain("touchmark order assemble");
+    await story.example(trade.assembleOrder);
+    await story.run('order ship "Wheel module" --as mia');
+  },
+
+  async "a maker leaves an order without penalty after its challenge of the file is upheld"(story) {
+    await createHub(story, "licensed --access-fee 1.00");
+    const changes = await story.watchBalances("cy");
+    await story.run('order create "Wheel hub" --maker mia --price 12.00 --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    expect(await story.failure('order leave "Wheel hub" --as mia')).toContain("NO_RULING");
+    await story.run('file download "Wheel hub" --out copy.stl --as mia');
+    const { request, arbiter } = await story.json('file challenge "Wheel hub" --reason Broken --as mia');
+    await story.run(`file rule ${request} --uphold --reason Broken --as ${arbiter}`);
+    expect(await story.example(trade.leaveOrder)).toMatchObject({ status: "CANCELLED" });
+    expect(await changes()).toEqual({ cy: 0 });
+  },
+});
