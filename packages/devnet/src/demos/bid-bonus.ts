@@ -1,10 +1,10 @@
 /** The second part of the rewards demo: an RFQ with a bonus for early bids. */
 import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
 import { bids, rfqs } from "@touchmark/state";
-import type { PublishedDesign } from "@touchmark/tasks/designs";
-import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
-import { awardedOrder, createBid, createRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import type { Actors } from "../actors.ts";
+import { type PublishedDesign } from "@touchmark/tasks/designs";
+import { finishJob, startJob } from "@touchmark/tasks/production";
+import { awardedOrder, receiveOrder, shipOrder, createBid, createRfq } from "@touchmark/tasks/trade";
+import { type Actors } from "../actors.ts";
 import { COMMUNITY_CURRENCY, communityBalance, formatCommunityMoney as money } from "./community-currency.ts";
 import { type Demo, mismatchError } from "./demo.ts";
 import { equipMaker } from "./products.ts";
@@ -68,14 +68,12 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
 
 async function deliver(actors: Actors, order: Id<"ordr">): Promise<void> {
   const [mia, { machine, lot }] = await Promise.all([actors.as("mia"), equipMaker(actors, "mia")]);
-  const machineKeys = () => actors.signer("mia-printer");
-  const { job } = await openAndStartJob(mia, {
-    purpose: { kind: "order", order },
+  const { job } = await startJob(mia, {
+    target: { order },
     machine,
     lots: [lot],
-    machineKeys,
   });
-  await finishJob(mia, { job, machineKeys });
+  await finishJob(mia, { job, });
   await shipOrder(mia, { order });
   await receiveOrder(await actors.as("carol"), { order });
 }

@@ -1,13 +1,18 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
+import { contracts } from "@touchmark/state";
+import { tasksIn } from "@touchmark/tasks";
+import * as tasks from "@touchmark/tasks/contracts";
 import {
   CLOSING_TEXTS,
   type ContractParty,
   type ContractPage as ContractView,
   readContractPage,
 } from "@touchmark/tasks/contracts";
+import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
+import { useAction } from "../account/action.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
@@ -15,14 +20,16 @@ import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.t
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { AmountRow, Notes } from "../records/payouts.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
+import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import { ContractActions } from "./contract-actions.tsx";
 import { ContractBadge } from "./contract-badge.tsx";
 import { Statements } from "./statements.tsx";
 
@@ -43,6 +50,31 @@ const HEADLINES: Readonly<Record<ContractView["contract"]["status"], string>> = 
   CLOSED: "The contract is closed",
   CANCELLED: "The offer was not accepted",
 };
+
+const TASKS = tasksIn(tasks);
+const PRIMARY = [
+  tasks.acceptContract,
+  tasks.fundContract,
+  tasks.returnContractUnit,
+  tasks.closeContract,
+  tasks.ruleOnContract,
+];
+
+function DownloadRight({ page: { id: contract, serial } }: PageProps) {
+  const start = useAction();
+  const save = () =>
+    start({
+      title: "Download the right of use",
+      success: "You downloaded the file. Anyone who has a copy can present it to a lock.",
+      run: (client) => tasks.exportRightOfUse(client, { contract }),
+      onDone: ({ file }) => download(`${serial.replaceAll(/[^\w-]/g, "_")}.right`, JSON.stringify(file)),
+    });
+  return (
+    <Button icon={Download} onClick={save}>
+      Right-of-use file
+    </Button>
+  );
+}
 
 function Progress({ page, party }: PageProps & { readonly party: ContractParty | undefined }) {
   const { contract, usableUntil, next } = page;
@@ -72,7 +104,14 @@ function Progress({ page, party }: PageProps & { readonly party: ContractParty |
       )}
       {party && until !== undefined && (
         <div class="row">
-          <ContractActions page={page} party={party} />
+          <RecordTasks
+            tasks={TASKS}
+            entity={contracts}
+            id={page.id}
+            record={contract}
+            primary={status === "ACTIVE" ? [] : PRIMARY}
+          />
+          {party === "customer" && status === "ACTIVE" && <DownloadRight page={page} />}
         </div>
       )}
     </Card>

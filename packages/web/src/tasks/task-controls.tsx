@@ -1,18 +1,9 @@
 /** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
 
 import { toJson } from "@touchmark/core";
-import type { Entity } from "@touchmark/state";
-import {
-  type AnyTask,
-  currencyOfRecord,
-  type Entries,
-  performTask,
-  recordFieldOf,
-  type TaskReport,
-  viewerOf,
-  type WorkflowClient,
-} from "@touchmark/tasks";
-import type { ComponentChildren } from "preact";
+import { type Entity } from "@touchmark/state";
+import { type AnyTask, currencyOfRecord, type Entries, performTask, recordFieldOf, type TaskReport, viewerOf, type WorkflowClient } from "@touchmark/tasks";
+import { type ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
@@ -67,7 +58,7 @@ export function TaskForm(
 interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
   /** With several tasks, the form lets the user choose one, and the children are the button's text. */
   readonly task: AnyTask | readonly [AnyTask, ...AnyTask[]];
-  /** Shown above the fields, such as the money that is available. */
+  /** Shown above the fields, such as the money that is available or the page's own controls. */
   readonly note?: ComponentChildren;
 }
 
