@@ -1,6 +1,7 @@
 /** The stories of the trade domain. finance.integration.test.ts explains how to write one. */
 import * as trade from "@touchmark/tasks/trade";
 import { expect } from "vitest";
+import { drawnArbiter } from "./support/arbiters.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 function createHub(story: Story, policy = "licensed"): Promise<string> {
@@ -79,7 +80,9 @@ taskStories("trade", {
   async "a buyer chooses a bid that is not the lowest"(story) {
     await createHub(story);
     const changes = await story.watchBalances("cy");
-    await story.run('trade rfq create "Wheel hub" --max-price 20 --sealed --closes 5m --choose-within 1d --as cy');
+    await story.run(
+      'trade rfq create "Wheel hub" --max-price 20 --sealed --closes 5m --choose-within 1d --as cy',
+    );
     await story.run('trade bid create "Wheel hub" --price 12 --as mia');
     await story.interrupted('trade bid create "Wheel hub" --price 11 --wait --as max');
     await story.run('trade bid reveal "Wheel hub" --as mia');
@@ -107,8 +110,10 @@ taskStories("trade", {
     await story.run('order accept "Wheel hub" --as mia');
     expect(await story.failure('order leave "Wheel hub" --as mia')).toContain("NO_RULING");
     await story.run('file download "Wheel hub" --out copy.stl --as mia');
-    const { request, arbiter } = await story.json('file challenge "Wheel hub" --reason Broken --as mia');
-    await story.run(`file rule ${request} --uphold --reason Broken --as ${arbiter}`);
+    const { request = "" } = await story.json('file challenge "Wheel hub" --reason Broken --as mia');
+    await story.run(
+      `file rule ${request} --uphold --reason Broken --as ${await drawnArbiter(story, request)}`,
+    );
     expect(await story.example(trade.leaveOrder)).toMatchObject({ status: "CANCELLED" });
     expect(await changes()).toEqual({ cy: 0 });
   },

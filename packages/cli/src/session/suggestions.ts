@@ -56,6 +56,7 @@ export async function withFix(error: CliError, cause: unknown): Promise<CliError
     (it) => it instanceof InputError || it instanceof TransactionError,
   )?.fix;
   if (fix === undefined) return error;
-  const advice = `${error.advice}\n${fix.by === undefined ? "Run" : `${fix.by} must run`} \`touchmark ${await suggestedCommand(fix)}\`.`.trim();
+  const advice =
+    `${error.advice}\n${fix.by === undefined ? "Run" : `${fix.by} must run`} \`touchmark ${await suggestedCommand(fix)}\`.`.trim();
   return new CliError(error.code, error.exit, error.message, advice, error.cause);
 }

@@ -4,7 +4,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { participantName } from "@touchmark/tasks";
 import { type OrderPart, unorderedParts } from "@touchmark/tasks/trade";
-import { type Invocation } from "../session/invocation.ts";
+import type { Invocation } from "../session/invocation.ts";
 
 function subOrderId(
   { order, rfq }: OrderPart["subOrders"][number],

@@ -1,13 +1,21 @@
-import { type Id, idToText, toJson } from "@touchmark/core";
 import { InputError } from "@touchmark/client";
-import { type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
 import { shortId } from "@touchmark/client/text";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
 import { formatDeadline, moneyLine, participantName, resolve, type Summary, suggest } from "@touchmark/tasks";
-import { describeDueDate, describeGoods, type ListedDocument, type OrderStep, partyIn, payoutLines, payoutTotal } from "@touchmark/tasks/trade";
+import {
+  describeDueDate,
+  describeGoods,
+  type ListedDocument,
+  type OrderStep,
+  partyIn,
+  payoutLines,
+  payoutTotal,
+} from "@touchmark/tasks/trade";
 import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { suggestedCommand } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { group } from "../terminal/groups.ts";

@@ -1,7 +1,7 @@
 import { isPresetName, TERMS_PRESETS, termsTemplate } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
 import { defineCommand } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { group } from "../terminal/groups.ts";
 

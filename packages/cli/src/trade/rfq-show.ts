@@ -1,11 +1,11 @@
-import { type Bid, bids, type Rfq, rfqs } from "@touchmark/state";
-import { type Id, idToText, toJson } from "@touchmark/core";
 import { shortId } from "@touchmark/client/text";
+import { type Id, idToText, toJson } from "@touchmark/core";
+import { type Bid, bids, type Rfq, rfqs } from "@touchmark/state";
 import { formatDeadline, participantName, preferring, resolve } from "@touchmark/tasks";
 import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { group } from "../terminal/groups.ts";
 import { documentJson, printDocuments } from "./order-show.ts";

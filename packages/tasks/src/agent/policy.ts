@@ -19,7 +19,7 @@ import {
 import { BPS, designVersions, machines } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
 
 /** `per` of the material's `unit` cost `price`. */

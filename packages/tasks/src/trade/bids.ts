@@ -2,22 +2,57 @@
 
 import { InputError, op, type Suggestion } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { Amount, binary, bytesToHex, type Digest, decode, encode, equalBytes, type Id, idToText, isRejection, MILLISECOND, tuple } from "@touchmark/core";
-import { type Bid, type BidResources, bids, certificateStatus, certificates, hasRole, kits, orderTotal, participants, programmes, type Quote, quoteFields, type Rfq, rfqs, standards } from "@touchmark/state";
+import {
+  Amount,
+  binary,
+  bytesToHex,
+  type Digest,
+  decode,
+  encode,
+  equalBytes,
+  type Id,
+  idToText,
+  isRejection,
+  MILLISECOND,
+  tuple,
+} from "@touchmark/core";
+import {
+  type Bid,
+  type BidResources,
+  bids,
+  certificateStatus,
+  certificates,
+  hasRole,
+  kits,
+  orderTotal,
+  participants,
+  programmes,
+  type Quote,
+  quoteFields,
+  type Rfq,
+  rfqs,
+  standards,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { type Found, preferring, resolve } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type FieldContext, type Viewer } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { FieldContext, Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { Run } from "../runtime/run.ts";
+import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { rfqBonusNotes } from "./bid-bonus.ts";
 import { dealKitField, dealLicenceField, fabricatorField, OTHER_OPTIONS } from "./deal-fields.ts";
 import { ownFabricators } from "./offers.ts";
-import { describeCredit, describeDueDate, describeGoods, describeTerms, plannedLines } from "./order-summary.ts";
+import {
+  describeCredit,
+  describeDueDate,
+  describeGoods,
+  describeTerms,
+  plannedLines,
+} from "./order-summary.ts";
 import { checkPrice, requireSameDues } from "./order-terms.ts";
 import { licenceNotes } from "./orders.ts";
 import { readBids, requireRfqStatus, showRfq } from "./rfqs.ts";

@@ -5,13 +5,28 @@ import { type FieldsOf, InputError, op } from "@touchmark/client";
 import { PIECES } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type Amount, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
-import { type BillLines, bills, designVersions, matchesBill, type Order, orders, type PublicUnit, publicUnits, type Rfq, rfqs, type SubOrder, subOrders, type Unit, units } from "@touchmark/state";
+import {
+  type BillLines,
+  bills,
+  designVersions,
+  matchesBill,
+  type Order,
+  orders,
+  type PublicUnit,
+  publicUnits,
+  type Rfq,
+  rfqs,
+  type SubOrder,
+  subOrders,
+  type Unit,
+  units,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import { type Found } from "../records/names.ts";
+import type { Found } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, showOrder } from "./order-checks.ts";
@@ -236,6 +251,7 @@ export const assembleOrder = task({
       .optional(),
   },
   async execute(client, input, run) {
+    if (await run.hasEffects()) client.reportResumed();
     const order = await requireOrderFor(client, input.order, ORDER_ACTIONS.assemble);
     const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
     if (!lines)

@@ -1,6 +1,6 @@
 /** The fields that orders, offers, RFQs and bids share. */
 
-import { type FileInput } from "@touchmark/client/files";
+import type { FileInput } from "@touchmark/client/files";
 import { equalBytes, type Id, type IdKind } from "@touchmark/core";
 import {
   type Entity,
@@ -12,12 +12,11 @@ import {
   ORDER_UNITS_MAX,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { type RecordOptions } from "../fields/records.ts";
+import type { RecordOptions } from "../fields/records.ts";
 import { versionField } from "../fields/version.ts";
 import { type HashedFile, hashFile } from "../files/order-documents.ts";
 import { resolve } from "../records/names.ts";
-import type { FieldContext } from "../runtime/field.ts";
-import { type Viewer } from "../runtime/field.ts";
+import type { FieldContext, Viewer } from "../runtime/field.ts";
 import { IN_PRODUCTION } from "./bills.ts";
 import { orderField } from "./order-checks.ts";
 

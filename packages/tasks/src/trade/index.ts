@@ -11,5 +11,5 @@ export * from "./orders.ts";
 export * from "./payouts.ts";
 export * from "./rfq-page.ts";
 export * from "./rfqs.ts";
-export * from "./terms-file.ts";
 export * from "./term-fields.ts";
+export * from "./terms-file.ts";

@@ -3,16 +3,32 @@
 import { InputError, op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
-import { designVersions, kits, type Machine, machines, type Offer, offers, orderTotal } from "@touchmark/state";
+import {
+  designVersions,
+  kits,
+  type Machine,
+  machines,
+  type Offer,
+  offers,
+  orderTotal,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { contractField, currencyField, dealKitField, dealLicenceField, designField, fabricatorField, hashOptional } from "./deal-fields.ts";
+import {
+  contractField,
+  currencyField,
+  dealKitField,
+  dealLicenceField,
+  designField,
+  fabricatorField,
+  hashOptional,
+} from "./deal-fields.ts";
 import { storedFiles } from "./order-checks.ts";
 import { describeTerms, plannedLines } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";

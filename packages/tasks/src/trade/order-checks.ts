@@ -5,10 +5,10 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Order, orderOutcomes, orders, type Terms } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { type RecordOptions } from "../fields/records.ts";
+import type { RecordOptions } from "../fields/records.ts";
 import { participantName, preferring, resolve } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Field } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Field } from "../runtime/field.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 
 export type OrderParty = keyof Pick<
@@ -195,13 +195,13 @@ export function orderField(
       action.by.some((it) => viewer.isMe(order.terms[it])) &&
       where(order, viewer, id),
     find(text, { client }, fits) {
-      const where = async (order: Order, id: Id<"ordr">) =>
+      const isOwn = async (order: Order, id: Id<"ordr">) =>
         isParty(order, await client.me(), action.by) && (await fits(order, id));
       const that = `with you as its ${action.by.length === ORDER_PARTIES.length ? "party" : partyText(action.by)}`;
       const isOpen = async (order: Order, id: Id<"ordr">) =>
-        order.until !== undefined && (await where(order, id));
+        order.until !== undefined && (await isOwn(order, id));
       return preferring(resolve(client, orders, text, { where: isOpen }), () =>
-        resolve(client, orders, text, { where, that }),
+        resolve(client, orders, text, { where: isOwn, that }),
       );
     },
   });

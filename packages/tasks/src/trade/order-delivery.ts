@@ -2,17 +2,33 @@
 
 import { InputError, op } from "@touchmark/client";
 import { addNanos, bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
-import { type Op, type Order, orders, PAY_IN_FULL, publicUnits, type Terms, type Unit, units } from "@touchmark/state";
+import {
+  type Op,
+  type Order,
+  orders,
+  PAY_IN_FULL,
+  publicUnits,
+  type Terms,
+  type Unit,
+  units,
+} from "@touchmark/state";
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Run } from "../runtime/run.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireAssembled } from "./bills.ts";
-import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, requireOwnOrder, suggestForOrder } from "./order-checks.ts";
+import {
+  ORDER_ACTIONS,
+  orderField,
+  orderReport,
+  requireOrderFor,
+  requireOwnOrder,
+  suggestForOrder,
+} from "./order-checks.ts";
 import { describeSettlement } from "./order-disputes.ts";
 import { describeGoods, describePaymentTerms, payoutLines, settlesOnCustody } from "./order-summary.ts";
 import { linePayout } from "./payouts.ts";
@@ -128,6 +144,7 @@ export const deliverOrder = task({
   inbox: ["order.deliver"],
   input: { order: orderField(ORDER_ACTIONS.deliver).positional() },
   async execute(client, { order: id }, run) {
+    if (await run.hasEffects()) client.reportResumed();
     if (!(await run.isSigned("deliver"))) {
       const order = await requireOrderFor(client, id, ORDER_ACTIONS.deliver);
       const { terms } = order;
@@ -175,7 +192,9 @@ export const receiveOrder = task({
   },
   async execute(client, { order: id, isCustodyOnly }, run) {
     const { status } = await requireOwnOrder(client, id, ["buyer"]);
-    if (status === "SETTLED" && (await run.hasEffects())) return { status };
+    const isResumed = await run.hasEffects();
+    if (isResumed) client.reportResumed();
+    if (status === "SETTLED" && isResumed) return { status };
     const action = isCustodyOnly
       ? ({ by: ["buyer"], in: ["SHIPPED", "DELIVERED", "DISPUTED"] } as const)
       : ORDER_ACTIONS.receive;

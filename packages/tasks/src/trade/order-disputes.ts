@@ -1,7 +1,7 @@
 /** disputes, rulings, and changes that buyer and maker agree on. */
 
 import { InputError, op } from "@touchmark/client";
-import { type FileInput } from "@touchmark/client/files";
+import type { FileInput } from "@touchmark/client/files";
 import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import {
@@ -26,10 +26,10 @@ import { lookUpId } from "../fields/records.ts";
 import { type HashedFile, hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { participantName } from "../records/names.ts";
-import { type Summary, type WorkflowClient } from "../runtime/client.ts";
-import { Field, type Values } from "../runtime/field.ts";
+import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import type { Field, Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { Run } from "../runtime/run.ts";
+import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { OTHER_OPTIONS } from "./deal-fields.ts";

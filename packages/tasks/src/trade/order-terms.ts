@@ -1,13 +1,39 @@
 /** Turns written terms into the complete terms of an order, offer or RFQ. */
 
 import { InputError } from "@touchmark/client";
-import { Amount, DAY, type Digest, Duration, durationToText, equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
-import { arbiterRoster, BPS, bpsOf, channelLink, designVersions, hasRole, isIndependent, kits, type LateInterest, LINES_MAX, type Offer, participants, priceCoversDues, royaltyPerUnit, SINGLETON_KEY, type Terms } from "@touchmark/state";
+import {
+  Amount,
+  DAY,
+  type Digest,
+  Duration,
+  durationToText,
+  equalBytes,
+  type Id,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import {
+  arbiterRoster,
+  BPS,
+  bpsOf,
+  channelLink,
+  designVersions,
+  hasRole,
+  isIndependent,
+  kits,
+  type LateInterest,
+  LINES_MAX,
+  type Offer,
+  participants,
+  priceCoversDues,
+  royaltyPerUnit,
+  SINGLETON_KEY,
+  type Terms,
+} from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { ORDER_PARTIES, type OrderParty, partyText } from "./order-checks.ts";
-import { type Charge, type OrderTerms } from "./term-fields.ts";
+import type { Charge, OrderTerms } from "./term-fields.ts";
 
 type Agreement = Offer["agreement"];
 
@@ -93,28 +119,7 @@ export async function completeTerms(
 ): Promise<Agreement> {
   const { version, currency } = deal;
   await checkLimits(client, chosen);
-  const usual = { ...(await defaultTerms(client)), ...offered, ...impliedByInspector(chosen) };
-  const terms = {
-    inspector: unlessNone(chosen.inspector ?? offered?.inspector),
-    carrier: unlessNone(chosen.carrier ?? offered?.carrier),
-    arbiter: chosen.arbiter ?? offered?.arbiter,
-    backupArbiter: chosen.backupArbiter ?? offered?.backupArbiter,
-    inspectionFee: chosen.inspectionFee ?? usual.inspectionFee,
-    releaseInspection: chosen.releaseInspection ?? usual.releaseInspection,
-    releaseSeal: chosen.releaseSeal ?? usual.releaseSeal,
-    activation: chosen.activation ?? usual.activation,
-    lotStandards: chosen.lotStandards ?? usual.lotStandards,
-    unitStandards: chosen.unitStandards ?? usual.unitStandards,
-    lines: chosen.lines ?? usual.lines,
-    lateMax: chosen.lateMax ?? usual.lateMax,
-    lateBpsPerDay: chosen.lateBpsPerDay ?? usual.lateBpsPerDay,
-    lateCapBps: chosen.lateCapBps ?? usual.lateCapBps,
-    window: chosen.window ?? usual.window,
-    bond: chosen.bond ?? usual.bond,
-    arbiterFee: chosen.arbiterFee ?? usual.arbiterFee,
-    jurisdiction: chosen.jurisdiction ?? usual.jurisdiction,
-    market: chosen.market ?? usual.market,
-  };
+  const terms = await withDefaults(client, chosen, offered);
   const price = deal.unitPrice * deal.qty;
   if (!Amount.is(price))
     throw new InputError("the total price is too large", "Lower the price or the quantity.");
@@ -144,6 +149,31 @@ export async function completeTerms(
     paymentTerms: paymentTermsOf(chosen, offered),
     releaseCertificates: terms.lotStandards.length + terms.unitStandards.length > 0,
     termsDigest: deal.contract ?? offered?.termsDigest ?? ZERO_DIGEST,
+  };
+}
+
+async function withDefaults(client: WorkflowClient, chosen: OrderTerms, offered: Agreement | undefined) {
+  const usual = { ...(await defaultTerms(client)), ...offered, ...impliedByInspector(chosen) };
+  return {
+    inspector: unlessNone(chosen.inspector ?? offered?.inspector),
+    carrier: unlessNone(chosen.carrier ?? offered?.carrier),
+    arbiter: chosen.arbiter ?? offered?.arbiter,
+    backupArbiter: chosen.backupArbiter ?? offered?.backupArbiter,
+    inspectionFee: chosen.inspectionFee ?? usual.inspectionFee,
+    releaseInspection: chosen.releaseInspection ?? usual.releaseInspection,
+    releaseSeal: chosen.releaseSeal ?? usual.releaseSeal,
+    activation: chosen.activation ?? usual.activation,
+    lotStandards: chosen.lotStandards ?? usual.lotStandards,
+    unitStandards: chosen.unitStandards ?? usual.unitStandards,
+    lines: chosen.lines ?? usual.lines,
+    lateMax: chosen.lateMax ?? usual.lateMax,
+    lateBpsPerDay: chosen.lateBpsPerDay ?? usual.lateBpsPerDay,
+    lateCapBps: chosen.lateCapBps ?? usual.lateCapBps,
+    window: chosen.window ?? usual.window,
+    bond: chosen.bond ?? usual.bond,
+    arbiterFee: chosen.arbiterFee ?? usual.arbiterFee,
+    jurisdiction: chosen.jurisdiction ?? usual.jurisdiction,
+    market: chosen.market ?? usual.market,
   };
 }
 

@@ -29,7 +29,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type Values } from "../runtime/field.ts";
+import type { Values } from "../runtime/field.ts";
 import { type Entries, readEntries } from "../runtime/input.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";

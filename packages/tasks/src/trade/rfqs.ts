@@ -1,20 +1,38 @@
 /** the buyer's side of a request for quotes. */
 
-import { durationInWords, shortId } from "@touchmark/client/text";
 import { InputError, op, type Suggestion } from "@touchmark/client";
+import { durationInWords, shortId } from "@touchmark/client/text";
 import { Amount, addNanos, DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
-import { type Bid, bids, earlyBidBonus, orders, orderTotal, type Rfq, rfqs, standards, termsOfBid } from "@touchmark/state";
+import {
+  type Bid,
+  bids,
+  earlyBidBonus,
+  orders,
+  orderTotal,
+  type Rfq,
+  rfqs,
+  standards,
+  termsOfBid,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { type Found, participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Values } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { checkSubOrder } from "./bills.ts";
-import { configurationField, contractField, currencyField, designField, hashOptional, parentField, quantityField } from "./deal-fields.ts";
+import {
+  configurationField,
+  contractField,
+  currencyField,
+  designField,
+  hashOptional,
+  parentField,
+  quantityField,
+} from "./deal-fields.ts";
 import { orderReport, storedFiles } from "./order-checks.ts";
 import { buyerLines, describeDueDate, describeGoods, describeTerms, plannedLines } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";

@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { parseShare } from "@touchmark/client/files";
-import { Amount } from "@touchmark/core";
+import type { Amount } from "@touchmark/core";
 import { standards, type Terms } from "@touchmark/state";
 import { field, parseAmount } from "../fields/field.ts";
 import { lookUpParticipant } from "../fields/records.ts";

@@ -1,8 +1,8 @@
 /** A maker's standing price for one design. */
 
-import { designVersions } from "@touchmark/state";
 import { type Id, idToText } from "@touchmark/core";
-import { type WorkflowClient } from "@touchmark/tasks";
+import { designVersions } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { createOffer, ownFabricators } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";

@@ -1,7 +1,7 @@
-import { designVersions, type Offer, offers } from "@touchmark/state";
 import { durationInWords } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { type Found } from "@touchmark/tasks";
+import { designVersions, type Offer, offers } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { cancelOffer } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
@@ -15,7 +15,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { TwoLines } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";

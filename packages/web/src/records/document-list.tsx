@@ -11,7 +11,7 @@ import { download } from "../ui/download.ts";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { ParticipantName } from "./links.tsx";
-import "../trade/trade.css";
+import "./trade.css";
 
 const SHOWN_BYTES_MAX = 16 * 1024;
 

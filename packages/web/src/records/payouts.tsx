@@ -3,7 +3,7 @@ import type { OrderPayout } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
 import { ParticipantName } from "./links.tsx";
 import { Money } from "./money.tsx";
-import "../trade/trade.css";
+import "./trade.css";
 
 const PURPOSES: Readonly<Record<OrderPayout["purpose"], string>> = {
   maker: "Maker",

@@ -42,7 +42,12 @@ export function FixButton({ error }: { readonly error: unknown }) {
   const fix = error instanceof InputError || error instanceof TransactionError ? error.fix : undefined;
   const link = valueOfLoad(useLoad(async () => fix && (await suggestedLink(fix)), [fix]));
   if (link === undefined) return null;
-  if (fix?.by !== undefined) return <p class="muted small">Next step for {fix.by}: {link.text}.</p>;
+  if (fix?.by !== undefined)
+    return (
+      <p class="muted small">
+        Next step for {fix.by}: {link.text}.
+      </p>
+    );
   return (
     <a class="button button-primary" href={link.href} onClick={closeAction}>
       {link.text}

@@ -1,7 +1,7 @@
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
-import { designVersions } from "@touchmark/state";
 import { type Id, idToText } from "@touchmark/core";
-import { type TaskReport, type WorkflowClient } from "@touchmark/tasks";
+import { designVersions } from "@touchmark/state";
+import type { TaskReport, WorkflowClient } from "@touchmark/tasks";
 import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";

@@ -5,7 +5,7 @@ import { useMe } from "../account/account.ts";
 import { DocumentList } from "../records/document-list.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { type OrderView } from "./order-view.ts";
+import type { OrderView } from "./order-view.ts";
 
 export function OrderDocuments({ view }: { readonly view: OrderView }) {
   const { order, documents, party, outcome } = view;

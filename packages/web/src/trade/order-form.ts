@@ -1,8 +1,9 @@
 /** What the order form lets a buyer choose from. */
-import { type CurrencyFormat } from "@touchmark/client/text";
-import { designs, designVersions, type Offer, type Version } from "@touchmark/state";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
+
 import { SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
+import type { CurrencyFormat } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { designs, designVersions, type Offer, type Version } from "@touchmark/state";
 import { type Found, participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { findOffers } from "@touchmark/tasks/trade";
 

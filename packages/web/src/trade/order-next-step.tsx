@@ -1,12 +1,12 @@
 /** Who an order waits for, and until when. */
 
 import { finalDeadline, type Order } from "@touchmark/state";
-import { type OrderParty } from "@touchmark/tasks/trade";
-import { type ComponentChildren } from "preact";
+import type { OrderParty } from "@touchmark/tasks/trade";
+import type { ComponentChildren } from "preact";
 import { ParticipantName } from "../records/links.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import { type OrderView } from "./order-view.ts";
+import type { OrderView } from "./order-view.ts";
 
 function Ending({ view: { outcome, payoutNotes } }: { readonly view: OrderView }) {
   if (outcome?.kind === "cancelled")

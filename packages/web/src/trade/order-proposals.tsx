@@ -1,9 +1,9 @@
 /** changes that the buyer and the maker agree on, and rulings that either of them can approve. */
 
 import { idToText } from "@touchmark/core";
-import { type Summary } from "@touchmark/tasks";
+import type { Summary } from "@touchmark/tasks";
 import { approveOrderChange, partyIn } from "@touchmark/tasks/trade";
-import { type ComponentChildren } from "preact";
+import type { ComponentChildren } from "preact";
 import { Notes } from "../records/payouts.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";

@@ -1,7 +1,7 @@
 import type { Order } from "@touchmark/state";
 import { Check, X } from "lucide-preact";
 import { Badge, type Tone } from "../ui/badge.tsx";
-import "./trade.css";
+import "../records/trade.css";
 
 const STATUSES: Readonly<Record<Order["status"], readonly [label: string, tone: Tone]>> = {
   PLACED: ["Placed", "warning"],

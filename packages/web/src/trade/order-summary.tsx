@@ -1,7 +1,7 @@
 /** The price breakdown beside the order form, which follows the user's input. */
 
-import { balances, escrowTotal, makerShare, orderTotal } from "@touchmark/state";
 import { durationInWords } from "@touchmark/client/text";
+import { balances, escrowTotal, makerShare, orderTotal } from "@touchmark/state";
 import { type Entries, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
 import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/trade";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -16,7 +16,7 @@ import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Loading } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import { type OrderChoices } from "./order-form.ts";
+import type { OrderChoices } from "./order-form.ts";
 
 /** A preview needs dozens of proofs, so it waits for a pause in the typing. */
 const TYPING_PAUSE_MS = 250;

@@ -1,8 +1,8 @@
-import { useState } from "preact/hooks";
 import { durationInWords, formatMoney } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { type TaskReport } from "@touchmark/tasks";
+import type { TaskReport } from "@touchmark/tasks";
 import { createOrder } from "@touchmark/tasks/trade";
+import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";

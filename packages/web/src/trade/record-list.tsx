@@ -6,7 +6,7 @@ import { DesignTitle } from "../records/links.tsx";
 import type { Listing } from "../records/listing.ts";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import "./trade.css";
+import "../records/trade.css";
 
 interface GoodsLinkProps {
   readonly href: string;

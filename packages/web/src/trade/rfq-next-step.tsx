@@ -9,7 +9,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import { type RfqView } from "./rfq-view.ts";
+import type { RfqView } from "./rfq-view.ts";
 
 /** A bid is chosen in the table of bids, and revealed without a form. */
 const TASKS = tasksIn(trade).filter((it) => it !== trade.chooseBid && it !== trade.revealBid);

@@ -27,7 +27,7 @@ import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { inboxLink } from "./inbox-links.ts";
 import { TASK_PAGES } from "./task-pages.ts";
-import "../trade/trade.css";
+import "../records/trade.css";
 
 /** By the first word of the action. */
 const ICONS: Readonly<Record<string, LucideIcon>> = {

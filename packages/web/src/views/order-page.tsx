@@ -1,4 +1,4 @@
-import { type InboxAction } from "@touchmark/api";
+import type { InboxAction } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { finalDeadline, orders, orderTotal } from "@touchmark/state";
