@@ -42,11 +42,11 @@ import {
   type TimerName,
   type Via,
 } from "./module.ts";
-import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./outages.ts";
-import { parkedTimers, removeTimer } from "./parked-timers.ts";
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerEntry, TimerKey } from "./registry.ts";
+import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
+import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
 import { latestVersion, versionOfNumber } from "./version-numbers.ts";
 
 /** Timer changes made by a transaction or timer. They reach the timer queue only if it succeeds. */

@@ -14,7 +14,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { blocks, RING_BLOCKS } from "../../src/engine/block-ring.ts";
+import { blocks, RING_BLOCKS } from "../../src/engine/limits/block-ring.ts";
 import { receiptsRoot } from "../../src/engine/receipt-digest.ts";
 import { versions, withdrawn } from "../../src/engine/versions.ts";
 import {

@@ -1,7 +1,7 @@
 import { DAY, HOUR, MILLISECOND, MINUTE, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { budgetUsage, stateUsage, storageLimits } from "../../src/engine/budgets.ts";
-import { ESSENTIAL_OPERATIONS } from "../../src/engine/essential-operations.ts";
+import { budgetUsage, stateUsage, storageLimits } from "../../src/engine/limits/budgets.ts";
+import { ESSENTIAL_OPERATIONS } from "../../src/engine/limits/essential-operations.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
 import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
 import { enact } from "../modules/governance/support.ts";

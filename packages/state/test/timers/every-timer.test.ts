@@ -1,7 +1,7 @@
 /** Takes every kind of timer through an outage, a retry and a refund. */
 import { DAY, equalBytes, must } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import { parkedTimers, parkingOf } from "../../src/engine/parked-timers.ts";
+import { parkedTimers, parkingOf } from "../../src/engine/timers/parked-timers.ts";
 import { registry } from "../../src/modules/all.ts";
 import { governanceModule } from "../../src/modules/governance/module.ts";
 import { holds } from "../../src/records/payments.ts";

@@ -2,8 +2,13 @@
 import { compareBytes, toId } from "@touchmark/core";
 import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
-import { type ParkedTimer, parkedTimers, parkingOf, retryParkedTimers } from "../../engine/parked-timers.ts";
 import { check } from "../../engine/refusal.ts";
+import {
+  type ParkedTimer,
+  parkedTimers,
+  parkingOf,
+  retryParkedTimers,
+} from "../../engine/timers/parked-timers.ts";
 import { ENTITIES } from "../../records/all.ts";
 import { isCustomNumber } from "../../records/custom.ts";
 import { holds } from "../../records/payments.ts";

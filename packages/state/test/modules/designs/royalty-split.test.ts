@@ -5,7 +5,7 @@ import { DEPTH_MAX, designVersions } from "../../../src/records/designs.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { amount } from "../../support/money.ts";
-import { type Ancestor, payoutsOf } from "../../walk/oracle/payouts.ts";
+import { type Ancestor, payoutsOf } from "../../walk/oracle/modules/payouts.ts";
 import { idIn } from "../certification/world.ts";
 import { DesignFixture } from "./design-fixture.ts";
 

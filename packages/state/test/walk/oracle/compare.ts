@@ -9,11 +9,11 @@ import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { coreDeposits, recycledContent, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { warrantyClaims } from "../../../src/records/warranties.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
-import { poolDifferences } from "./channels.ts";
-import { contractDifferences } from "./contracts.ts";
 import { show } from "./encoding.ts";
-import { showAdvance, showInvoice, showModelInvoice, showReceivable } from "./finance-model.ts";
 import { isTimerKind, type Model, type ModelVersion, type StateEntries, TIMERS } from "./model.ts";
+import { poolDifferences } from "./modules/channels.ts";
+import { contractDifferences } from "./modules/contracts.ts";
+import { showAdvance, showInvoice, showModelInvoice, showReceivable } from "./modules/finance-model.ts";
 
 /** Records are immutable on both sides, so their string forms can be cached. */
 const cache = new WeakMap<object, string>();

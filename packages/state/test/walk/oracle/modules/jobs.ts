@@ -1,0 +1,335 @@
+/**
+ * J-1, J-4, J-6: the oracle's model of material reservations, production and the resulting payments. The
+ * invariant checks cover machines, kits and licences.
+ */
+
+import type { Named } from "../../../../src/engine/registry.ts";
+import type { Op } from "../../../../src/modules/all.ts";
+import { designVersions } from "../../../../src/records/designs.ts";
+import { units as unitSpace } from "../../../../src/records/units.ts";
+import { show } from "../encoding.ts";
+import type { Model, ModelJob, ModelLot, OracleContext, StateEntries, UnitCharges } from "../model.ts";
+import { noteShares } from "../shares.ts";
+import { findById } from "../stakes.ts";
+import { depositEffect } from "./cores.ts";
+import {
+  addFree,
+  checkCredit,
+  checkDebit,
+  checkNotClosed,
+  createHold,
+  deductFromHold,
+  type Effect,
+  moveHeld,
+  type OpOf,
+  refundHold,
+  spend,
+} from "./payments.ts";
+import { splitByWeight } from "./payouts.ts";
+
+interface LotQuantity {
+  readonly lot: string;
+  readonly quantity: bigint;
+}
+
+function lotQuantities(lots: OpOf<"job.open">["lots"]): readonly LotQuantity[] {
+  return lots.map(({ lot, quantity }) => ({ lot: show(lot), quantity: BigInt(quantity) }));
+}
+
+/** L-11: reads a lot, ignoring an expired offer. */
+function openLot(ctx: OracleContext, id: string): ModelLot | undefined {
+  const lot = ctx.model.lots.get(id);
+  const isExpired = lot?.offer !== undefined && ctx.now > lot.offer.until;
+  return lot !== undefined && isExpired ? { ...lot, offer: undefined, status: "OPEN" } : lot;
+}
+
+function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity): void {
+  const { model, acting: owner } = ctx;
+  const lot = openLot(ctx, id);
+  if (lot === undefined) return;
+  if (model.lots.get(id)?.offer !== undefined) {
+    model.cancelTimer("lot.offerExpires", id);
+    ctx.emit("lot.offerLapsed", { lot: id });
+  }
+  model.lots.set(id, { ...lot, reserved: lot.reserved + quantity });
+  ctx.emit("lot.reserved", { lot: id, owner, quantity });
+}
+
+/** J-1: a design without materials accepts every lot. */
+function checkMaterials(ctx: OracleContext, version: string, lots: readonly LotQuantity[]): void {
+  const materials = ctx.model.versions.get(version)?.materials;
+  if (materials === undefined || materials.length === 0) return;
+  for (const { lot: id } of lots) {
+    const lot = ctx.model.lots.get(id);
+    ctx.check(
+      materials.some((it) => it.class === lot?.class && it.unit === lot.unit),
+      "MATERIAL_MISMATCH",
+    );
+  }
+}
+
+/** J-5: a defect or a value outside its tolerance fails the unit. Returns the violations of one inspection. */
+export function inspectionViolations(state: StateEntries, event: Named): readonly string[] {
+  const version = findById(state.all(unitSpace), show(event["unit"]))?.version;
+  const { characteristics = [] } = findById(state.all(designVersions), show(version)) ?? {};
+  const values = [event["values"]].flat().map(Number);
+  const isOutside = characteristics.some(
+    ({ lower, upper }, at) => Number(values[at]) < lower || Number(values[at]) > upper,
+  );
+  const expected = isOutside || event["defect"] !== undefined ? "FAIL" : "PASS";
+  return event["verdict"] === expected ? [] : [`J-5 unit ${show(event["unit"])}: expected ${expected}`];
+}
+
+function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
+  const { model, acting: maker = "" } = ctx;
+  const { purpose } = op;
+  const lots = lotQuantities(op.lots);
+  const qty = BigInt(op.qty);
+  checkNotClosed(ctx);
+  for (const { lot: id, quantity } of lots) {
+    const lot = openLot(ctx, id);
+    ctx.check(quantity > 0n, "QUANTITY_ZERO");
+    ctx.check(lot === undefined || quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
+    ctx.check(lot === undefined || lot.owner === maker, "NOT_YOURS");
+  }
+  const charges = chargesFor(model, purpose);
+  checkMaterials(ctx, charges?.version ?? "", lots);
+  const isStock = purpose.kind === "stock";
+  const owed = isStock && charges !== undefined ? (sumOf(charges.table) + charges.fee) * qty : 0n;
+  if (owed > 0n && charges !== undefined) checkDebit(ctx, maker, charges.currency, owed);
+  if (charges === undefined) return undefined;
+  return () => {
+    const job = ctx.newId("job");
+    for (const it of lots) reserve(ctx, it);
+    const holdRecord = { payer: maker, currency: charges.currency, left: owed, until: undefined };
+    const hold =
+      owed === 0n ? undefined : createHold(ctx, { ...holdRecord, owner: { kind: "object", id: job } });
+    const reserved = new Map(lots.map(({ lot, quantity }) => [lot, quantity]));
+    model.jobs.set(job, {
+      ...charges,
+      maker,
+      machine: show(op.machine),
+      type: purpose.kind,
+      lots: reserved,
+      qty,
+      made: 0n,
+      hold,
+    });
+    model.setTimer("job.overdue", op.dueBy, job);
+  };
+}
+
+function sumOf(table: UnitCharges["table"]): bigint {
+  return [...table.values()].reduce((sum, it) => sum + it, 0n);
+}
+
+/** An order job uses the charges fixed when the order was placed. Other jobs use the current ones. */
+function chargesFor(model: Model, purpose: OpOf<"job.open">["purpose"]): UnitCharges | undefined {
+  if (purpose.kind === "order") return model.orderCharges.get(show(purpose.order));
+  const kit = purpose.kind === "stock" && purpose.kit !== undefined ? show(purpose.kit) : undefined;
+  return currentCharges(model, show(purpose.version), kit);
+}
+
+/** The current royalties and kit fee per unit. */
+function currentCharges(model: Model, version: string, kit: string | undefined): UnitCharges | undefined {
+  const versionRecord = model.versions.get(version);
+  const fee = kit === undefined ? 0n : (model.kits.get(kit)?.fee ?? 0n);
+  return versionRecord && { version, currency: versionRecord.currency, table: versionRecord.table, kit, fee };
+}
+
+/**
+ * D-3, D-8: pays the authors of each version in the table. Royalties of a contested version are held instead.
+ */
+export function payRoyalties(
+  ctx: OracleContext,
+  hold: string,
+  table: ModelJob["table"],
+  units: bigint,
+): void {
+  const { model } = ctx;
+  for (const [version, perUnit] of table) {
+    const [amount, holdRecord] = [perUnit * units, model.holds.get(hold)];
+    const versionRecord = model.versions.get(version);
+    if (amount === 0n || holdRecord === undefined || versionRecord === undefined) continue;
+    const contest = model.contests.get(version);
+    if (contest !== undefined) {
+      const newHold = { payer: contest.contester, owner: { kind: "object", id: version } } as const;
+      const royalties = moveHeld(ctx, hold, amount, contest.royalties ?? newHold);
+      model.contests.set(version, { ...contest, royalties });
+      continue;
+    }
+    const shares = splitByWeight(
+      amount,
+      versionRecord.authors.map((it) => it.bps),
+    );
+    deductFromHold(model, hold, holdRecord, amount);
+    for (const [i, { payee }] of versionRecord.authors.entries())
+      addFree(model, payee, holdRecord.currency, shares[i] ?? 0n);
+  }
+}
+
+export function payFee(
+  model: Model,
+  hold: string,
+  { kit, fee }: Pick<ModelJob, "kit" | "fee">,
+  units: bigint,
+): void {
+  const [holdRecord, author] = [model.holds.get(hold), model.kits.get(kit ?? "")?.author];
+  if (holdRecord === undefined || author === undefined || fee === 0n) return;
+  deductFromHold(model, hold, holdRecord, fee * units);
+  addFree(model, author, holdRecord.currency, fee * units);
+}
+
+/** J-4: consumption of each material must be within the design's range for this many units. */
+function checkMass(
+  ctx: OracleContext,
+  version: string,
+  consumed: readonly LotQuantity[],
+  unitCount: bigint,
+): void {
+  for (const it of ctx.model.versions.get(version)?.materials ?? []) {
+    const lots = consumed.filter(({ lot }) => {
+      const record = ctx.model.lots.get(lot);
+      return record?.class === it.class && record.unit === it.unit;
+    });
+    const sum = lots.reduce((total, { quantity }) => total + quantity, 0n);
+    ctx.check(sum >= it.min * unitCount && sum <= it.max * unitCount, "MASS_OUT_OF_BOUNDS");
+  }
+}
+
+function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
+  const { model } = ctx;
+  const id = show(op.job);
+  const job = model.jobs.get(id);
+  ctx.check(job !== undefined, "NOT_FOUND");
+  if (job === undefined) return undefined;
+  const { maker, version, type } = job;
+  const consumed = lotQuantities(op.consumed);
+  const [made, scrap] = [BigInt(op.units.length), BigInt(op.scrap)];
+  const serials = op.units.map((it) => `${maker} ${it.serial}`);
+  ctx.check(maker === ctx.acting, "NOT_YOURS");
+  ctx.check(made + scrap > 0n && consumed.every((it) => it.quantity > 0n), "QUANTITY_ZERO");
+  ctx.check(job.made + made <= job.qty, "QUANTITY_EXCEEDED");
+  const left = new Map(job.lots);
+  for (const { lot, quantity } of consumed) {
+    ctx.check(quantity <= (left.get(lot) ?? 0n), "QUANTITY_EXCEEDED");
+    left.set(lot, (left.get(lot) ?? 0n) - quantity);
+  }
+  checkMass(ctx, version, consumed, made + scrap);
+  ctx.check(
+    !serials.some((it) => model.serials.has(it)) && new Set(serials).size === serials.length,
+    "DUPLICATE",
+  );
+  return () => {
+    for (const { lot: name, quantity } of consumed) {
+      const lot = model.lots.get(name);
+      if (lot === undefined) continue;
+      const [rest, reserved, used] = [lot.left - quantity, lot.reserved - quantity, lot.consumed + quantity];
+      const status = rest === 0n ? "EXHAUSTED" : lot.status;
+      model.lots.set(name, { ...lot, left: rest, reserved, consumed: used, status });
+      ctx.emit("lot.consumed", { lot: name, owner: lot.owner, quantity });
+    }
+    model.jobs.set(id, {
+      ...job,
+      lots: left,
+      made: job.made + made,
+      ...(made > 0n && { lastOutputAt: ctx.now }),
+    });
+    if (type === "stock" && job.hold !== undefined) {
+      payRoyalties(ctx, job.hold, job.table, made);
+      payFee(model, job.hold, job, made);
+    }
+    for (const serial of serials) {
+      model.serials.add(serial);
+      const unit = ctx.newId("unit");
+      model.unitJobs.set(unit, id);
+      noteShares(ctx, unit, version, consumed, made + scrap);
+      if (type === "stock") model.paidUnits.add(unit);
+    }
+  };
+}
+
+/** J-6: releases the job's unused material and money. Also used when its order is cancelled. */
+export function endJob(ctx: OracleContext, id: string): void {
+  const { model } = ctx;
+  const job = model.jobs.get(id);
+  ctx.check(job !== undefined, "NOT_FOUND");
+  if (job === undefined) return;
+  for (const [name, quantity] of job.lots) {
+    const lot = model.lots.get(name);
+    if (lot === undefined || quantity === 0n) continue;
+    model.lots.set(name, { ...lot, reserved: lot.reserved - quantity });
+    ctx.emit("lot.released", { lot: name, owner: lot.owner, quantity });
+  }
+  const holdRecord = job.hold === undefined ? undefined : model.holds.get(job.hold);
+  if (job.hold !== undefined && holdRecord !== undefined) refundHold(ctx, job.hold, holdRecord);
+  const none = new Map([...job.lots.keys()].map((lot) => [lot, 0n]));
+  model.jobs.set(id, { ...job, lots: none, hold: undefined });
+  model.cancelTimer("job.overdue", id);
+}
+
+function end(ctx: OracleContext, op: OpOf<"job.close" | "job.abort">): Effect {
+  const id = show(op.job);
+  const job = ctx.model.jobs.get(id);
+  ctx.check(job !== undefined, "NOT_FOUND");
+  ctx.check(job === undefined || job.maker === ctx.acting, "NOT_YOURS");
+  return () => endJob(ctx, id);
+}
+
+/**
+ * U-5: the maker pays the royalties of an unpaid order unit, at the rates fixed when the order was placed.
+ */
+function regularise(ctx: OracleContext, op: OpOf<"unit.regularise">): Effect {
+  const { model, acting: payer = "" } = ctx;
+  const job = model.jobs.get(model.unitJobs.get(show(op.unit)) ?? "");
+  if (job === undefined) return undefined;
+  const { currency, table, fee } = job;
+  const owed = [...table.values()].reduce((sum, it) => sum + it, fee);
+  if (owed > 0n) checkDebit(ctx, payer, currency, owed);
+  return () => {
+    if (owed === 0n) return;
+    const owner = { kind: "object", id: show(op.unit) } as const;
+    const hold = createHold(ctx, { payer, currency, left: owed, owner, until: undefined });
+    payRoyalties(ctx, hold, table, 1n);
+    payFee(model, hold, job, 1n);
+  };
+}
+
+/** U-2: only the recipient of the latest offer can accept, and it pays the sender of that offer. */
+function accept(ctx: OracleContext, op: OpOf<"unit.accept">): Effect {
+  const { model, acting: to = "" } = ctx;
+  const offer = model.unitOffers.get(show(op.unit));
+  ctx.check(offer === undefined || offer.to === to, "NOT_YOURS");
+  const from = offer?.by;
+  const price = op.price && { currency: op.price.currency, amount: BigInt(op.price.amount) };
+  if (price !== undefined && from !== undefined) {
+    checkDebit(ctx, to, price.currency, price.amount);
+    checkCredit(ctx, from, price.currency, price.amount);
+  }
+  const holdDeposit = depositEffect(ctx, op, from);
+  return () => {
+    holdDeposit?.();
+    if (price === undefined || from === undefined) return;
+    spend(ctx, price.currency, price.amount);
+    addFree(model, from, price.currency, price.amount);
+    ctx.emit("pay.transferred", { ...price, from: to, to: from });
+  };
+}
+
+export function jobEffect(ctx: OracleContext, op: Op): Effect | "other" {
+  switch (op.kind) {
+    case "job.open":
+      return open(ctx, op);
+    case "job.produce":
+      return produce(ctx, op);
+    case "job.close":
+    case "job.abort":
+      return end(ctx, op);
+    case "unit.regularise":
+      return regularise(ctx, op);
+    case "unit.accept":
+      return accept(ctx, op);
+    default:
+      return "other";
+  }
+}
