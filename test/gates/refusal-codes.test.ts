@@ -6,7 +6,7 @@ import type { Tree } from "../../scripts/tidy/tree.ts";
 import { reachedCodes } from "./refusal-codes.ts";
 
 const SOURCE = join(import.meta.dirname, "../../packages/state/src");
-const TREE: Tree = globSync(["modules/**/*.ts", "records/*.ts", "engine/{checks,actor,outages}.ts"], {
+const TREE: Tree = globSync(["modules/**/*.ts", "records/*.ts", "engine/{checks,actor,timers/outages}.ts"], {
   cwd: SOURCE,
 }).map((path) => ({ path, text: readFileSync(join(SOURCE, path), "utf8") }));
 

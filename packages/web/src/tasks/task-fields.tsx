@@ -195,7 +195,7 @@ export function useTaskFields(
       section === undefined ? (
         render(...members)
       ) : (
-        <Disclosure key={section} summary={section} keepsContent>
+        <Disclosure key={section} summary={section} startsOpen={members.some((it) => it in initial)} keepsContent>
           <div class="stack disclosed">{render(...members)}</div>
         </Disclosure>
       ),
