@@ -178,7 +178,10 @@ async function retry(session: Session, flags: GatewayFlags, events: readonly str
 
 async function discard(session: Session, flags: GatewayFlags, events: readonly string[]): Promise<void> {
   if ((events.length === 0) !== (flags.refused === true))
-    throw usageError("expected either event numbers or --refused", "See `touchmark production gateway status`.");
+    throw usageError(
+      "expected either event numbers or --refused",
+      "See `touchmark production gateway status`.",
+    );
   const buffer = await bufferOf(session, flags);
   const discarded = (await loadPackage()).discardEvents(
     buffer,
@@ -192,7 +195,10 @@ export function addGatewayCommands(program: Command, sessionOf: SessionOf): void
     summary: "Record a machine's activity from MTConnect, OPC UA, MQTT or OctoPrint",
     details:
       "The gateway runs with the machine's key. It buffers on disk while the network is unreachable, and never records an event twice. See docs/guide/integrations/gateway.md.",
-    examples: ["production gateway --config gateway.yaml --as mia-printer", "production gateway --check --as mia-printer"],
+    examples: [
+      "production gateway --config gateway.yaml --as mia-printer",
+      "production gateway --check --as mia-printer",
+    ],
   })
     .option("--config <file>", "The configuration file", "gateway.yaml")
     .option("--as <key>", "The machine's key, if you have several (env: TOUCHMARK_AS)")

@@ -13,10 +13,10 @@ import {
   rotateMachineKey,
   serialPrefixOf,
 } from "@touchmark/tasks/production";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";

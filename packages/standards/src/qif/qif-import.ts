@@ -13,9 +13,9 @@ import {
 } from "@touchmark/state";
 import {
   type FieldContext,
+  field,
   participantName,
   type Run,
-  field,
   resolve,
   suggest,
   task,

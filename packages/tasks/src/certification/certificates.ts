@@ -22,8 +22,8 @@ import { requireActingAs } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type Values } from "../runtime/field.ts";
-import { Run } from "../runtime/run.ts";
+import type { Values } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { accreditedStandard, accreditedStandardField } from "./accreditations.ts";
 

@@ -19,8 +19,8 @@ import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { findRelated } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
-import { Run } from "../runtime/run.ts";
+import type { FieldContext, Values, Viewer } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { accreditedStandard, isAccredited } from "./accreditations.ts";
 import { VERDICTS, verdictField } from "./certificates.ts";
@@ -153,7 +153,7 @@ async function usableAudit(client: WorkflowClient, id: Id<"prog">, { decidedAt, 
   );
 }
 
-const audit = field
+const auditField = field
   .record(audits, { hint: "The audit to rely on. Leave it out for the newest passed one" })
   .optional();
 
@@ -162,7 +162,7 @@ export const certifyProgramme = task({
   title: "Certify the programme",
   summary: "Certify a programme that passed its audit, as an accredited certifier",
   examples: ["PETG --as certifier"],
-  input: { programme: programmeField(["APPLIED"], "certifier"), audit },
+  input: { programme: programmeField(["APPLIED"], "certifier"), audit: auditField },
   inbox: ["programme.certify"],
   execute: (client, { programme, audit }, run) =>
     run.submitOnly(async () => {
@@ -191,7 +191,7 @@ export const amendProgramme = task({
   input: {
     programme: programmeField(CERTIFIED),
     capacity: measurementField("Capacity", "The new total, such as 800kg"),
-    audit,
+    audit: auditField,
   },
   execute: (client, { programme, ...input }, run) =>
     run.submitOnly(async () => {

@@ -1,4 +1,4 @@
-import { type Digest } from "@touchmark/core";
+import type { Digest } from "@touchmark/core";
 import { field } from "../fields/field.ts";
 import { documentDigest } from "../files/documents.ts";
 import { type Entry, Field, type FieldContext } from "../runtime/field.ts";

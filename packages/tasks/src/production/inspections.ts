@@ -28,8 +28,8 @@ import { requireActingAs } from "../records/checks.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { type Values, type Viewer } from "../runtime/field.ts";
-import { Run, storageName } from "../runtime/run.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
+import { type Run, storageName } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 export const INSPECTOR_FIELDS = {

@@ -11,7 +11,7 @@ import { requireActingAs } from "../records/checks.ts";
 import { preferring, resolve } from "../records/names.ts";
 import { onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type FieldContext } from "../runtime/field.ts";
+import type { FieldContext } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { JOB_OPTIONS, type JobTarget, unplannedUnits } from "./job-plans.ts";
 import { actingMachine } from "./machines.ts";
@@ -84,7 +84,7 @@ async function findOrder(client: WorkflowClient, text: string): Promise<Id<"ordr
   } catch (error) {
     if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
     const advice = `${error.advice}\nA design without an order needs the type stock or test.`;
-    throw new InputError(error.message, advice, error.code, { fix: error.fix });
+    throw new InputError(error.message, advice, error.code, { cause: error, fix: error.fix });
   }
 }
 

@@ -41,7 +41,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type Values } from "../runtime/field.ts";
+import type { Values } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { digestField } from "./digest-field.ts";
 import { planReservations, type Stock } from "./job-materials.ts";

@@ -14,7 +14,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
-import { type RecordOptions } from "../fields/records.ts";
+import type { RecordOptions } from "../fields/records.ts";
 import { TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";

@@ -22,13 +22,13 @@ import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type Values, type Viewer } from "../runtime/field.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
 export type NewMachineKey = (serial: string) => Promise<AsyncSigner>;
 
-const newKey = field.provided<NewMachineKey>("New key", () => undefined);
+const newKeyField = field.provided<NewMachineKey>("New key", () => undefined);
 
 function tagsField(label: string, hint: string, flag: string) {
   return field.text(label, hint).list().optional().flag(flag);
@@ -82,7 +82,7 @@ export const createMachine = task({
     parent: machineField({ label: "Part of", hint: "The machine that this one is a part of" })
       .optional()
       .under("Details"),
-    newKey,
+    newKey: newKeyField,
   },
   async execute(client, input, run) {
     const { type, model, serial, parent } = input;
@@ -170,7 +170,7 @@ export const rotateMachineKey = task({
   summary: "Replace a machine's key with a new one",
   details: "The current key stops working, also on the machine itself.",
   examples: ["SLS-7 --as mia"],
-  input: { machine: idleMachineField, newKey },
+  input: { machine: idleMachineField, newKey: newKeyField },
   execute: (client, { machine, newKey }, run) =>
     run.submitOnly(async () => {
       const { serial } = await requireIdle(client, machine, "owner", "replace the key of");
@@ -238,7 +238,7 @@ export const acceptMachine = task({
   summary: "Accept a machine that is offered to you, and give it a new key",
   details: "The previous owner's copy of the key stops working. The machine's calibration ends.",
   examples: ["SLS-7 --as max"],
-  input: { machine: offeredMachineField, newKey },
+  input: { machine: offeredMachineField, newKey: newKeyField },
   inbox: ["machine.accept"],
   execute: (client, { machine, newKey }, run) =>
     run.submitOnly(async () => {
@@ -277,7 +277,7 @@ function assessedMachineField(role: Role) {
   return machineField({ where }).positional();
 }
 
-const validFor = field.duration("Valid for").default("365d");
+const validForField = field.duration("Valid for").default("365d");
 
 export const calibrateMachine = task({
   name: "production.machine.calibrate",
@@ -286,7 +286,7 @@ export const calibrateMachine = task({
   examples: ["ivo-gauge --valid-for 400d --as auditor"],
   input: {
     machine: assessedMachineField("auditor"),
-    validFor,
+    validFor: validForField,
     report: field.file("Report", "It is stored encrypted, for the machine's owner").optional(),
     standard: accreditedStandardField,
   },
@@ -332,7 +332,7 @@ export const certifyMachine = task({
       },
     ),
     ...CERTIFICATE_FIELDS,
-    validFor,
+    validFor: validForField,
   },
   execute: (client, input, run) =>
     issueCertificate(client, input, run, {

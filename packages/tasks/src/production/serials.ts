@@ -34,4 +34,3 @@ export async function nextSerials(
     if (!(await isUsed(`${prefix}-${number}`))) serials.push(`${prefix}-${number}`);
   return serials;
 }
-

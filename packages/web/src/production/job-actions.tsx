@@ -2,7 +2,7 @@
 
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import { cancelJob, closeJob, finishJob, materialKindsOf, startJob } from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";

@@ -1,4 +1,4 @@
-import { type Entity } from "@touchmark/state";
+import type { Entity } from "@touchmark/state";
 import { type AnyTask, tasksIn } from "@touchmark/tasks";
 import * as production from "@touchmark/tasks/production";
 import type { ComponentChildren } from "preact";

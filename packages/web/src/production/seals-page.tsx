@@ -1,6 +1,6 @@
 import { bytesToHex, hexToBytes } from "@touchmark/core";
 import { publicSeals, publicUnits, sealUids } from "@touchmark/state";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { createSeals } from "@touchmark/tasks/units";
 import { Nfc, Plus } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
@@ -14,7 +14,7 @@ import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { HandOverChip, LoadChips } from "../units/chip-controls.tsx";
 import { PassportLink, SealBadge, TwoLines } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";

@@ -1,4 +1,4 @@
-import { type OrderProduction, type ProductionStep } from "@touchmark/tasks/production";
+import type { OrderProduction, ProductionStep } from "@touchmark/tasks/production";
 import { settlesOnCustody } from "@touchmark/tasks/trade";
 import { countOf } from "../ui/text.ts";
 
