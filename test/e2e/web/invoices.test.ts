@@ -15,8 +15,8 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
   const page = await visit(`${path}/order`, "cy");
   await page.getByLabel("Maker", { exact: true }).selectOption(idToText("acct", await max.me()));
   await page.getByLabel("Price per unit").fill("40");
-  await page.getByText("More terms").click();
-  await fill(page, { "Payment terms": "60" });
+  await page.getByText("Payment", { exact: true }).click();
+  await fill(page, { "Payment terms": "60d" });
   await page.getByText("Of which paid later").waitFor();
   expect(await amountsIn(page, "Summary")).toContain("Maker, by invoice max 38.40 EUR");
   await press(page, "Review the order");

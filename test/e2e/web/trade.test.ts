@@ -33,7 +33,7 @@ test("an order holds the amount that its breakdown showed, and reaches the maker
   expect(terms.arbiter).toEqual(await (await clientOf("backup")).me());
 
   await goTo(page, "/inbox", "max");
-  await page.getByRole("link", { name: `Accept or decline an order: ${title}` }).click();
+  await page.getByRole("link", { name: `Accept or reject an order: ${title}` }).click();
   await press(page, "Reject the order");
   expect(await amountsIn(page, "Paid out")).toEqual(["Refund ben 40.00 EUR", "Total 40.00 EUR"]);
 });

@@ -7,7 +7,7 @@ import { type AnyTask, recordFieldOf, suggest } from "../runtime/task.ts";
 
 /** The summary, and the commands that show the record. Tasks name the actions that they deal with themselves. */
 const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...commands: string[]]>> = {
-  "order.accept": ["Accept or decline an order"],
+  "order.accept": ["Accept or reject an order"],
   "order.make": ["Make the units of an order"],
   "order.sourceParts": ["Order the parts of an assembly, unless you have them", "order.show"],
   "order.assemble": ["Install the parts of an order's units"],
@@ -117,7 +117,7 @@ export async function inboxSuggestions({
   ];
 }
 
-/** For example "Accept or decline an order". */
+/** For example "Accept or reject an order". */
 export function inboxSummary(action: InboxAction): string {
   return ACTIONS[action][0];
 }
