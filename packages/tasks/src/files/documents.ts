@@ -49,34 +49,14 @@ export async function storeDocument(
   return toId("file", id);
 }
 
-type Plan = (digest: Digest) => Promise<DocumentPlan>;
-type Submitted = DocumentResult & { readonly receipt: StepReceipt };
-
 /** Runs `plan`, which checks the request, then stores the document, and then submits the operations. */
-export function submitWithDocument(
+export async function submitWithDocument(
   client: WorkflowClient,
   run: Run,
   document: FileInput | undefined,
-  plan: Plan,
-): Promise<Submitted>;
-export function submitWithDocument(
-  client: WorkflowClient,
-  name: string,
-  input: { readonly document?: FileInput | undefined },
-  plan: Plan,
-): Promise<Submitted>;
-export async function submitWithDocument(
-  client: WorkflowClient,
-  run: Run | string,
-  given: FileInput | { readonly document?: FileInput | undefined } | undefined,
-  plan: Plan,
-): Promise<Submitted> {
-  const document = given === undefined || "source" in given ? given : given.document;
+  plan: (digest: Digest) => Promise<DocumentPlan>,
+): Promise<DocumentResult & { readonly receipt: StepReceipt }> {
   const digest = await documentDigest(document);
-  if (typeof run === "string")
-    return await client.run(run, { ...given, document: digest }, (it) =>
-      submitWithDocument(client, it, document, plan),
-    );
   const receipt = await run.submit("with document", async () => {
     const { readers, ops } = await plan(digest);
     requireValidOps([ops].flat());
