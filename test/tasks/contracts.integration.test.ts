@@ -14,7 +14,7 @@ async function returnBike(story: Story): Promise<void> {
   const terms = "--period-price 12 --period 1d --periods 1 --deposit 100 --arbiter arbiter";
   await story.run(`trade contract create BIKE-1 --to cy ${terms} --as mia`);
   await story.run("trade contract accept BIKE-1 --as cy");
-  story.advance("25h");
+  story.advance("1d");
   await story.run("trade contract return BIKE-1 --as cy");
 }
 
@@ -35,7 +35,7 @@ taskStories("contracts", {
     await story.example(contracts.endOutage);
     await story.example(contracts.terminateContract);
     await story.interrupted("trade contract terminate BIKE-1 --as mia");
-    story.advance("25h");
+    story.advance("1d");
     await story.example(contracts.returnContractUnit);
     expect(await story.example(contracts.closeContract)).toMatchObject({ refunded: "148.00 EUR" });
     expect(await changes()).toMatchObject({ cy: 14_800 });
