@@ -65,7 +65,9 @@ taskStories("service", {
     await story.example(service.reconditionUnit);
     await story.run('production machine create GAUGE-1 --type instrument --model "Gauge" --as mia');
     await story.run("production machine calibrate GAUGE-1 --as auditor");
-    await story.run('design licence grant-remanufacture "Wheel hub" --to mia --qty 5 --royalty 0.20 --as ada');
+    await story.run(
+      'design licence grant-remanufacture "Wheel hub" --to mia --qty 5 --royalty 0.20 --as ada',
+    );
     const changes = await story.watchBalances("mia", "cy");
     await story.example(service.remanufactureUnit, { "--as mia": "--instrument GAUGE-1 --as mia" });
     expect(await changes()).toEqual({ mia: -20, cy: 0 });
@@ -96,7 +98,8 @@ taskStories("service", {
     const changes = await story.watchBalances("mia");
     await story.example(service.disputeCore);
     story.advance("1h");
-    const [, arbiter] = /arbiter +(\S+)/.exec(await story.run("service core show WHEEL-HUB-2 --as mia")) ?? [];
+    const [, arbiter] =
+      /arbiter +(\S+)/.exec(await story.run("service core show WHEEL-HUB-2 --as mia")) ?? [];
     await story.example(service.ruleOnCore, { "--as arbiter": `--as ${arbiter}` });
     expect(await changes()).toEqual({ mia: 500 });
   },

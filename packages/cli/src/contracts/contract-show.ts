@@ -13,9 +13,9 @@ import {
   resolveContract,
   STATEMENTS_PAGE,
 } from "@touchmark/tasks/contracts";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { shellQuote, suggestedCommand } from "../session/suggestions.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { readJson } from "../terminal/files.ts";

@@ -2,7 +2,7 @@ import { idToText, toJson } from "@touchmark/core";
 import { type Reward, rewardClaims, rewards } from "@touchmark/state";
 import { formatDeadline, participantName } from "@touchmark/tasks";
 import { type DescribedClaim, findReward, readRewardPage } from "@touchmark/tasks/rewards";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";

@@ -9,10 +9,10 @@ import {
   signReading,
   usageFields,
 } from "@touchmark/tasks/service";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/production.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";

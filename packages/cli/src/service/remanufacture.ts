@@ -1,9 +1,9 @@
 import { recycledShareText } from "@touchmark/client/light";
 import { timeToText } from "@touchmark/client/text";
-import { type Id, type Nanos } from "@touchmark/core";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { Id, Nanos } from "@touchmark/core";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { laterLifeOf } from "@touchmark/tasks/service";
-import { type Row } from "../terminal/output.ts";
+import type { Row } from "../terminal/output.ts";
 
 function dayOf(time: Nanos): string {
   return timeToText(time).replace(/T.*/, "");

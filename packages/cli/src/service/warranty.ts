@@ -2,7 +2,7 @@ import { idToText, toJson } from "@touchmark/core";
 import { warrantyClaims } from "@touchmark/state";
 import { participantName, unitSerial } from "@touchmark/tasks";
 import { resolveWarrantyClaim } from "@touchmark/tasks/service";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
 import { group } from "../terminal/groups.ts";

@@ -9,8 +9,7 @@ import { storeDocuments, textFile } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
 import { unitSerial } from "../records/unit-usage.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import type { BuildStep } from "../runtime/run.ts";
-import { Run } from "../runtime/run.ts";
+import type { BuildStep, Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
 import {

@@ -1,7 +1,7 @@
 /** A service contract, its statements and its next step, from proven records. */
 
 import { type ContractStep, nextContractStep } from "@touchmark/api";
-import { type Suggestion } from "@touchmark/client";
+import type { Suggestion } from "@touchmark/client";
 import { FAULT_TEXT, isUnrepaired, verifyAuthenticity } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, ZERO_DIGEST } from "@touchmark/core";

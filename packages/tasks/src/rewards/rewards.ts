@@ -26,7 +26,7 @@ import { type Found, participantName, resolve, resolvePreferred } from "../recor
 import { resolveUnit } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { type FieldContext } from "../runtime/field.ts";
+import type { FieldContext } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";

@@ -1,5 +1,18 @@
 export * from "./cores.ts";
-export { bindMeter, certifyTotals, parseMeter, parseMeterValue, parseReadings, refreshLimits, relayReadings, type SignedReading, signedReadingSchema, signReading, submitReading, usageFields } from "./meters.ts";
+export {
+  bindMeter,
+  certifyTotals,
+  parseMeter,
+  parseMeterValue,
+  parseReadings,
+  refreshLimits,
+  relayReadings,
+  type SignedReading,
+  signedReadingSchema,
+  signReading,
+  submitReading,
+  usageFields,
+} from "./meters.ts";
 export * from "./remanufacture.ts";
 export * from "./servicing.ts";
 export { caseDocument } from "./unit-cases.ts";

@@ -1,7 +1,7 @@
 /** Meter devices and their readings. See docs/guide/how-to/maintenance.md. */
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { type AsyncSigner } from "@touchmark/client/keys";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { FAULT_TEXT, type Usage } from "@touchmark/client/light";
 import { formatTotals, timeToText } from "@touchmark/client/text";
 import { fromJson, hexToBytes, type Id, idToText, isRejection, portableHasher, tuple } from "@touchmark/core";
@@ -24,7 +24,7 @@ import { submitWithDocument } from "../files/documents.ts";
 import { noteDocument, noteFields } from "../files/notes.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { storedFile, viewerHasRole } from "./unit-cases.ts";
 

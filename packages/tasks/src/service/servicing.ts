@@ -32,7 +32,7 @@ import { type Found, participantName } from "../records/names.ts";
 import { findMine, findRelated } from "../records/related.ts";
 import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { type FieldContext, type Values } from "../runtime/field.ts";
+import type { FieldContext, Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import {
   checkedReading,

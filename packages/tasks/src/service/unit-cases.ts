@@ -4,13 +4,13 @@ import { InputError } from "@touchmark/client";
 import { type Digest, equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
 import { fileDigests, hasRole, type ListedEntity, participants, type Role } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { type DocumentResult } from "../files/documents.ts";
+import type { DocumentResult } from "../files/documents.ts";
 import { noteFields } from "../files/notes.ts";
 import { type Found, resolve } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
+import type { Viewer } from "../runtime/field.ts";
 import { keyText } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 

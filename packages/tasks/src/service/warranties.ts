@@ -20,7 +20,7 @@ import { noteDocument, noteFields } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
+import type { Viewer } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { resolveByUnit, rulingFields, storedFile } from "./unit-cases.ts";
 

@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
 import { units } from "@touchmark/state";
-import { type ControlOption } from "@touchmark/tasks";
+import type { ControlOption } from "@touchmark/tasks";
 import { createContract, isFreeForContract } from "@touchmark/tasks/contracts";
 import { Package } from "lucide-preact";
 import { useLocation } from "preact-iso";

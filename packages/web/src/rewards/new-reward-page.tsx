@@ -1,5 +1,5 @@
 import { REWARD_ACTIVITIES } from "@touchmark/state";
-import { type TaskReport } from "@touchmark/tasks";
+import type { TaskReport } from "@touchmark/tasks";
 import { createReward } from "@touchmark/tasks/rewards";
 import { useLocation } from "preact-iso";
 import { SignedIn } from "../account/signed-in.tsx";

@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
 import { type CoreDeposit, coreDeposits } from "@touchmark/state";
-import { type Found } from "@touchmark/tasks";
+import type { Found } from "@touchmark/tasks";
 import { returnCore, ruleOnCore } from "@touchmark/tasks/service";
 import { Undo2 } from "lucide-preact";
 import type { Me } from "../account/account.ts";
