@@ -5,7 +5,7 @@ import { Api } from "@touchmark/client";
 import { Amount, bytesToHex, encode, Height, idToText, must, toId } from "@touchmark/core";
 import { Actors, CHANNEL_NAME, existingDevnet, nodeHome } from "@touchmark/devnet";
 import { disclosures, ENTITIES, files, isListed, orders } from "@touchmark/state";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { disclose } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stoppedDevnet } from "../../support/devnet.ts";

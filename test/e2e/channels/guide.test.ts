@@ -3,11 +3,11 @@
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
-import { giveMoney } from "@touchmark/devnet";
 import { Api, op } from "@touchmark/client";
 import { trustGenesis } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
+import { giveMoney } from "@touchmark/devnet";
 import { balances, channels } from "@touchmark/state";
 import { resolveParticipant, WorkflowClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";

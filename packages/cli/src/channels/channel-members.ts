@@ -10,7 +10,7 @@ import {
   reportVotes,
   sealInvitation,
 } from "@touchmark/tasks/channels";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { callAdmin } from "../session/admin-call.ts";
 import { rethrowInChannel } from "../session/channel-hints.ts";
 import { onMainChain } from "../session/find-channel.ts";
@@ -21,7 +21,7 @@ import {
   type SigningFlags,
   withInvocation,
 } from "../session/invocation.ts";
-import { type Session, type SessionOf } from "../session/session.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";

@@ -5,17 +5,32 @@ import { join } from "node:path";
 import { Api, ClientError, InputError } from "@touchmark/client";
 import { readPublicKey, writeDurably } from "@touchmark/client/native";
 import { equalBytes, idToText, type Json } from "@touchmark/core";
-import { type Channel } from "@touchmark/state";
+import type { Channel } from "@touchmark/state";
 import { participantName, storageName } from "@touchmark/tasks";
-import { type ChannelGenesis, type ChannelInvitation, type ChannelPlan, type ChannelRequest, channelGenesisOf, isRetiredChannelKey, joinChannel, openInvitation, parseInvitation, planChannel, provenPeers, requestChannelMembership, requireChannelName, verifyChannelRequest } from "@touchmark/tasks/channels";
-import { type Command } from "commander";
+import {
+  type ChannelGenesis,
+  type ChannelInvitation,
+  type ChannelPlan,
+  type ChannelRequest,
+  channelGenesisOf,
+  isRetiredChannelKey,
+  joinChannel,
+  openInvitation,
+  parseInvitation,
+  planChannel,
+  provenPeers,
+  requestChannelMembership,
+  requireChannelName,
+  verifyChannelRequest,
+} from "@touchmark/tasks/channels";
+import type { Command } from "commander";
 import { onMainChain } from "../session/find-channel.ts";
 import { defineCommand, type Invocation, onWrite, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
 import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import { readNewModules } from "../session/new-modules.ts";
 import { parseRole } from "../session/roles.ts";
-import { type Session, type SessionOf } from "../session/session.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
@@ -219,7 +234,10 @@ async function acceptInvitation(
   cli.done({
     message: `Joined ${name}.`,
     fields: { ...(await statusFields(cli, genesis, record)), nodeHome: node.home },
-    next: [`node start --channel ${name}`, ...(isReplacement ? [`node validator replace --channel ${name}`] : [])],
+    next: [
+      `node start --channel ${name}`,
+      ...(isReplacement ? [`node validator replace --channel ${name}`] : []),
+    ],
   });
 }
 

@@ -17,9 +17,9 @@ import {
 import type { Command } from "commander";
 import { rethrowInChannel } from "../session/channel-hints.ts";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
-import { Invocation } from "../session/invocation.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { refusalError } from "../session/refusals.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { addTaskCommand, type LocalSteps } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";

@@ -1,11 +1,11 @@
 import type { Command } from "commander";
 import type { SessionOf } from "../session/session.ts";
-import { addChannelSetupCommands } from "./channel-setup.ts";
+import { addDisclosureCommands } from "./channel-disclose.ts";
 import { addChannelMemberCommands } from "./channel-members.ts";
+import { addChannelRelayCommands } from "./channel-relay.ts";
+import { addChannelSetupCommands } from "./channel-setup.ts";
 import { addChannelShowCommands } from "./channel-show.ts";
 import { addChannelTaskCommands } from "./channel-tasks.ts";
-import { addChannelRelayCommands } from "./channel-relay.ts";
-import { addDisclosureCommands } from "./channel-disclose.ts";
 import { addModuleCommands } from "./module.ts";
 
 export function addCommands(program: Command, sessionOf: SessionOf): void {

@@ -1,5 +1,5 @@
-import { type BalancesResponse } from "@touchmark/api";
-import { LightClient } from "@touchmark/client/light";
+import type { BalancesResponse } from "@touchmark/api";
+import type { LightClient } from "@touchmark/client/light";
 import { formatDecimal } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { currencies } from "@touchmark/state";
@@ -14,7 +14,7 @@ import {
   printVerification,
   resolveAccount,
 } from "../session/as-of.ts";
-import { Session, type SessionOf } from "../session/session.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { withExample } from "../terminal/flags.ts";

@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { fileDigests, holds } from "@touchmark/state";
 import { formatDeadline, getIfReadable, participantName, resolve } from "@touchmark/tasks";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
 import { group } from "../terminal/groups.ts";

@@ -17,7 +17,7 @@ import {
   WorkflowClient,
   type WorkflowOptions,
 } from "@touchmark/tasks";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, commandPath, parseDuration, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
@@ -28,7 +28,7 @@ import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { savedChannelName } from "./find-channel.ts";
 import { refusalError } from "./refusals.ts";
 import { RENAMED } from "./renamed.ts";
-import { type Session, type SessionOf } from "./session.ts";
+import type { Session, SessionOf } from "./session.ts";
 import { suggestedCommand } from "./suggestions.ts";
 
 export interface SigningFlags extends ChipFlags {
@@ -55,6 +55,9 @@ export function parsePeriod(flag: string, text: string): Duration {
   return parseDuration(flag, text, SECOND, PERIOD_MAX);
 }
 
+/** The invocations of one command, by channel name. The main chain's key is undefined. */
+type Chains = Map<string | undefined, Invocation>;
+
 export class Invocation {
   readonly session: Session;
   readonly client: WorkflowClient;
@@ -62,14 +65,13 @@ export class Invocation {
   private readonly progress: ProgressLine;
   private readonly spoolDirectory: string;
   private readonly finished = new Set<string>();
-  /** The invocations of one command, by channel name. They share this map, and the main chain's key is undefined. */
-  private chains = new Map<string | undefined, Invocation>();
+  private readonly chains: Chains;
 
-  constructor(session: Session, flags: SigningFlags, options: Pick<WorkflowOptions, "trusted" | "for">) {
+  constructor(session: Session, flags: SigningFlags, options: Pick<WorkflowOptions, "trusted" | "for">, chains: Chains = new Map()) {
     const { io, home, journalHome, keys, apis, timeoutMs } = session;
     this.session = session;
     this.flags = flags;
-    this.chains.set(session.channel, this);
+    this.chains = chains.set(session.channel, this);
     this.progress = new ProgressLine(io);
     this.spoolDirectory = session.isDryRun
       ? join(tmpdir(), `touchmark-${randomUUID()}`)
@@ -106,20 +108,18 @@ export class Invocation {
     });
   }
 
-  static async open(session: Session, flags: SigningFlags): Promise<Invocation> {
+  static async open(session: Session, flags: SigningFlags, chains?: Chains): Promise<Invocation> {
     const trusted = await session.requireTrusted();
     const actor =
       flags.for === undefined
         ? undefined
         : await new Invocation(session, {}, { trusted }).participant(flags.for);
-    return new Invocation(session, flags, { trusted, for: actor });
+    return new Invocation(session, flags, { trusted, for: actor }, chains);
   }
 
   /** The same command on another chain. The first call for a chain decides its session. */
   async on(session: Session): Promise<Invocation> {
-    const other = this.chains.get(session.channel) ?? (await Invocation.open(session, this.flags));
-    other.chains = this.chains.set(session.channel, other);
-    return other;
+    return this.chains.get(session.channel) ?? (await Invocation.open(session, this.flags, this.chains));
   }
 
   get out(): Output {

@@ -6,7 +6,7 @@ import { finalDigest } from "@touchmark/consensus";
 import { bytesToHex, type Id, utf8ToBytes } from "@touchmark/core";
 import { channelAnchors } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { AnchoredSet } from "./anchored-set.ts";

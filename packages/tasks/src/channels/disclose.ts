@@ -33,7 +33,7 @@ import { storeFile } from "../files/store-file.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot, resolveUnit, type UnitPreference } from "../records/production-names.ts";
 import type { Summary, WorkflowClient } from "../runtime/client.ts";
-import { type FieldContext } from "../runtime/field.ts";
+import type { FieldContext } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { channelClientOf, channelField, mainChainOf, memberField } from "./channel-field.ts";

@@ -3,11 +3,11 @@
 import { type Api, ApiError, BusyRetries, buildTransaction, Submitter, systemTimer } from "@touchmark/client";
 import { LightClient } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
-import { type Op } from "@touchmark/state";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type ReadableChain, type RelayChain, type RelaySource } from "./relay-chain.ts";
+import type { Op } from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { DryRunStop } from "../runtime/dry-run.ts";
 import { preview } from "../runtime/preview.ts";
+import type { ReadableChain, RelayChain, RelaySource } from "./relay-chain.ts";
 
 function sourceOf(api: Api, signal: AbortSignal): RelaySource {
   // A round with many transfers needs more proofs than a node's rate limit allows at once.

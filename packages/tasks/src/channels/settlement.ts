@@ -15,7 +15,7 @@ import { lookUpId } from "../fields/records.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type Values } from "../runtime/field.ts";
+import type { Values } from "../runtime/field.ts";
 import { splitAmount } from "../runtime/input.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";

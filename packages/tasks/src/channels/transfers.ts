@@ -14,7 +14,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { MONEY_FIELDS, requireFunds } from "../payments/payments.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { Field, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";

@@ -3,7 +3,7 @@
 import { type HoldPurpose, listHolds, PAGE_MAX } from "@touchmark/api";
 import { bytesToKey, equalBytes, fromBech32m, type Id, isRejection } from "@touchmark/core";
 import { type Balance, balances, currencies, type Hold, holds } from "@touchmark/state";
-import { type Found } from "../records/names.ts";
+import type { Found } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 

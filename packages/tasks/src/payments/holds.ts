@@ -6,7 +6,7 @@ import { type Hold, holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
+import type { Viewer } from "../runtime/field.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { MONEY_FIELDS, requireFunds } from "./payments.ts";

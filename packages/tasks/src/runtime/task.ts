@@ -2,14 +2,14 @@
  * One declaration per user task. It yields the SDK function, the command with its help and completion, the form and
  * the buttons in the web app, and the choices in the inbox.
  */
-import { type InboxAction } from "@touchmark/api";
+import type { InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { assert, type Json, toJson } from "@touchmark/core";
-import { type WorkflowClient } from "./client.ts";
-import { type Field, type Fields, type Input, type RecordControl, type Values } from "./field.ts";
+import type { WorkflowClient } from "./client.ts";
+import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
 import { type Entries, TaskInput } from "./input.ts";
+import type { Run } from "./run.ts";
 import { withSavedNames } from "./saved-names.ts";
-import { type Run } from "./run.ts";
 
 /** What a user is told when a task has finished. */
 export interface TaskReport {
@@ -73,7 +73,9 @@ interface Declaration<F extends Fields, Result> extends AnyTask {
   signsOn?(client: WorkflowClient, input: Values<F>): Promise<WorkflowClient>;
   /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
   execute(client: WorkflowClient, input: Values<F>, run: Run): Promise<Result>;
-  readonly report: string | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
+  readonly report:
+    | string
+    | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
 }
 
 export interface Task<F extends Fields, Result> extends Declaration<F, Result> {

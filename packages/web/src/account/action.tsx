@@ -3,15 +3,14 @@ import { signal } from "@preact/signals";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
-import { type Op } from "@touchmark/state";
+import type { Op } from "@touchmark/state";
 import { type Progress, WorkflowClient } from "@touchmark/tasks";
 import { sessionOfKey } from "@touchmark/tasks/identity";
-import { type Chain } from "../network/chains.ts";
+import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
 import { useConnection } from "./account.ts";
-import { mainChain, savedChannel } from "../network/chains.ts";
-import { connect, type Connection, nodeApi, tokensOf } from "./connection.ts";
+import { type Connection, connect, nodeApi, tokensOf } from "./connection.ts";
 import { ownerOn } from "./database.ts";
 import { databaseSpool } from "./spool.ts";
 import { sessionSigner, unlockKey } from "./stored-keys.ts";
@@ -121,7 +120,11 @@ class Task {
   }
 
   /** Undefined if the app has no node of the chain, or the key is not registered or not signed in there. */
-  private async clientOn(chain: Chain | undefined, { key }: Connection, signer: TaskSigner): Promise<WorkflowClient | undefined> {
+  private async clientOn(
+    chain: Chain | undefined,
+    { key }: Connection,
+    signer: TaskSigner,
+  ): Promise<WorkflowClient | undefined> {
     const known = chain && this.clients.get(chain.trusted.chainId);
     if (chain === undefined || known !== undefined) return known;
     const connection = await connect(key, chain);
@@ -138,7 +141,8 @@ class Task {
     const ownTokens = tokensOf(chain, () => signer.participantKey);
     const created = new WorkflowClient({
       ...client.options,
-      clientOn: (channel) => this.clientOn(channel === undefined ? mainChain() : savedChannel(channel), connection, signer),
+      clientOn: (channel) =>
+        this.clientOn(channel === undefined ? mainChain() : savedChannel(channel), connection, signer),
       apis: [nodeApi(chain, async (need) => (await tokens(need)) ?? (await ownTokens(need)))],
       key: { publicKey: () => client.publicKey(), signer: () => signer.signer(on) },
       spool: databaseSpool(ownerOn(chain.trusted.chainId, idToText("acct", id))),

@@ -13,8 +13,14 @@ export function DisclosePrompt({ id }: { readonly id: string }) {
     <TaskButton
       task={disclose}
       icon={Megaphone}
-      fixed={{ channel: idToText("chan", channel), subject: id, ...(!id.startsWith("unit1") && { include: [] }) }}
-      note={<p>Anyone can then verify it on the main chain. The next step lists everything that is revealed.</p>}
+      fixed={{
+        channel: idToText("chan", channel),
+        subject: id,
+        ...(!id.startsWith("unit1") && { include: [] }),
+      }}
+      note={
+        <p>Anyone can then verify it on the main chain. The next step lists everything that is revealed.</p>
+      }
       onDone={({ fields }) => location.assign(addressOn(main, `/p/${fields?.["disclosure"]}`))}
     />
   );

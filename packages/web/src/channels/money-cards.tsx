@@ -1,6 +1,6 @@
 /** The user's balances on both chains, the forms that move money between them, and the pending transfers. */
 
-import { type CurrencyFormat } from "@touchmark/client/text";
+import type { CurrencyFormat } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import {
   type ChainSummary,

@@ -1,15 +1,20 @@
-import { type HoldPurpose } from "@touchmark/api";
+import type { HoldPurpose } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
 import { type Found, tasksIn, type WorkflowClient } from "@touchmark/tasks";
-import { type CurrencyBalance, type ProvenHold, readHolds, unexplainedHeld } from "@touchmark/tasks/payments";
-import { readHoldsOfOthers } from "@touchmark/tasks/payments";
-import { valueOfLoad } from "../network/use-load.ts";
-import { recordHref } from "../tasks/suggestions.tsx";
+import * as payments from "@touchmark/tasks/payments";
+import {
+  type CurrencyBalance,
+  type ProvenHold,
+  readHolds,
+  readHoldsOfOthers,
+  unexplainedHeld,
+} from "@touchmark/tasks/payments";
 import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { recordHref } from "../tasks/suggestions.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -18,7 +23,6 @@ import { PagedRows } from "../ui/tables/paged-rows.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
-import * as payments from "@touchmark/tasks/payments";
 
 const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: string]>> = {
   escrow: ["Order payment", "Paid out when the order settles"],
