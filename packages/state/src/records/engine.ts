@@ -66,7 +66,7 @@ export const engineManifest = {
     STATE_QUOTA: [
       19,
       "Participant's quota of ledger state is full",
-      "Ask the validators to raise it with `touchmark proposal open set-storage`.",
+      "Ask the validators to raise it with `touchmark governance proposal create set-storage`.",
     ],
     RESUMING: [
       98,
