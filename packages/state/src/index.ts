@@ -1,7 +1,5 @@
 export { resolveActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
-export { blocks } from "./engine/block-ring.ts";
-export * from "./engine/budgets.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/channel-genesis.ts";
 export { type CustomModule, isCustomModule } from "./engine/custom-module.ts";
@@ -15,12 +13,12 @@ export {
   type EngineOptions,
   type SenderAdmission,
 } from "./engine/engine.ts";
-export { isEssentialBody } from "./engine/essential-operations.ts";
 export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
+export { blocks } from "./engine/limits/block-ring.ts";
+export * from "./engine/limits/budgets.ts";
+export { isEssentialBody } from "./engine/limits/essential-operations.ts";
 export * from "./engine/module.ts";
-export { type BusinessTime, pausedUpTo, pauses } from "./engine/outages.ts";
-export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/parked-timers.ts";
 export { nameKey } from "./engine/participant-names.ts";
 export { type Preview, type PreviewRequest, previewOperations } from "./engine/preview.ts";
 export {
@@ -41,6 +39,8 @@ export { createRegistry, type Named, type Registry } from "./engine/registry.ts"
 export * from "./engine/salt.ts";
 export { type Share, split } from "./engine/split.ts";
 export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "./engine/state-store.ts";
+export { type BusinessTime, pausedUpTo, pauses } from "./engine/timers/outages.ts";
+export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/timers/parked-timers.ts";
 export * from "./engine/transaction.ts";
 export { validatorSet, validators } from "./engine/validators.ts";
 export {

@@ -4,14 +4,14 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { parseMaterial, parseTolerances } from "@touchmark/client/files";
-import { createDesign } from "@touchmark/tasks/designs";
-import { publishOffer } from "@touchmark/tasks/trade";
+import { createOffer } from "@touchmark/tasks/trade";
 import { writeDurably } from "@touchmark/client/native";
 import { type Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { CATALOGUE, type CatalogueDesign } from "./catalogue-designs.ts";
 import { modelFiles } from "./models.ts";
+import { createDesign } from "@touchmark/tasks/designs";
 
 const DONE_FILE = "catalogue.done";
 const OFFERED_UNITS = 200;
@@ -60,7 +60,7 @@ async function publishWithRemixes(
   const offer = async ({ name: maker, leadTime }: (typeof MAKERS)[number]) => {
     const price = offers[maker];
     if (price === undefined) return;
-    await publishOffer(await actors.once(maker, `${maker} ${name}`), {
+    await createOffer(await actors.once(maker, `${maker} ${name}`), {
       ...{ version, leadTime, currency: CURRENCY, qty: OFFERED_UNITS, expiresIn: OFFER_TERM },
       unitPrice: Amount.of(price),
     });

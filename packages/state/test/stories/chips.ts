@@ -3,7 +3,7 @@
  * name.
  */
 import { type Digest, Height, type Id, must, toId } from "@touchmark/core";
-import { blocks } from "../../src/engine/block-ring.ts";
+import { blocks } from "../../src/engine/limits/block-ring.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
 import { codeUseDigest } from "../../src/modules/recalls/codes.ts";
 import { bindingDigest, deviceAttestationContext } from "../../src/modules/seals/module.ts";

@@ -2,14 +2,14 @@
  * One declaration per user task. It yields the SDK function, the command with its help and completion, the form and
  * the buttons in the web app, and the choices in the inbox.
  */
-import type { InboxAction } from "@touchmark/api";
+import { type InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { assert, type Json, toJson } from "@touchmark/core";
-import type { WorkflowClient } from "./client.ts";
-import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
+import { type WorkflowClient } from "./client.ts";
+import { type Field, type Fields, type Input, type RecordControl, type Values } from "./field.ts";
 import { type Entries, TaskInput } from "./input.ts";
-import type { Run } from "./run.ts";
 import { withSavedNames } from "./saved-names.ts";
+import { type Run } from "./run.ts";
 
 /** What a user is told when a task has finished. */
 export interface TaskReport {
@@ -17,7 +17,23 @@ export interface TaskReport {
   readonly message: string;
   /** New ids and other results, which are the output with --json. The id of the task's record is added. */
   readonly fields?: Readonly<Record<string, Json | undefined>>;
+  /** Needs `hasTable` in the declaration. */
+  readonly table?: ReportTable;
   readonly next?: readonly Suggestion[];
+  /** The task has ended without its intended effect. The error is thrown after the run, so a repeat is a new request. */
+  readonly failure?: InputError | undefined;
+}
+
+/** Results with one row for each item, such as the units of a job. */
+export interface ReportTable {
+  readonly columns: readonly string[];
+  readonly rows: readonly Readonly<Record<string, Json>>[];
+  /** Shown instead of a table without rows. */
+  readonly empty?: string;
+  /** Further columns for CSV. */
+  readonly csvColumns?: readonly string[];
+  /** The fields that replace the table in JSON. */
+  readonly json: Readonly<Record<string, Json>>;
 }
 
 export interface TaskOutcome<F, Result> {
@@ -43,19 +59,21 @@ export interface AnyTask {
   readonly input: Fields;
   /** The task reads `client.chips()`, so its command has a flag for chip files. */
   readonly usesChips?: boolean;
+  /** The report has a table, so the command can print CSV. */
+  readonly hasTable?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
+  /** By error code, the task that fixes the error for the same record. */
+  readonly fixes?: Readonly<Record<string, string>>;
 }
 
 interface Declaration<F extends Fields, Result> extends AnyTask {
   readonly input: F;
+  /** The client of the chain on which `run` signs, if that need not be the caller's. `execute` receives this client. */
+  signsOn?(client: WorkflowClient, input: Values<F>): Promise<WorkflowClient>;
   /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
   execute(client: WorkflowClient, input: Values<F>, run: Run): Promise<Result>;
-  readonly report:
-    | string
-    | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
-  /** By error code, the task that fixes the error for the same record. */
-  readonly fixes?: Readonly<Record<string, string>>;
+  readonly report: string | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
 }
 
 export interface Task<F extends Fields, Result> extends Declaration<F, Result> {
@@ -86,8 +104,10 @@ export function recordFieldOf(
   { input }: AnyTask,
   id?: string,
 ): { readonly name: string; readonly control: RecordControl } | undefined {
-  for (const [name, { kind }] of Object.entries(input)) {
+  for (const [name, { kind, options }] of Object.entries(input)) {
     const { control } = kind;
+    // A field in a section is a detail, such as the machine of a job.
+    if (id === undefined && options.section !== undefined) continue;
     if (control.kind === "record" && (id?.startsWith(`${control.entity.idKind}1`) ?? true))
       return { name, control };
   }
@@ -106,8 +126,8 @@ async function runTask<T>(
   input: TaskInput,
   finish: (result: unknown, values: UntypedValues) => Promise<T>,
 ): Promise<T> {
-  const { client } = input;
   const values = await input.all();
+  const client = (await declaration.signsOn?.(input.client, values)) ?? input.client;
   try {
     return await client.run(declaration.name, await input.identity(), async (run) =>
       finish(await declaration.execute(client, values, run), values),
@@ -150,7 +170,7 @@ export async function performTask(
   assert(declaration !== undefined, `${task.name} was not declared with task()`);
   const inputWith = (names: Map<string, string>) =>
     new TaskInput(client, task.input, { given, entries, names });
-  return await withSavedNames(client, { task: task.name, entries, inputWith }, (input) =>
+  const performed = await withSavedNames(client, { task: task.name, entries, inputWith }, (input) =>
     runTask(declaration, input, async (result, values) => {
       const { report: write } = declaration;
       const written =
@@ -161,6 +181,8 @@ export async function performTask(
       return { result, report: { ...report, fields: { ...recordOf(task, values), ...report.fields } } };
     }),
   );
+  if (performed.report.failure !== undefined) throw performed.report.failure;
+  return performed;
 }
 
 /** Names a task or a command that the user can run next. `record` is an id as text, and `values` are by field name. */

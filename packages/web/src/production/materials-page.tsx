@@ -1,23 +1,28 @@
-import { parseMeasurement, shortId } from "@touchmark/client/text";
+import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Lot, lots } from "@touchmark/state";
-import type { Found, WorkflowClient } from "@touchmark/tasks";
-import { acceptLot, changeLot, offerLot, registerLot } from "@touchmark/tasks/production";
+import type { Found } from "@touchmark/tasks";
+import {
+  acceptLot,
+  cancelLotTransfer,
+  createLot,
+  mergeLots,
+  rejectLot,
+  transferLot,
+} from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
-import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";
-import { ActionButton, ActionPrompt } from "../account/action-controls.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { isMe, useProven } from "../records/own-records.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { dateOf } from "../ui/time.tsx";
-import { familiarUnit, OfferPrice, quantityText, TwoLines } from "../units/labels.tsx";
-import { useTransferFields } from "./transfer-fields.tsx";
+import { OfferPrice, quantityText, TwoLines } from "../units/labels.tsx";
+import { RowTasks } from "./row-tasks.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"lot", Lot>;
@@ -44,7 +49,11 @@ const STOCK_COLUMNS: readonly Column<Row>[] = [
     cell: ({ record }) => (record.programme === undefined ? "No programme" : "Certified programme"),
   },
   { header: "Status", cell: ({ record }) => <LotStatus lot={record} /> },
-  { header: "Actions", number: true, cell: (row) => <LotActions {...row} /> },
+  {
+    header: "Actions",
+    number: true,
+    cell: (row) => <RowTasks {...row} entity={lots} main={[transferLot, cancelLotTransfer]} />,
+  },
 ];
 
 const OFFERED_COLUMNS: readonly Column<Row>[] = [
@@ -61,25 +70,9 @@ const OFFERED_COLUMNS: readonly Column<Row>[] = [
   {
     header: "Actions",
     number: true,
-    cell: ({ id: lot }) => (
+    cell: (row) => (
       <div class="row">
-        <ActionButton
-          small
-          title="Accept the lot"
-          success="The lot is in your stock."
-          run={(it) => acceptLot(it, { lot })}
-        >
-          Accept
-        </ActionButton>
-        <ActionButton
-          small
-          variant="quiet"
-          title="Decline the lot"
-          success="You declined the lot."
-          run={(it) => changeLot(it, { lot, action: "rescind" })}
-        >
-          Decline
-        </ActionButton>
+        <RecordTasks {...row} small entity={lots} tasks={[acceptLot, rejectLot]} />
       </div>
     ),
   },
@@ -115,7 +108,12 @@ function Materials({ me }: { readonly me: Me }) {
             <Card
               title="Material lots"
               description="Each unit's passport names the lots that it was made from."
-              actions={isSupplier && <RegisterLot />}
+              actions={
+                <>
+                  {stock.length > 1 && <TaskButton task={mergeLots} />}
+                  {isSupplier && <TaskButton task={createLot} icon={Plus} variant="primary" />}
+                </>
+              }
             >
               <PagedTable
                 label="Your lots"
@@ -143,82 +141,5 @@ function LotStatus({ lot: { isBlocked, offer, bestBefore, reserved, unit } }: { 
       first={<Badge tone="success">In stock</Badge>}
       second={reserved > 0 && `${quantityText(reserved, unit)} reserved`}
     />
-  );
-}
-
-function LotActions({ id: lot, record }: Row) {
-  const transfer = useTransferFields();
-  const [quantity, setQuantity] = useState("");
-  const unit = familiarUnit(record.left, record.unit);
-  if (record.status === "OFFERED")
-    return (
-      <ActionButton
-        small
-        title="Cancel the transfer"
-        success="You cancelled the transfer."
-        run={(it) => changeLot(it, { lot, action: "rescind" })}
-      >
-        Cancel
-      </ActionButton>
-    );
-  if (record.status !== "OPEN") return null;
-  const run = async (client: WorkflowClient) =>
-    offerLot(client, {
-      lot,
-      quantity: quantity.trim() === "" ? undefined : parseMeasurement(quantity.trim() + unit),
-      ...(await transfer.parse(client)),
-    });
-  return (
-    <ActionPrompt
-      small
-      buttonLabel="Transfer"
-      title={`Transfer ${record.class}`}
-      success="You offered the material."
-      run={run}
-    >
-      {transfer.fields}
-      <TextField
-        label="Quantity (optional)"
-        hint="Leave this empty to transfer the whole lot."
-        inputMode="decimal"
-        unit={unit}
-        value={quantity}
-        onChange={setQuantity}
-      />
-    </ActionPrompt>
-  );
-}
-
-function RegisterLot() {
-  const [material, setMaterial] = useState("");
-  const [quantity, setQuantity] = useState("");
-  return (
-    <ActionPrompt
-      icon={Plus}
-      variant="primary"
-      buttonLabel="Register a lot"
-      title="Register a lot"
-      success="You registered the lot."
-      run={(client) =>
-        registerLot(client, { material: material.trim(), quantity: parseMeasurement(quantity) })
-      }
-    >
-      <TextField
-        label="Material"
-        example="PLA"
-        hint="If you have a certified programme for this material, the lot counts against it."
-        required
-        value={material}
-        onChange={setMaterial}
-      />
-      <TextField
-        label="Quantity"
-        example="25 kg"
-        hint="A number and its unit."
-        required
-        value={quantity}
-        onChange={setQuantity}
-      />
-    </ActionPrompt>
   );
 }

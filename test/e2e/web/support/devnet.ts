@@ -6,8 +6,8 @@ import { Amount, type Id, idToText, must } from "@touchmark/core";
 import { balances, machines } from "@touchmark/state";
 import { resolve, type WorkflowClient } from "@touchmark/tasks";
 import { type DesignOptions, createDesign } from "@touchmark/tasks/designs";
-import { finishJob, openAndStartJob } from "@touchmark/tasks/production";
-import { acceptOrder, type OrderTerms, placeOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { finishJob, startJob } from "@touchmark/tasks/production";
+import { acceptOrder, type OrderTerms, receiveOrder, shipOrder, createOrder } from "@touchmark/tasks/trade";
 import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
 let shared: Promise<TestDevnet> | undefined;
@@ -71,7 +71,7 @@ export async function acceptedOrder(
     currency: "EUR",
     unitPrice: Amount.of(2_000),
   };
-  const { order } = await placeOrder(await clientOf("cy"), deal);
+  const { order } = await createOrder(await clientOf("cy"), deal);
   await acceptOrder(client, { order });
   return { order, path: `/orders/${idToText("ordr", order)}` };
 }
@@ -80,10 +80,9 @@ export async function acceptedOrder(
 export async function produce(order: Id<"ordr">, serials?: readonly string[]): Promise<Id<"unit">> {
   const { actors } = await webDevnet();
   const max = await actors.as("max");
-  const machineKeys = () => actors.signer("max-printer");
   const { id: machine } = await resolve(max, machines, "max-printer");
-  const { job } = await openAndStartJob(max, { purpose: { kind: "order", order }, machine, machineKeys });
-  const { units } = await finishJob(max, { job, machineKeys, serials });
+  const { job } = await startJob(max, { target: { order }, machine, });
+  const { units } = await finishJob(max, { job, serials });
   return must(units[0], "a unit").unit;
 }
 
@@ -91,5 +90,5 @@ export async function produce(order: Id<"ordr">, serials?: readonly string[]): P
 export async function deliver(order: Id<"ordr">): Promise<void> {
   await produce(order);
   await shipOrder(await clientOf("max"), { order });
-  await receiveOrder(await clientOf("cy"), { order, chips: [], isCustodyOnly: true });
+  await receiveOrder(await clientOf("cy"), { order, isCustodyOnly: true });
 }

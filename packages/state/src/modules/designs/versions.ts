@@ -25,8 +25,8 @@ import {
 } from "@touchmark/core";
 import { fromNow, requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
-import { postponeUntil } from "../../engine/outages.ts";
 import { check } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { billLines } from "../../records/bills.ts";
 import {
