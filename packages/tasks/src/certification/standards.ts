@@ -9,7 +9,7 @@ import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { StepReceipt } from "../runtime/receipt.ts";
+import type { StepReceipt } from "../runtime/receipt.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 
 export const ownStandardField = standardField({
@@ -28,7 +28,7 @@ export async function requireOwnStandard(
 }
 
 const AUDIT_AGE_HINT = "How long a passed audit can support a certification";
-const document = field.file("Document", "The text of the standard. It is public").optional();
+const documentField = field.file("Document", "The text of the standard. It is public").optional();
 
 function published({ receipt, file }: DocumentResult & { readonly receipt: StepReceipt }) {
   return { standard: receipt.id("stnd", "standard.published", "standard"), file };
@@ -47,9 +47,9 @@ export const createStandard = task({
   examples: ["AM-100 --document am-100.pdf --as bureau"],
   input: {
     code: field.text("Code", "The standard's short name, such as AM-100").positional(),
-    document,
+    document: documentField,
     edition: field.integer("Edition", "A number, such as a year", 1, Number.MAX_SAFE_INTEGER).default("1"),
-    auditMaxAge: field.duration("Audits count for", AUDIT_AGE_HINT).default("365d"),
+    auditMaxAge: field.duration("Maximum audit age", AUDIT_AGE_HINT).default("365d"),
   },
   execute: (client, { code, edition: version, auditMaxAge, document }, run) =>
     submitWithDocument(client, run, document, async (digest) => {
@@ -78,11 +78,11 @@ export const reviseStandard = task({
     standard: standardField({
       where: (it, { isMe }) => isMe(it.body) && it.status === "CURRENT",
     }).positional(),
-    document,
+    document: documentField,
     edition: field
       .integer("Edition", "Leave it out for the next number", 1, Number.MAX_SAFE_INTEGER)
       .optional(),
-    auditMaxAge: field.duration("Audits count for", `${AUDIT_AGE_HINT}. Leave it out to keep it`).optional(),
+    auditMaxAge: field.duration("Maximum audit age", `${AUDIT_AGE_HINT}. Leave it out to keep it`).optional(),
   },
   execute: (client, { standard, document, ...input }, run) =>
     submitWithDocument(client, run, document, async (digest) => {
