@@ -5,7 +5,7 @@ import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { openChips } from "@touchmark/client/native";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { checkSeal, chipOf } from "@touchmark/tasks";
-import { retireMachine, readOrderProduction, createMachine } from "@touchmark/tasks/production";
+import { createMachine, readOrderProduction, retireMachine } from "@touchmark/tasks/production";
 import { shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
@@ -126,4 +126,18 @@ test("a supplier registers a lot and offers a part of it, which the maker accept
   await actAs(page, "max");
   await press(row, "Accept the lot");
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
+});
+
+test("a maker starts a stock job and a test job from the jobs page", async () => {
+  const page = await visit("/workshop/jobs", "max");
+  for (const [type, purpose] of [
+    ["stock", "For stock"],
+    ["test", "Test"],
+  ] as const) {
+    const { title } = await newDesign();
+    await submitForm(page, `Start a ${type} job`, { "Order or design": title });
+    const row = page.locator("tr", { hasText: title });
+    expect(await row.filter({ hasText: "Running" }).innerText()).toContain(purpose);
+    await press(row, "Cancel the job");
+  }
 });
