@@ -93,7 +93,10 @@ test("the browser accepts only a machine's own key file and a chip's current fil
   onTestFinished(async () => void (await retireMachine(max, { machine })));
   const page = await openBrowser(url, (await acceptedOrder(design)).path, "max");
   await button(page, "Start a job").click();
-  await page.getByRole("dialog").getByLabel("Machine").selectOption(idToText("mach", machine));
+  await page
+    .getByRole("dialog")
+    .getByLabel("Machine", { exact: true })
+    .selectOption(idToText("mach", machine));
   await press(page, "Continue");
   const loadKey = async (key: typeof secret) =>
     loadFile(page, "Load machine key", await encryptKeyFile(key, undefined));
