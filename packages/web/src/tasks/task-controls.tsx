@@ -66,7 +66,9 @@ interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
 export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
-  const [{ fixed = {} }, [first], open] = [props, tasks, tasks.find((it) => it.name === openName)];
+  const [{ fixed = {} }, [first]] = [props, tasks];
+  // The dialog stays open if one of the page's own controls replaces the task.
+  const open = openName === undefined ? undefined : (tasks.find((it) => it.name === openName) ?? first);
   const hasForm = Object.entries(first.input).some(
     ([name, it]) => isShown(first, name, fixed) && it.kind.control.kind !== "provided",
   );
