@@ -79,15 +79,15 @@ test("a newcomer joins and signs out, a damaged backup does not replace the key,
 });
 
 test("a recovery key is registered only from the file that was downloaded", async () => {
-  const page = await visit("/account", "carol");
+  const page = await visit("/account", "noor");
   await button(page, "Create a recovery key").click();
   await fill(page, NEW_PASSPHRASE_FIELDS);
   const saved = await savedText(button(page, "Download a new key"));
   await page.getByLabel("Backup file").setInputFiles(upload("recovery-key.json", saved));
   await page.getByLabel("Passphrase").fill(PASSPHRASE);
   await press(page, "Continue");
-  const carol = await clientOf("carol");
-  const { recoveryKey, pendingRecoveryKey } = await carol.require(participants, await carol.me());
+  const noor = await clientOf("noor");
+  const { recoveryKey, pendingRecoveryKey } = await noor.require(participants, await noor.me());
   const key = must(pendingRecoveryKey?.key ?? recoveryKey, "a recovery key");
   expect(bytesToHex(key)).toBe(parseKeyFile(saved)?.publicKey);
 });
