@@ -490,12 +490,6 @@ importers:
 
   packages/tasks:
     dependencies:
-      '@noble/hashes':
-        specifier: 2.4.0
-        version: 2.4.0
-      '@scure/base':
-        specifier: 2.4.0
-        version: 2.4.0
       '@touchmark/api':
         specifier: workspace:*
         version: link:../api

@@ -1,23 +1,23 @@
 /**
- * Three `touchmark agent` processes compete for a wheel drive of the Sawppy rover, whose files are not in this repository.
+ * Three `touchmark production agent` processes compete for a wheel drive of the Sawppy rover, whose files are not in this repository.
  * `agent-restart.test.ts` is the small size of this case.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
 import { bytesSource, parseMaterial, readModel } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, idToText, must, SECOND } from "@touchmark/core";
+import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
 import { jobs, lots, orderOutcomes, orders, rfqs } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
-import { acceptLot, transferLot, createLot } from "@touchmark/tasks/production";
-import { awardedOrder, readBids, readOrderParts, receiveOrder, createRfq } from "@touchmark/tasks/trade";
+import { createDesign } from "@touchmark/tasks/designs";
+import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
+import { awardedOrder, createRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";
 import { AgentProcess } from "./support/agent-process.ts";
-import { createDesign } from "@touchmark/tasks/designs";
 
 const DATA = outsideData("bom/sawppy-rover");
 const isAbsent = !hasOutsideData(DATA, "the Sawppy wheel drive");
@@ -66,8 +66,7 @@ async function publishDrive(ada: WorkflowClient) {
     }),
   );
   const drive = { title: "Sawppy wheel drive", file: fileOf("Parts List.md"), parts };
-  return (await createDesign(ada, { ...terms, ...drive, materials: [parseMaterial("LX-16A=1pcs")] }))
-    .version;
+  return (await createDesign(ada, { ...terms, ...drive, materials: [parseMaterial("LX-16A=1pcs")] })).version;
 }
 
 async function equip(actors: Actors, maker: Maker) {

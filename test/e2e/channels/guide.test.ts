@@ -18,7 +18,7 @@ import { Organisation } from "./support/organisation.ts";
 const GUIDE = readFileSync(join(import.meta.dirname, "../../../docs/guide/channels.md"), "utf8");
 const EXTRA_MONEY = Amount.of(1_000_000);
 const WAIT_MS_MAX = 300_000;
-const START = "touchmark start --channel supply";
+const START = "touchmark node start --channel supply";
 
 /** All organisations work in this directory, which stands for sending each other files. */
 const directory = scratchDirectory();
@@ -194,13 +194,13 @@ describe("one channel, with a separate home for each organisation", () => {
     const before = await mainBalance(mia);
     await follow(trade);
     expect((await follow(read))[0]).toMatch(/touchmark order accept .* --channel supply/);
-    expect(await guest.run("touchmark status --channel supply")).toContain("supply-");
+    expect(await guest.run("touchmark chain status --channel supply")).toContain("supply-");
     expect(await mainBalance(mia)).toBe(before - 50_000);
   });
 
   test("an error names the command that starts a stopped node, and the node then catches up", async () => {
     await sue.stop();
-    expect(await sue.failure("touchmark status --channel supply")).toContain(`\`${START}\``);
+    expect(await sue.failure("touchmark chain status --channel supply")).toContain(`\`${START}\``);
     await mia.run("touchmark pay transfer sue 2 EUR --channel supply --yes");
     sue.start(START);
     await untilReady(sue);
@@ -243,14 +243,14 @@ describe("one channel, with a separate home for each organisation", () => {
     expect((await follow(remove)).at(-1)).toContain("Removed sue");
     await untilMembers(mia, max, moe, otto);
     await eventually(async () => expect(await mainBalance(sue)).toBe(before + 4_200));
-    const read = await sue.failure(`touchmark status --channel supply --node ${apiOf(mia)}`);
+    const read = await sue.failure(`touchmark chain status --channel supply --node ${apiOf(mia)}`);
     expect(read).toContain("SIGN_IN_DENIED");
   });
 
   test("a removed member returns with a new node key, and gets its participant back", async () => {
     await sue.stop();
     expect(await sue.failure("touchmark channel join supply")).toContain(
-      "touchmark recover key --channel supply",
+      "touchmark node recover key --channel supply",
     );
     const stale = await mia.failure("touchmark channel add supply supply-request-sue.json --yes");
     expect(stale).toContain("KEY_USED");

@@ -63,7 +63,7 @@ export class ChannelNode {
     return existsSync(join(this.home, "config"));
   }
 
-  /** The key moves into the home, where `touchmark recover key` can replace it. */
+  /** The key moves into the home, where `touchmark node recover key` can replace it. */
   get keyFile(): string {
     return this.isPrepared ? join(this.home, "config", KEY_FILE) : join(this.directory, KEY_FILE);
   }

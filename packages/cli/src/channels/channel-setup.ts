@@ -133,7 +133,7 @@ async function writeRequest(cli: Invocation, name: string, flags: JoinFlags): Pr
   )
     throw usageError(
       `you were removed from ${name}, and your node's key cannot be used again`,
-      `Stop the node, run \`touchmark recover key --channel ${name}\`, and repeat this command.`,
+      `Stop the node, run \`touchmark node recover key --channel ${name}\`, and repeat this command.`,
     );
   const { request, json } = await makeRequest(cli, name, flags);
   const file = flags.out ?? channelFileName("request", request);

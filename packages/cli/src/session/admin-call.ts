@@ -14,7 +14,7 @@ export async function callAdmin(
     const fix =
       channel === undefined
         ? "Pass the home of a running node with --home"
-        : `Start it with \`touchmark start --channel ${channel}\``;
+        : `Start it with \`touchmark node start --channel ${channel}\``;
     const advice = `${fix}, and run this as the node's user.`;
     throw new CliError("NODE_STOPPED", EXIT.unreachable, `Cannot connect to a node in ${home}.`, advice);
   }
@@ -27,6 +27,6 @@ export async function callAdmin(
   if (ok === true) return objectOf(result);
   if (ok === false) throw new CliError("ADMIN_COMMAND_FAILED", EXIT.refused, textOf(message), failureAdvice);
   const { code, detail } = objectOf(error);
-  const advice = "Run `touchmark admin --help` for the accepted values.";
+  const advice = "Run `touchmark node admin --help` for the accepted values.";
   throw new CliError(textOf(code), EXIT.usage, `The node rejected the request: ${textOf(detail)}`, advice);
 }

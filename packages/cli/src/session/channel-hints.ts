@@ -9,7 +9,11 @@ const MAIN_CHAIN_COMMANDS = ["channel", "completion", "devnet", "key", "network"
 
 /** `command` is given without "touchmark". */
 export function runsInChannel(command: string): boolean {
-  return command.startsWith("key token") || command.startsWith("channel module") || !MAIN_CHAIN_COMMANDS.includes(command.split(" ", 1).join(""));
+  return (
+    command.startsWith("key token") ||
+    command.startsWith("channel module") ||
+    !MAIN_CHAIN_COMMANDS.includes(command.split(" ", 1).join(""))
+  );
 }
 
 /** Adds --channel to a command, before any redirection or comment. */
@@ -28,7 +32,7 @@ interface ChannelContext {
 /** From the sentence that mentions a registrar to the end of its line. */
 const REGISTRAR_ADVICE = /(?<=^|\. )[^.\n]*registrar.*/m;
 const ROLE_ADVICE =
-  "A channel has no registrar by default. Its members vote to appoint one with `touchmark governance proposal create grant-role NAME registrar`. It can then grant a trading role with `touchmark participant grant NAME ROLE`. Other roles need only a proposal.";
+  "A channel has no registrar by default. Its members vote to appoint one with `touchmark governance proposal create grant-role NAME registrar`. It can then grant a trading role with `touchmark participant grant-role NAME ROLE`. Other roles need only a proposal.";
 
 /** Rewrites the advice of an error for a channel. `cause` is the error that was thrown. */
 export function withChannelAdvice(
@@ -47,7 +51,7 @@ export function withChannelAdvice(
   const advice =
     stopped === undefined
       ? general.replaceAll(/(?<=`touchmark )[^`]+(?=`)/g, (it) => withChannelFlag(it, channel))
-      : `This is a node of the channel ${stopped}. Its operator starts it with \`touchmark start --channel ${stopped}\`.`;
+      : `This is a node of the channel ${stopped}. Its operator starts it with \`touchmark node start --channel ${stopped}\`.`;
   return new CliError(error.code, error.exit, error.message, advice, cause);
 }
 

@@ -19,15 +19,13 @@ import {
 } from "@touchmark/tasks";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { checkName, commandPath, parseDuration, withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
+import { checkName, parseDuration, withExample } from "../terminal/flags.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
 import { type ChipFlags, loadChips } from "./chips.ts";
 import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { savedChannelName } from "./find-channel.ts";
 import { refusalError } from "./refusals.ts";
-import { RENAMED } from "./renamed.ts";
 import type { Session, SessionOf } from "./session.ts";
 import { suggestedCommand } from "./suggestions.ts";
 
@@ -67,7 +65,12 @@ export class Invocation {
   private readonly finished = new Set<string>();
   private readonly chains: Chains;
 
-  constructor(session: Session, flags: SigningFlags, options: Pick<WorkflowOptions, "trusted" | "for">, chains: Chains = new Map()) {
+  constructor(
+    session: Session,
+    flags: SigningFlags,
+    options: Pick<WorkflowOptions, "trusted" | "for">,
+    chains: Chains = new Map(),
+  ) {
     const { io, home, journalHome, keys, apis, timeoutMs } = session;
     this.session = session;
     this.flags = flags;
@@ -288,13 +291,6 @@ export function defineCommand(
   { summary, details, examples }: CommandHelp,
 ): Command {
   const description = details === undefined ? summary : `${summary}.\n\n${details}`;
-  const [verb = "", ...args] = usage.split(" ");
-  const words = RENAMED[`${commandPath(parent)} ${verb}`.slice("touchmark ".length)]?.split(" ");
-  if (words !== undefined) {
-    while (parent.parent !== null) parent = parent.parent;
-    parent = group(parent, words.slice(0, -1).join(" "));
-    usage = [words.at(-1), ...args].join(" ");
-  }
   return withExample(parent.command(usage).summary(summary).description(description), ...examples);
 }
 

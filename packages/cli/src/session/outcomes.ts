@@ -1,10 +1,16 @@
 /** Prints the outcome of a transaction, with advice that cannot lead to a double payment. */
-import { failureDetails, isSafeToSignAgain, type Outcome, readTransaction, TransactionError } from "@touchmark/client";
+import {
+  failureDetails,
+  isSafeToSignAgain,
+  type Outcome,
+  readTransaction,
+  TransactionError,
+} from "@touchmark/client";
+import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
 import { StepReceipt } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";
-import { Journal } from "@touchmark/client/native";
 import { refusalError } from "./refusals.ts";
 import { type Session } from "./session.ts";
 
@@ -25,7 +31,7 @@ export async function printOutcome(
   if (isResent === true)
     out.note("An earlier run of this command signed this transaction. Nothing new was signed.");
   if (kind === "received")
-    out.note("The transaction is not final yet. `touchmark tx get TXID` shows its outcome.");
+    out.note("The transaction is not final yet. `touchmark chain tx get TXID` shows its outcome.");
   else if (kind !== "rejected") out.verification(isProven);
   if (kind !== "ok" && kind !== "received") throw await failureOf(session, outcome);
 }
@@ -60,7 +66,7 @@ async function failureOf(session: Session, outcome: Outcome): Promise<CliError> 
 function adviceAfter(outcome: Outcome): string {
   const details =
     outcome.kind === "failed"
-      ? ` \`touchmark tx get ${bytesToHex(outcome.txid)} --json\` shows details.`
+      ? ` \`touchmark chain tx get ${bytesToHex(outcome.txid)} --json\` shows details.`
       : "";
   if (isSafeToSignAgain(outcome)) return `It will never execute, so it is safe to sign a new one.`;
   if (outcome.code === "WRONG_CHAIN" && outcome.isVerified)

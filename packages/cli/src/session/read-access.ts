@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { type TokenResponse } from "@touchmark/api";
 import { Api, ApiError, type Credentials, type TokenNeed } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
+import { writeDurably } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { writeDurably } from "@touchmark/client/native";
 import { type Io } from "../terminal/io.ts";
 import { type KeyStore } from "./key-store.ts";
 
@@ -141,6 +141,6 @@ function checkApiKey(text: string, source: string): string {
   if (API_KEY.test(text.trim())) return text.trim();
   throw usageError(
     `${source} does not contain an API key`,
-    "Expected tmk_ and 64 hex digits, as printed by `touchmark admin api-key issue NAME`.",
+    "Expected tmk_ and 64 hex digits, as printed by `touchmark node admin api-key issue NAME`.",
   );
 }

@@ -1,5 +1,11 @@
 /** Turns a failed transaction into an error with its details and the fix. */
-import { ApiError, ClientError, type FailureDetails, InputError, type TransactionError } from "@touchmark/client";
+import {
+  ApiError,
+  ClientError,
+  type FailureDetails,
+  InputError,
+  type TransactionError,
+} from "@touchmark/client";
 import { idFromText, isRejection } from "@touchmark/core";
 import { channelLink, SINGLETON_KEY } from "@touchmark/state";
 import { participantName, type WorkflowClient } from "@touchmark/tasks";
@@ -66,11 +72,11 @@ function commandAdvice(code: string, { participant, role, parameter }: Details):
   const word = (text: string | undefined, fallback: string) =>
     /^[\w.-]+$/.test(text ?? "") ? text : fallback;
   if (code === "ROLE_MISSING" && participant !== undefined)
-    return `A registrar can grant a trading role: \`touchmark participant grant ${word(participant, "NAME")} ${word(role, "ROLE")}\`. Other roles need a proposal.`;
+    return `A registrar can grant a trading role: \`touchmark participant grant-role ${word(participant, "NAME")} ${word(role, "ROLE")}\`. Other roles need a proposal.`;
   if (code === "FEE_NOT_AGREED")
     return "The fee has changed. Repeat the command to see it. A machine key cannot pay a fee.";
   if (code === "NOT_DELEGATED")
-    return "Leave out --for, or ask that participant to run `touchmark delegation offer`.";
+    return "Leave out --for, or ask that participant to run `touchmark participant delegation create`.";
   if (code === "INSUFFICIENT_FUNDS")
     return "Add money to the account. `touchmark pay balance` shows your balance.";
   if (code === "DEADLINE_OUT_OF_BOUNDS" && parameter !== undefined)

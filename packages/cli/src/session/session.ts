@@ -250,7 +250,7 @@ export class Session {
     const [only] = names;
     const chosen = name ?? this.io.env["TOUCHMARK_AS"] ?? (names.length === 1 ? only : undefined);
     if (chosen !== undefined) return chosen;
-    if (only === undefined) throw usageError(`no keys in ${this.home}`, "Run `touchmark key new NAME`.");
+    if (only === undefined) throw usageError(`no keys in ${this.home}`, "Run `touchmark key create NAME`.");
     throw usageError(
       `several keys are available: ${names.join(", ")}`,
       "Choose one with --as NAME, or set TOUCHMARK_AS.",

@@ -98,7 +98,7 @@ async function ownFabricator(client: WorkflowClient, text: string): Promise<Id<"
   if (equalBytes(record.owner, me) && record.kind === "fabricator") return id;
   throw new InputError(
     `${text} is not one of your fabricators`,
-    "`touchmark machine list` shows your machines.",
+    "`touchmark production machine list` shows your machines.",
   );
 }
 

@@ -25,7 +25,7 @@ export interface TaskReport {
 }
 
 /** Results with one row for each item, such as the units of a job. */
-export interface ReportTable {
+interface ReportTable {
   readonly columns: readonly string[];
   readonly rows: readonly Readonly<Record<string, Json>>[];
   /** Shown instead of a table without rows. */
@@ -36,7 +36,7 @@ export interface ReportTable {
   readonly json: Readonly<Record<string, Json>>;
 }
 
-export interface TaskOutcome<F, Result> {
+interface TaskOutcome<F, Result> {
   readonly client: WorkflowClient;
   readonly input: Values<F>;
   /** Each input as text, such as a participant's name or "2.50 EUR". */

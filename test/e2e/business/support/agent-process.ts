@@ -12,7 +12,7 @@ const POLL_MS = 25;
 /** From storing a signed transaction until the kill. They fall before, during and after its submission. */
 const KILL_DELAYS_MS = [0, 30, 400, 0, 120];
 
-/** A `touchmark agent` with its own home, which holds only its maker's and its printer's keys. It ends with the test. */
+/** A `touchmark production agent` with its own home, which holds only its maker's and its printer's keys. It ends with the test. */
 export class AgentProcess {
   private readonly maker: string;
   private readonly home = scratchDirectory();
