@@ -57,6 +57,14 @@ taskStories("identity", {
     expect(await show(story, "dana")).toMatchObject({ status: "VERIFIED" });
   },
 
+  async "a dry run leaves the key files of an unfinished rotation alone"(story) {
+    await admitDana(story);
+    const before = await story.json("key show dana");
+    await story.run("participant rotate --key dana.new --as dana");
+    await story.run("participant rotate --dry-run --as dana");
+    expect(await story.json("key show dana")).toEqual(before);
+  },
+
   async "an interrupted rotation keeps both keys, and the owner objects to other key changes"(story) {
     await admitDana(story);
     const before = await show(story, "dana");

@@ -1,5 +1,8 @@
+import { ApiError } from "@touchmark/client";
+import { holds } from "@touchmark/state";
+import { resolve, TaskInput } from "@touchmark/tasks";
 import * as payments from "@touchmark/tasks/payments";
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 import { taskStories } from "./support/story.ts";
 
 taskStories("payments", {
@@ -18,6 +21,16 @@ taskStories("payments", {
     const second = await story.json("pay hold create mia 5 --as cy");
     await story.interrupted(`pay hold release ${second["hold"]} 5 --as cy`);
     expect(await changes()).toEqual({ cy: -500, ben: 0, mia: 500 });
+  },
+
+  async "a node cannot choose the currency of an amount by hiding the record"(story) {
+    const { hold = "" } = await story.json("pay hold create mia 5 --as cy");
+    const client = await story.as("cy");
+    const given = { hold: (await resolve(client, holds, hold)).id };
+    const denial = new ApiError({ code: "ACCESS_DENIED", status: 403, title: "Access denied" });
+    vi.spyOn(client, "get").mockRejectedValueOnce(denial);
+    const input = new TaskInput(client, payments.releaseHold.input, { given, entries: { amount: "5" } });
+    await expect(input.all()).rejects.toBe(denial);
   },
 
   async "an issuer mints against attested reserves, burns, pays out a redemption and freezes a balance"(story) {

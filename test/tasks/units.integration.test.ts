@@ -42,6 +42,17 @@ async function startVerifier(story: Story): Promise<string> {
 }
 
 taskStories("units", {
+  async "a recipient must name the maker if an offered unit has the serial number of another"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
+    for (const maker of ["mia", "max"]) {
+      await story.run(`production job start "Wheel hub" --stock --qty 1 --machine ${maker}-printer --as ${maker}`);
+      await story.run(`production job finish "Wheel hub" --as ${maker}`);
+    }
+    await story.run("unit transfer WHEEL-HUB-1 --to cy --as max");
+    expect(await story.failure("unit accept WHEEL-HUB-1 --as cy")).toContain("matches 2 units");
+    await story.run("unit accept WHEEL-HUB-1 --maker max --as cy");
+  },
+
   async "an owner installs, pledges, flags, sells and retires a sealed unit"(story) {
     await makeForOrder(story, "--qty 2 --terms inspected --inspector ivo");
     await story.run("unit inspect WHEEL-HUB-1 WHEEL-HUB-2 --measure bore=8.02mm --as ivo");

@@ -4,7 +4,7 @@ import { idToText, toId } from "@touchmark/core";
 import { DOMAINS, findTask, loadAllTasks } from "@touchmark/tasks/domains";
 import { inboxSuggestions } from "@touchmark/tasks/views";
 import { expect, test } from "vitest";
-import { suggestedCommand } from "../src/session/suggestions.ts";
+import { shellComment, shellQuote, suggestedCommand } from "../src/session/suggestions.ts";
 import { TOP_LEVEL_SUMMARIES } from "../src/terminal/top-level.ts";
 import { parser } from "./support/parser.ts";
 import { TestUser } from "./support/test-io.ts";
@@ -55,4 +55,10 @@ test("every inbox action suggests a command, which parses and names the record b
   }
   expect(failures).toEqual([]);
   expect(await linesOf("order.ship")).toEqual(["order ship ordr1qqqqqqqq"]);
+});
+
+test("a name that another participant chose cannot add a flag or a command to a suggestion", async () => {
+  expect(shellQuote(String.raw`\'; id`)).toBe(String.raw`''\\''\''; id'`);
+  expect(shellComment("by Müller $(id); `id` > x")).toBe("# by Müller id id  x");
+  expect(await suggestedCommand({ task: "unit.accept", record: "--yes" })).toBe("unit accept UNIT");
 });

@@ -50,6 +50,8 @@ function addRotate(program: Command, sessionOf: SessionOf): void {
       const pending = flags.key ?? `${name}.new`;
       const signer = await openOrCreateKey(cli, pending, flags);
       const { report } = await performTask(client, rotateKey, entries, { signer });
+      // The task signs nothing if an interrupted command has already replaced the key on the ledger.
+      client.stopDryRunBefore("finish the replacement of the key");
       const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
       if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
       warnOfOtherChains(cli, kept ?? name, flags.key ?? name);

@@ -29,7 +29,7 @@ import { savedChannelName } from "./find-channel.ts";
 import { refusalError } from "./refusals.ts";
 import { RENAMED } from "./renamed.ts";
 import type { Session, SessionOf } from "./session.ts";
-import { suggestedCommand } from "./suggestions.ts";
+import { shellComment, suggestedCommand } from "./suggestions.ts";
 
 export interface SigningFlags extends ChipFlags {
   readonly as?: string;
@@ -197,7 +197,7 @@ export class Invocation {
   /** Prints the report of a task. */
   async report({ next = [], table, ...report }: TaskReport): Promise<void> {
     const commands = (this.session.io.isTerminal ? next : []).map(
-      async (it) => `${await suggestedCommand(it)}${it.by === undefined ? "" : `  # by ${it.by}`}`,
+      async (it) => `${await suggestedCommand(it)}${it.by === undefined ? "" : `  ${shellComment(`by ${it.by}`)}`}`,
     );
     const { isJson, isCsv } = this.session;
     this.done({ ...report, fields: { ...report.fields, ...(isJson && table?.json) } });

@@ -6,10 +6,15 @@ import { type AnyField, suggestedEntries } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { CliError } from "../terminal/errors.ts";
 
-/** Quotes a word for the shell if necessary. */
+/** Quotes a word for the shell if necessary. In fish, a backslash is special even within single quotes. */
 export function shellQuote(word: string): string {
   if (/^[\w./=@:+,-]+$/.test(word)) return word;
-  return /["$`\\!]/.test(word) ? `'${word.replaceAll("'", "'\\''")}'` : `"${word}"`;
+  return /["$`\\!]/.test(word) ? `'${word.replaceAll(/['\\]/g, "'\\$&'")}'` : `"${word}"`;
+}
+
+/** Interactive zsh has no comments by default, so the text keeps only characters that no shell interprets. */
+export function shellComment(text: string): string {
+  return `# ${text.replaceAll(/[^\p{L}\p{M}\p{N} .,_-]/gu, "")}`;
 }
 
 export function commandOf(taskName: string): string {
@@ -29,7 +34,9 @@ function wordsOf(name: string, field: AnyField | undefined, value: string | unde
   if (control?.kind === "flag") return [`--${flag}`];
   const missing = control?.kind === "file" || control?.kind === "participant" ? field?.kind.argument : flag;
   const placeholder = control?.kind === "choice" ? control.choices.join("|") : `${missing}`.toUpperCase();
-  const word = value === undefined ? placeholder : shellQuote(value);
+  // Another participant may have chosen the value, which must not become a flag.
+  const isLikeFlag = field?.options.isPositional === true && value?.startsWith("-") === true;
+  const word = value === undefined || isLikeFlag ? placeholder : shellQuote(value);
   return field?.options.isPositional ? [word] : [`--${flag}`, word];
 }
 

@@ -12,7 +12,10 @@ import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { participant, type RecordOptions, record } from "./records.ts";
 
-type UnitOptions = Omit<RecordOptions<"unit", PublicUnit>, "find">;
+interface UnitOptions extends Omit<RecordOptions<"unit", PublicUnit>, "find"> {
+  /** `where` does not choose among units with one serial number. Set it if a stranger can make a unit fit. */
+  readonly mustBeUnique?: boolean;
+}
 
 export const makerField = participant(
   "Maker",
@@ -36,12 +39,12 @@ export function wherePrivate(fits: (unit: Unit, viewer: Viewer, id: Id<"unit">) 
 }
 
 /** A unit, shown as its serial number. With `maker`, the task must also have that field. */
-export function unitField(options: UnitOptions = {}, maker?: typeof makerField) {
+export function unitField({ mustBeUnique, ...options }: UnitOptions = {}, maker?: typeof makerField) {
   return record(namedUnits, {
     hint: "The unit's serial number, id, GTIN/SERIAL or Digital Link",
     ...options,
     find: async (text, context, where) =>
-      await resolveUnit(context.client, text, { where, maker: maker && (await context.valueOf(maker)) }),
+      await resolveUnit(context.client, text, { ...(!mustBeUnique && { where }), maker: maker && (await context.valueOf(maker)) }),
     display: async (id, { client }) => (await client.require(namedUnits, id)).serial,
   });
 }

@@ -135,7 +135,10 @@ export class TaskInput implements FieldContext {
     throw new InputError(`"${label}" is required`, hint === undefined ? "Enter a value." : `${hint}.`);
   }
 
-  /** Without a currency field, the record's currency is the only valid one, so it takes precedence. */
+  /**
+   * Without a currency field, the record's currency is the only valid one, so it takes precedence. A denied read is
+   * then an error. Otherwise a node could have the amounts parsed with the decimals of another currency.
+   */
   private async currencyCode(): Promise<string | undefined> {
     const namesOf = (kind: string) =>
       Object.keys(this.fields).filter((it) => this.fields[it]?.kind.control.kind === kind);
@@ -144,11 +147,11 @@ export class TaskInput implements FieldContext {
         .flatMap((it) => [this.given[it], ...entriesOf(this.entries ?? {}, it)])
         .filter((it) => typeof it === "string");
     const written = textsOf("money").flatMap((it) => splitAmount(it).code ?? []);
-    if (namesOf("currency").length === 0) return (await this.recordCurrency()) ?? written[0];
-    return textsOf("currency")[0] ?? written[0] ?? (await this.recordCurrency());
+    if (namesOf("currency").length === 0) return (await this.recordCurrency("required")) ?? written[0];
+    return textsOf("currency")[0] ?? written[0] ?? (await this.recordCurrency("optional"));
   }
 
-  private async recordCurrency(): Promise<string | undefined> {
+  private async recordCurrency(access: "required" | "optional"): Promise<string | undefined> {
     for (const [name, field] of Object.entries(this.fields)) {
       const { control } = field.kind;
       const implying = field.kind.currencyOf && (await this.value(name, field));
@@ -156,7 +159,11 @@ export class TaskInput implements FieldContext {
       if (implied !== undefined) return implied;
       if (control.kind !== "record") continue;
       const [id] = [await this.value(name, field)].flat();
-      const code = id ? currencyOfRecord(await getIfReadable(this.client, control.entity, id)) : undefined;
+      if (!id) continue;
+      const { client } = this;
+      const code = currencyOfRecord(
+        await (access === "required" ? client.get(control.entity, id) : getIfReadable(client, control.entity, id)),
+      );
       if (code !== undefined) return code;
     }
     return undefined;

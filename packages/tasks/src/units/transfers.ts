@@ -66,7 +66,8 @@ export const transferUnit = task({
   }),
 });
 
-const OFFERED_UNIT = unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.offer?.to)) });
+/** Any maker can copy a serial number, and offer that unit to the user. */
+const OFFERED_UNIT = unitFields({ mustBeUnique: true, where: wherePrivate((it, { isMe }) => isMe(it.offer?.to)) });
 
 export const acceptUnit = task({
   name: "unit.accept",

@@ -66,7 +66,10 @@ function OptionsControl({
   load,
 }: ControlProps & Extract<Control, { kind: "options" }>) {
   const client = useClient();
-  const options = valueOfLoad(useLoad(async () => await load(client), [client, field])) ?? [];
+  const loaded = valueOfLoad(useLoad(async () => await load(client), [client, field]));
+  // A link can set a value that is not listed. The user must see it, because the task receives it.
+  const unlisted = entries.filter((it) => typeof it === "string").filter((it) => it !== "" && loaded?.every(({ value }) => value !== it));
+  const options = [...(loaded ?? []), ...unlisted.map((value) => ({ value, label: value }))];
   const { label, isRequired, isList } = field.options;
   if (!isList)
     return (

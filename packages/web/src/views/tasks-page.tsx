@@ -71,10 +71,12 @@ function ReportView({ report: { message, fields = {} } }: { readonly report: Tas
 function LoadedTask({ task }: { readonly task: AnyTask }) {
   const [{ query }, [report, setReport]] = [useRoute(), useState<TaskReport>()];
   const page = TASK_PAGES[task.name];
+  // A file control cannot show a preset that a link has chosen.
+  const initial = Object.fromEntries(Object.entries(query).filter(([name]) => task.input[name]?.kind.control.kind !== "file"));
   const form = () => (
     <Card>
       {page === undefined ? (
-        <TaskForm task={task} initial={query} onDone={setReport} />
+        <TaskForm task={task} initial={initial} onDone={setReport} />
       ) : (
         <a href={page}>This task has its own page.</a>
       )}
