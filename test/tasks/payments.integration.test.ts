@@ -27,13 +27,15 @@ taskStories("payments", {
     const { hold = "" } = await story.json("pay hold create mia 5 --as cy");
     const client = await story.as("cy");
     const given = { hold: (await resolve(client, holds, hold)).id };
-    const denial = new ApiError({ code: "ACCESS_DENIED", status: 403, title: "Access denied" });
+    const denial = new ApiError({ code: "ACCESS_DENIED", status: 403, title: "Access denied", detail: "" });
     vi.spyOn(client, "get").mockRejectedValueOnce(denial);
     const input = new TaskInput(client, payments.releaseHold.input, { given, entries: { amount: "5" } });
     await expect(input.all()).rejects.toBe(denial);
   },
 
-  async "an issuer mints against attested reserves, burns, pays out a redemption and freezes a balance"(story) {
+  async "an issuer mints against attested reserves, burns, pays out a redemption and freezes a balance"(
+    story,
+  ) {
     const changes = await story.watchBalances("cy", "mia", "bank");
     await story.example(payments.attestReserves);
     await story.example(payments.mintMoney);

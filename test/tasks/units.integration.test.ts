@@ -45,7 +45,9 @@ taskStories("units", {
   async "a recipient must name the maker if an offered unit has the serial number of another"(story) {
     await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
     for (const maker of ["mia", "max"]) {
-      await story.run(`production job start "Wheel hub" --stock --qty 1 --machine ${maker}-printer --as ${maker}`);
+      await story.run(
+        `production job start "Wheel hub" --stock --qty 1 --machine ${maker}-printer --as ${maker}`,
+      );
       await story.run(`production job finish "Wheel hub" --as ${maker}`);
     }
     await story.run("unit transfer WHEEL-HUB-1 --to cy --as max");

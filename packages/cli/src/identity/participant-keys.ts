@@ -2,18 +2,18 @@
 
 import { bytesToHex } from "@touchmark/core";
 import { participants } from "@touchmark/state";
+import { performTask } from "@touchmark/tasks";
 import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/identity";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { withChannelFlag } from "../session/channel-hints.ts";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
+import { addTaskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { printKeyRequest } from "./key-request-output.ts";
-import { performTask } from "@touchmark/tasks";
-import { addTaskCommand } from "../session/task-command.ts";
 
 /** Enough of a public key to tell a participant's old keys apart. */
 const KEY_SUFFIX_DIGITS = 8;

@@ -67,7 +67,12 @@ export class Invocation {
   private readonly finished = new Set<string>();
   private readonly chains: Chains;
 
-  constructor(session: Session, flags: SigningFlags, options: Pick<WorkflowOptions, "trusted" | "for">, chains: Chains = new Map()) {
+  constructor(
+    session: Session,
+    flags: SigningFlags,
+    options: Pick<WorkflowOptions, "trusted" | "for">,
+    chains: Chains = new Map(),
+  ) {
     const { io, home, journalHome, keys, apis, timeoutMs } = session;
     this.session = session;
     this.flags = flags;
@@ -197,7 +202,8 @@ export class Invocation {
   /** Prints the report of a task. */
   async report({ next = [], table, ...report }: TaskReport): Promise<void> {
     const commands = (this.session.io.isTerminal ? next : []).map(
-      async (it) => `${await suggestedCommand(it)}${it.by === undefined ? "" : `  ${shellComment(`by ${it.by}`)}`}`,
+      async (it) =>
+        `${await suggestedCommand(it)}${it.by === undefined ? "" : `  ${shellComment(`by ${it.by}`)}`}`,
     );
     const { isJson, isCsv } = this.session;
     this.done({ ...report, fields: { ...report.fields, ...(isJson && table?.json) } });

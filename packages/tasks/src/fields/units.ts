@@ -28,7 +28,9 @@ export const makerField = participant(
 const privateReads = new WeakMap<Viewer, Map<string, Promise<Unit | undefined>>>();
 
 /** Makes a `where` from a condition on the unit's private record. A unit that the viewer may not read does not fit. */
-export function wherePrivate(fits: (unit: Unit, viewer: Viewer, id: Id<"unit">) => boolean | Promise<boolean>) {
+export function wherePrivate(
+  fits: (unit: Unit, viewer: Viewer, id: Id<"unit">) => boolean | Promise<boolean>,
+) {
   return async (_: PublicUnit, viewer: Viewer, id: Id<"unit">): Promise<boolean> => {
     const [key, reads] = [idToText("unit", id), privateReads.get(viewer) ?? new Map()];
     const read: Promise<Unit | undefined> = reads.get(key) ?? getIfReadable(viewer.client, units, id);
@@ -44,7 +46,10 @@ export function unitField({ mustBeUnique, ...options }: UnitOptions = {}, maker?
     hint: "The unit's serial number, id, GTIN/SERIAL or Digital Link",
     ...options,
     find: async (text, context, where) =>
-      await resolveUnit(context.client, text, { ...(!mustBeUnique && { where }), maker: maker && (await context.valueOf(maker)) }),
+      await resolveUnit(context.client, text, {
+        ...(!mustBeUnique && { where }),
+        maker: maker && (await context.valueOf(maker)),
+      }),
     display: async (id, { client }) => (await client.require(namedUnits, id)).serial,
   });
 }
@@ -55,7 +60,9 @@ export function unitFields(options?: UnitOptions) {
 }
 
 function isWithMaker({ status, terms }: Order, { isMe }: Viewer): boolean {
-  return (status === "MAKING" || status === "READY") && [terms.maker, terms.inspector, terms.buyer].some(isMe);
+  return (
+    (status === "MAKING" || status === "READY") && [terms.maker, terms.inspector, terms.buyer].some(isMe)
+  );
 }
 
 function isUnderway({ status }: Order): boolean {
@@ -76,7 +83,11 @@ const orderOfUnits = record(orders, {
 export function unitsFields(options?: UnitOptions) {
   const hint = "Each unit's serial number or id";
   return {
-    units: unitField({ label: "Units", hint, ...options }, makerField).list().optional().positional().hiddenBy("order"),
+    units: unitField({ label: "Units", hint, ...options }, makerField)
+      .list()
+      .optional()
+      .positional()
+      .hiddenBy("order"),
     order: orderOfUnits.optional().hiddenBy("units"),
     maker: makerField,
   };
@@ -103,9 +114,12 @@ export async function selectedUnits(
       fix: suggest("order.show", idToText("ordr", order)),
     });
   });
-  return new TextDecoder().decode(saved).split(" ").map((text) => {
-    const id = idFromText("unit", text);
-    assert(!isRejection(id), "a saved unit has a valid id");
-    return id;
-  });
+  return new TextDecoder()
+    .decode(saved)
+    .split(" ")
+    .map((text) => {
+      const id = idFromText("unit", text);
+      assert(!isRejection(id), "a saved unit has a valid id");
+      return id;
+    });
 }

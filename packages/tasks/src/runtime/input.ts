@@ -4,8 +4,7 @@ import { InputError } from "@touchmark/client";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import { assert, equalBytes, type Id } from "@touchmark/core";
 import type { WorkflowClient } from "./client.ts";
-import type { AnyField, Entry, Field, FieldContext, Fields, Viewer } from "./field.ts";
-import { type Values } from "./field.ts";
+import type { AnyField, Entry, Field, FieldContext, Fields, Values, Viewer } from "./field.ts";
 import { getIfReadable } from "./ledger-reads.ts";
 
 /** What a user entered, by field name. Empty text counts as left out. */
@@ -162,7 +161,9 @@ export class TaskInput implements FieldContext {
       if (!id) continue;
       const { client } = this;
       const code = currencyOfRecord(
-        await (access === "required" ? client.get(control.entity, id) : getIfReadable(client, control.entity, id)),
+        await (access === "required"
+          ? client.get(control.entity, id)
+          : getIfReadable(client, control.entity, id)),
       );
       if (code !== undefined) return code;
     }

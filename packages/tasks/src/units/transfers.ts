@@ -67,7 +67,10 @@ export const transferUnit = task({
 });
 
 /** Any maker can copy a serial number, and offer that unit to the user. */
-const OFFERED_UNIT = unitFields({ mustBeUnique: true, where: wherePrivate((it, { isMe }) => isMe(it.offer?.to)) });
+const OFFERED_UNIT = unitFields({
+  mustBeUnique: true,
+  where: wherePrivate((it, { isMe }) => isMe(it.offer?.to)),
+});
 
 export const acceptUnit = task({
   name: "unit.accept",

@@ -26,10 +26,7 @@ interface ControlProps {
 function hintOf({ kind: { control }, options: { hint, isList } }: AnyField, isChosen = false): string {
   const notes = [
     hint,
-    isList &&
-      control.kind !== "file" &&
-      !isChosen &&
-      "Write one on each line",
+    isList && control.kind !== "file" && !isChosen && "Write one on each line",
     control.kind === "duration" && "For example 14d, 12h or 30m",
   ];
   return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");
@@ -68,7 +65,9 @@ function OptionsControl({
   const client = useClient();
   const loaded = valueOfLoad(useLoad(async () => await load(client), [client, field]));
   // A link can set a value that is not listed. The user must see it, because the task receives it.
-  const unlisted = entries.filter((it) => typeof it === "string").filter((it) => it !== "" && loaded?.every(({ value }) => value !== it));
+  const unlisted = entries
+    .filter((it) => typeof it === "string")
+    .filter((it) => it !== "" && loaded?.every(({ value }) => value !== it));
   const options = [...(loaded ?? []), ...unlisted.map((value) => ({ value, label: value }))];
   const { label, isRequired, isList } = field.options;
   if (!isList)
@@ -187,7 +186,8 @@ export function useTaskFields(
           key={name}
           field={field}
           entries={listOf(name)}
-          currency={unit} choices={choices?.[name]}
+          currency={unit}
+          choices={choices?.[name]}
           onChange={(it) => set(name, it)}
         />
       );
@@ -198,7 +198,12 @@ export function useTaskFields(
       section === undefined ? (
         render(...members)
       ) : (
-        <Disclosure key={section} summary={section} startsOpen={members.some((it) => it in initial)} keepsContent>
+        <Disclosure
+          key={section}
+          summary={section}
+          startsOpen={members.some((it) => it in initial)}
+          keepsContent
+        >
           <div class="stack disclosed">{render(...members)}</div>
         </Disclosure>
       ),

@@ -44,21 +44,29 @@ function TaskList({ title, tasks }: { readonly title: string; readonly tasks: re
 export function TasksPage() {
   const [[search, setSearch], load] = [useState(""), useLoad(readDomains, [])];
   const words = search.toLowerCase().split(" ");
-  const matches = (it: AnyTask) => words.every((word) => `${it.name} ${it.title} ${it.summary}`.toLowerCase().includes(word));
+  const matches = (it: AnyTask) =>
+    words.every((word) => `${it.name} ${it.title} ${it.summary}`.toLowerCase().includes(word));
   return (
     <Page title="All tasks" description="Everything that a participant can do on this network." narrow>
       <TextField label="Search tasks" type="search" value={search} onChange={setSearch} />
       <Loaded load={load}>
-        {(domains) => domains.map((it) => <TaskList key={it.title} title={it.title} tasks={it.tasks.filter(matches)} />)}
+        {(domains) =>
+          domains.map((it) => <TaskList key={it.title} title={it.title} tasks={it.tasks.filter(matches)} />)
+        }
       </Loaded>
     </Page>
   );
 }
 
 function ReportView({ report: { message, fields = {} } }: { readonly report: TaskReport }) {
-  const show = (text: string) => (/^[a-z]+1[a-z0-9]{38}$/.test(text) ? <a href={recordHref(text)}>{text}</a> : text);
+  const show = (text: string) =>
+    /^[a-z]+1[a-z0-9]{38}$/.test(text) ? <a href={recordHref(text)}>{text}</a> : text;
   const items = Object.entries(fields).map(
-    ([name, value]) => [capitalize(name), value !== undefined && show(typeof value === "string" ? value : JSON.stringify(value))] as const,
+    ([name, value]) =>
+      [
+        capitalize(name),
+        value !== undefined && show(typeof value === "string" ? value : JSON.stringify(value)),
+      ] as const,
   );
   return (
     <Card>
@@ -72,7 +80,9 @@ function LoadedTask({ task }: { readonly task: AnyTask }) {
   const [{ query }, [report, setReport]] = [useRoute(), useState<TaskReport>()];
   const page = TASK_PAGES[task.name];
   // A file control cannot show a preset that a link has chosen.
-  const initial = Object.fromEntries(Object.entries(query).filter(([name]) => task.input[name]?.kind.control.kind !== "file"));
+  const initial = Object.fromEntries(
+    Object.entries(query).filter(([name]) => task.input[name]?.kind.control.kind !== "file"),
+  );
   const form = () => (
     <Card>
       {page === undefined ? (
@@ -94,7 +104,11 @@ export function TaskPage() {
   const read = async () => {
     const task = await findTask(name);
     if (task !== undefined) return task;
-    throw new InputError("there is no task at this address", "Check that you copied the whole link.", "NOT_FOUND");
+    throw new InputError(
+      "there is no task at this address",
+      "Check that you copied the whole link.",
+      "NOT_FOUND",
+    );
   };
   const load = useLoad(read, [name]);
   if (load.status === "done") return <LoadedTask task={load.value} />;
