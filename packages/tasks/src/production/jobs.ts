@@ -22,7 +22,7 @@ async function contentOf(client: WorkflowClient, version: Id<"vers">, content: D
     "the file is not the design's registered file",
     "Download the registered file.",
     "CONTENT_MISMATCH",
-    { fix: suggest("file.get", idToText("vers", version)) },
+    { fix: suggest("file.download", idToText("vers", version)) },
   );
 }
 
