@@ -29,8 +29,7 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
 
   await actAs(page, "max");
   await page.getByRole("link", { name: "See the invoice" }).click();
-  await button(page, "Sell, pledge or pass on").click();
-  await page.getByRole("radio", { name: /^Sell/ }).check();
+  await button(page, "Sell the receivable").click();
   await fill(page, { Recipient: "financier", Price: "29" });
   await page.getByLabel("Face value").fill("30");
   await press(page, "Continue");
@@ -39,7 +38,7 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
   await actAs(page, "financier");
   await press(page, "Accept the offer");
   await actAs(page, "cy");
-  await submitForm(page, "Pay");
+  await submitForm(page, "Pay the invoice");
   expect((await balanceOf(financier)).free).toBe(free + 100);
 });
 
