@@ -36,7 +36,7 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
 
   const { free } = await balanceOf(financier);
   await actAs(page, "financier");
-  await press(page, "Accept the offer");
+  await submitForm(page, "Accept the offer");
   await actAs(page, "cy");
   await submitForm(page, "Pay the invoice");
   expect((await balanceOf(financier)).free).toBe(free + 100);
