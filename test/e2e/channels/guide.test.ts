@@ -226,7 +226,7 @@ describe("one channel, with a separate home for each organisation", () => {
   test("a new member is invited only after the vote, and catches up across a set change while a peer is down", async () => {
     await follow(newRequest);
     const [first, second, third] = await follow(add);
-    expect(first).toContain("2 more members must run the same command");
+    expect(first).toContain("2 more members must make the same request");
     expect(`${first}${second}`).not.toContain("invitation");
     expect(third).toContain("supply-invitation-otto.json");
     await sue.stop();
