@@ -32,16 +32,16 @@ test("an overdraft is explained, a transfer heads the statement, and the stateme
 });
 
 test("a payer sets money aside, its releaser pays a part, and its payee returns the rest", async () => {
-  const [ivo, carol] = [await clientOf("ivo"), await clientOf("carol")];
-  const [payer, payee] = [await balanceOf(ivo), await balanceOf(carol)];
+  const [ivo, ben] = [await clientOf("ivo"), await clientOf("ben")];
+  const [payer, payee] = [await balanceOf(ivo), await balanceOf(ben)];
   const page = await visit("/balances", "ivo");
-  await submitForm(page, "Set money aside", { Payee: "carol", Amount: "4.13" });
+  await submitForm(page, "Set money aside", { Payee: "ben", Amount: "4.13" });
   await submitForm(card(page, "On hold").getByRole("row").filter({ hasText: "4.13 EUR" }), "Release", { Amount: "1" });
-  await goTo(page, "/balances", "carol");
+  await goTo(page, "/balances", "ben");
   const rest = card(page, "Set aside by others").getByRole("row").filter({ hasText: "3.13 EUR" });
   await press(rest, "Return to the payer");
   expect(await balanceOf(ivo)).toMatchObject({ free: payer.free - 100, held: payer.held });
-  expect((await balanceOf(carol)).free).toBe(payee.free + 100);
+  expect((await balanceOf(ben)).free).toBe(payee.free + 100);
 });
 
 test("a node cannot hide a hold, list it twice, list another payer's or alter the balance", async () => {
