@@ -47,7 +47,7 @@ export function withChannelAdvice(
   const advice =
     stopped === undefined
       ? general.replaceAll(/(?<=`touchmark )[^`]+(?=`)/g, (it) => withChannelFlag(it, channel))
-      : `This is a node of the channel ${stopped}. Its operator starts it with \`touchmark start --channel ${stopped}\`.`;
+      : `This is a node of the channel ${stopped}. Its operator starts it with \`touchmark node start --channel ${stopped}\`.`;
   return new CliError(error.code, error.exit, error.message, advice, cause);
 }
 
