@@ -28,7 +28,7 @@ interface ChannelContext {
 /** From the sentence that mentions a registrar to the end of its line. */
 const REGISTRAR_ADVICE = /(?<=^|\. )[^.\n]*registrar.*/m;
 const ROLE_ADVICE =
-  "A channel has no registrar by default. Its members vote to appoint one with `touchmark governance proposal create grant-role NAME registrar`. It can then grant a trading role with `touchmark participant grant NAME ROLE`. Other roles need only a proposal.";
+  "A channel has no registrar by default. Its members vote to appoint one with `touchmark governance proposal create grant-role NAME registrar`. It can then grant a trading role with `touchmark participant grant-role NAME ROLE`. Other roles need only a proposal.";
 
 /** Rewrites the advice of an error for a channel. `cause` is the error that was thrown. */
 export function withChannelAdvice(
