@@ -94,8 +94,10 @@ async function submitScans(
       ops.push(await proveSeal(client.chainId, chip, { seal, height, block, by, purpose }));
     return ops;
   };
-  return await run.submit(step, build).catch((error: unknown) => {
-    if (error instanceof TransactionError && LATE_CODES.includes(error.code)) return run.submit(step, build);
+  // SE-4: only a newer block gives a newer challenge. On an idle chain, the refused transaction creates that block.
+  const submit = () => run.submit(step, build, { skipsPreview: true });
+  return await submit().catch((error: unknown) => {
+    if (error instanceof TransactionError && LATE_CODES.includes(error.code)) return submit();
     throw error;
   });
 }

@@ -410,9 +410,9 @@ export class WorkflowClient {
     return await StepReceipt.read(this.api, this.light, outcome.txid);
   }
 
-  private async previewStep({ outbox, key, signer }: StepRequest, ops: readonly Op[]): Promise<void> {
+  private async previewStep({ outbox, key, signer, skipsPreview }: StepRequest, ops: readonly Op[]): Promise<void> {
     const { dryRun, for: actor } = this.options;
-    if (this.options.preview !== true && dryRun !== true) return;
+    if ((this.options.preview !== true || skipsPreview) && dryRun !== true) return;
     const result = await preview(this, ops, {
       sender: signer?.publicKey ?? (await this.publicKey()),
       for: signer === undefined ? actor : undefined,

@@ -14,6 +14,8 @@ export type BuildStep = () => Op | readonly Op[] | Promise<Op | readonly Op[]>;
 export interface StepOptions {
   /** Signs with another key than the client's, such as a machine's. */
   readonly signer?: AsyncSigner | undefined;
+  /** Submits the step even if a preview would refuse it. A dry run still shows the preview. */
+  readonly skipsPreview?: boolean | undefined;
 }
 
 export interface StepRequest extends StepOptions {
@@ -85,7 +87,7 @@ export class Run {
    * Executes one transaction at most once, and throws `TransactionError` unless it succeeds. If an earlier attempt
    * signed the step, `build` is called only after that transaction has provably failed.
    */
-  async submit(step: string, build: BuildStep, { signer }: StepOptions = {}): Promise<StepReceipt> {
+  async submit(step: string, build: BuildStep, options: StepOptions = {}): Promise<StepReceipt> {
     const key = keyOf(step);
     this.started.add(key);
     this.effective.add(key);
@@ -98,7 +100,7 @@ export class Run {
       this.effective.add(key);
     };
     try {
-      return await this.submitStep({ outbox: this.outbox, key, build: buildAgain, beforeSigning, signer });
+      return await this.submitStep({ outbox: this.outbox, key, build: buildAgain, beforeSigning, ...options });
     } catch (error) {
       if (error instanceof TransactionError && isSafeToSignAgain(error.outcome)) this.effective.delete(key);
       throw error;
