@@ -157,7 +157,7 @@ export function nextStep(view: ChannelView): readonly string[] {
 }
 
 function outageStep(outage: ChannelOutage, name: string): string {
-  const start = `\`touchmark start --channel ${name}\``;
+  const start = `\`touchmark node start --channel ${name}\``;
   return outage === "stalled"
     ? `The channel has stalled, or your node is cut off from it. Each member must check that its node runs (${start}) and can reach the others.`
     : `The channel's node does not answer. Its operator starts it with ${start}.`;

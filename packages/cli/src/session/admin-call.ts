@@ -14,7 +14,7 @@ export async function callAdmin(
     const fix =
       channel === undefined
         ? "Pass the home of a running node with --home"
-        : `Start it with \`touchmark start --channel ${channel}\``;
+        : `Start it with \`touchmark node start --channel ${channel}\``;
     const advice = `${fix}, and run this as the node's user.`;
     throw new CliError("NODE_STOPPED", EXIT.unreachable, `Cannot connect to a node in ${home}.`, advice);
   }
