@@ -18,7 +18,7 @@ import { Organisation } from "./support/organisation.ts";
 const GUIDE = readFileSync(join(import.meta.dirname, "../../../docs/guide/channels.md"), "utf8");
 const EXTRA_MONEY = Amount.of(1_000_000);
 const WAIT_MS_MAX = 300_000;
-const START = "touchmark start --channel supply";
+const START = "touchmark node start --channel supply";
 
 /** All organisations work in this directory, which stands for sending each other files. */
 const directory = scratchDirectory();
@@ -243,7 +243,7 @@ describe("one channel, with a separate home for each organisation", () => {
     expect((await follow(remove)).at(-1)).toContain("Removed sue");
     await untilMembers(mia, max, moe, otto);
     await eventually(async () => expect(await mainBalance(sue)).toBe(before + 4_200));
-    const read = await sue.failure(`touchmark status --channel supply --node ${apiOf(mia)}`);
+    const read = await sue.failure(`touchmark chain status --channel supply --node ${apiOf(mia)}`);
     expect(read).toContain("SIGN_IN_DENIED");
   });
 
