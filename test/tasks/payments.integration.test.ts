@@ -1,5 +1,8 @@
+import { ApiError } from "@touchmark/client";
+import { holds } from "@touchmark/state";
+import { resolve, TaskInput } from "@touchmark/tasks";
 import * as payments from "@touchmark/tasks/payments";
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 import { taskStories } from "./support/story.ts";
 
 taskStories("payments", {
@@ -20,7 +23,19 @@ taskStories("payments", {
     expect(await changes()).toEqual({ cy: -500, ben: 0, mia: 500 });
   },
 
-  async "an issuer mints against attested reserves, burns, pays out a redemption and freezes a balance"(story) {
+  async "a node cannot choose the currency of an amount by hiding the record"(story) {
+    const { hold = "" } = await story.json("pay hold create mia 5 --as cy");
+    const client = await story.as("cy");
+    const given = { hold: (await resolve(client, holds, hold)).id };
+    const denial = new ApiError({ code: "ACCESS_DENIED", status: 403, title: "Access denied", detail: "" });
+    vi.spyOn(client, "get").mockRejectedValueOnce(denial);
+    const input = new TaskInput(client, payments.releaseHold.input, { given, entries: { amount: "5" } });
+    await expect(input.all()).rejects.toBe(denial);
+  },
+
+  async "an issuer mints against attested reserves, burns, pays out a redemption and freezes a balance"(
+    story,
+  ) {
     const changes = await story.watchBalances("cy", "mia", "bank");
     await story.example(payments.attestReserves);
     await story.example(payments.mintMoney);

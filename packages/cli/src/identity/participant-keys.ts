@@ -2,18 +2,18 @@
 
 import { bytesToHex } from "@touchmark/core";
 import { participants } from "@touchmark/state";
+import { performTask } from "@touchmark/tasks";
 import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/identity";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { withChannelFlag } from "../session/channel-hints.ts";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
+import { addTaskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { printKeyRequest } from "./key-request-output.ts";
-import { performTask } from "@touchmark/tasks";
-import { addTaskCommand } from "../session/task-command.ts";
 
 /** Enough of a public key to tell a participant's old keys apart. */
 const KEY_SUFFIX_DIGITS = 8;
@@ -50,6 +50,8 @@ function addRotate(program: Command, sessionOf: SessionOf): void {
       const pending = flags.key ?? `${name}.new`;
       const signer = await openOrCreateKey(cli, pending, flags);
       const { report } = await performTask(client, rotateKey, entries, { signer });
+      // The task signs nothing if an interrupted command has already replaced the key on the ledger.
+      client.stopDryRunBefore("finish the replacement of the key");
       const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
       if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
       warnOfOtherChains(cli, kept ?? name, flags.key ?? name);
