@@ -45,7 +45,10 @@ async function measure(directory: string) {
       read: touchmark("pay", "balance", "--as", "cy", "--home", home),
     }));
     const baseline = median(rounds.map((it) => it.baseline));
-    return (["version", "read"] as const).map((name) => ({ value: median(rounds.map((it) => it[name])), baseline }));
+    return (["version", "read"] as const).map((name) => ({
+      value: median(rounds.map((it) => it[name])),
+      baseline,
+    }));
   } finally {
     await nodes.stop();
   }
@@ -54,7 +57,12 @@ async function measure(directory: string) {
 export const cliStartBench: Bench = {
   kinds: [
     { bench: "cli.version", unit: "ms", baselineLabel: "node -e 0", target: { of: "ratio", max: 3 } },
-    { bench: "cli.verified-balance", unit: "ms", baselineLabel: "node -e 0", target: { of: "ratio", max: 6 } },
+    {
+      bench: "cli.verified-balance",
+      unit: "ms",
+      baselineLabel: "node -e 0",
+      target: { of: "ratio", max: 6 },
+    },
   ],
   async run() {
     const directory = makeDirectory();

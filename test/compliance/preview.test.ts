@@ -1,7 +1,25 @@
 /** Compares previews with the engine's results for the transactions of random walks. */
 
 import { Duration, Height, isRejection, must, Nanos, SECOND, toTxid } from "@touchmark/core";
-import { allows, decodeStored, decodeTransaction, Engine, envelopeSchema, initialStateOf, KEYSPACE_DEFINITIONS, keyOf, MemoryStore, numberOfKey, type Preview, type Receipt, registry, resolveReader, type Transaction, TreeCommitment, viewOf } from "@touchmark/state";
+import {
+  allows,
+  decodeStored,
+  decodeTransaction,
+  Engine,
+  envelopeSchema,
+  initialStateOf,
+  KEYSPACE_DEFINITIONS,
+  keyOf,
+  MemoryStore,
+  numberOfKey,
+  type Preview,
+  type Receipt,
+  registry,
+  resolveReader,
+  type Transaction,
+  TreeCommitment,
+  viewOf,
+} from "@touchmark/state";
 import { previewByReading, type ReadEntries } from "@touchmark/tasks";
 import { describe, expect, test } from "vitest";
 import { recordWalk } from "../../packages/state/test/replay/record-walk.ts";

@@ -4,8 +4,8 @@ import { Amount, DAY, Duration, must } from "@touchmark/core";
 import { memoryStore, type StepToSign, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
 import {
   activeSessions,
-  DAILY_OPERATION_NAMES,
   createSession,
+  DAILY_OPERATION_NAMES,
   revokeSession,
   sessionCovers,
   sessionOfKey,

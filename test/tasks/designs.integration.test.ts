@@ -4,7 +4,9 @@ import { drawnArbiter } from "./support/arbiters.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 const publish = (story: Story, flags = "") =>
-  story.json(`design create hub.stl --title "Wheel hub" --price 2.50 --material PLA=10g..60g ${flags} --as ada`);
+  story.json(
+    `design create hub.stl --title "Wheel hub" --price 2.50 --material PLA=10g..60g ${flags} --as ada`,
+  );
 
 taskStories("designs", {
   async "a designer publishes, changes and sells a design, and the buyer pays once"(story) {
@@ -16,7 +18,7 @@ taskStories("designs", {
     await story.example(designs.assignShare);
     await story.example(designs.retireDesign);
 
-    await story.run('design create wheel.stl --title Wheel --price 1.00 --as ada');
+    await story.run("design create wheel.stl --title Wheel --price 1.00 --as ada");
     const wheel = { '"Wheel hub"': "Wheel" };
     const changes = await story.watchBalances("ada", "ben");
     for (const end of [designs.cancelDesignSale, designs.rejectDesignSale]) {
@@ -54,7 +56,10 @@ taskStories("designs", {
     const { version = "" } = await publish(story);
     await story.example(designs.createContest);
     const arbiter = await drawnArbiter(story, version);
-    await story.example(designs.ruleOnContest, { "--dismiss": "--uphold", "--as arbiter": `--as ${arbiter}` });
+    await story.example(designs.ruleOnContest, {
+      "--dismiss": "--uphold",
+      "--as arbiter": `--as ${arbiter}`,
+    });
     await story.example(designs.appealContest);
     expect(await story.run('design show "Wheel hub" --as ada')).toContain("appealed by ada");
   },

@@ -3,7 +3,8 @@ import { expect } from "vitest";
 import { drawnArbiter } from "./support/arbiters.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
-const publish = (story: Story) => story.run('design create hub.stl --title "Wheel hub" --price 1.00 --as ada');
+const publish = (story: Story) =>
+  story.run('design create hub.stl --title "Wheel hub" --price 1.00 --as ada');
 
 taskStories("files", {
   async "an owner stores, shares, rekeys and removes files"(story) {

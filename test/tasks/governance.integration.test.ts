@@ -24,7 +24,11 @@ taskStories("governance", {
       action: "Set holdMax to 365d",
       inFavour: "operator-0",
     });
-    await enact(story, governance.proposeStorageLimits, "a daily budget of 2048 MiB and a state quota of 8192 MiB");
+    await enact(
+      story,
+      governance.proposeStorageLimits,
+      "a daily budget of 2048 MiB and a state quota of 8192 MiB",
+    );
     await enact(story, governance.proposeCurrencyPause, "Pause the currency EUR");
     await enact(story, governance.proposeCurrencyResumption, "Resume the currency EUR");
     await enact(story, governance.proposeDisabling, "Disable the operation lot.merge");
@@ -34,14 +38,20 @@ taskStories("governance", {
     const changes = await story.watchBalances("ada");
     await enact(story, governance.proposeSpending, "Pay ada 1.00 EUR from the community fund");
     expect(await changes()).toEqual({ ada: 100 });
-    await enact(story, governance.proposeCurrency, "USD with 2 decimals, issued by bank and attested by attestor");
+    await enact(
+      story,
+      governance.proposeCurrency,
+      "USD with 2 decimals, issued by bank and attested by attestor",
+    );
     await enact(story, governance.proposeDeadlinePause, "Pause every period for a response for 10d");
     expect(await story.example(governance.proposeVersion)).toMatchObject({
       action: expect.stringContaining("Activate ledger version 2"),
     });
   },
 
-  async "an operator changes roles, arbiters and validators, and overrules a registrar and a designer"(story) {
+  async "an operator changes roles, arbiters and validators, and overrules a registrar and a designer"(
+    story,
+  ) {
     await enact(story, governance.proposeRoleGrant, "Grant dave the role arbiter");
     await enact(story, governance.proposeArbiter, "Add dave to the list of arbiters");
     await enact(story, governance.proposeArbiterRemoval, "Remove backup from the list of arbiters");
@@ -51,25 +61,38 @@ taskStories("governance", {
 
     for (const name of ["recoverySecondDelay", "recoveryDelay"])
       await story.run(`governance proposal create set ${name} 1d --wait --as operator-0`);
-    writeFileSync("recovery.json", JSON.stringify(await story.json("participant request-recovery cy --key cy-new")));
+    writeFileSync(
+      "recovery.json",
+      JSON.stringify(await story.json("participant request-recovery cy --key cy-new")),
+    );
     await story.run("participant recover recovery.json --as registrar");
     await enact(story, governance.proposeRecoveryStop, "Stop the recovery of cy", { dana: "cy" });
 
     await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
-    const { recall } = await story.json('service recall create --design "Wheel hub" --reason "May crack" --as ada');
+    const { recall } = await story.json(
+      'service recall create --design "Wheel hub" --reason "May crack" --as ada',
+    );
     await enact(story, governance.proposeRecallCancellation, "Cancel the recall", { "rcll1…": recall });
 
     await story.run("key create node --insecure-plain-keys");
     const keyFile = join(story.home, "keys/node.json");
-    writeFileSync("validator.json", JSON.stringify(await story.json(`node validator request ${keyFile} --as certifier`)));
+    writeFileSync(
+      "validator.json",
+      JSON.stringify(await story.json(`node validator request ${keyFile} --as certifier`)),
+    );
     await enact(story, governance.proposeValidator, "Add a validator operated by certifier");
-    expect(await story.example(governance.proposeValidatorRemoval, { "operator-3": "certifier" })).toMatchObject({
+    expect(
+      await story.example(governance.proposeValidatorRemoval, { "operator-3": "certifier" }),
+    ).toMatchObject({
       action: "Remove the validator of certifier",
     });
   },
 
   async "L-52 an operator retries a timer that has a bug, and then refunds its money"(story) {
-    const timer = must(registry.timers.find((it) => it.name === "pay.holdExpires"), "the timer of a hold");
+    const timer = must(
+      registry.timers.find((it) => it.name === "pay.holdExpires"),
+      "the timer of a hold",
+    );
     using _ = vi.spyOn(timer, "run").mockImplementation(() => {
       throw new Error("a planted bug");
     });
@@ -89,6 +112,8 @@ taskStories("governance", {
     story.advance("2s");
     expect(await story.run("inbox --as ada")).toContain("governance arbiter reject vers1");
     await story.example(governance.rejectArbiter);
-    expect(await story.json('governance arbiter show "Wheel hub" --as ada')).toMatchObject({ isRejected: true });
+    expect(await story.json('governance arbiter show "Wheel hub" --as ada')).toMatchObject({
+      isRejected: true,
+    });
   },
 });

@@ -1,11 +1,11 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
 import { DOMAINS, type DomainName, domainsOf } from "@touchmark/tasks/domains";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
-import { addSignInFlag } from "./settings/auth.ts";
-import { type SessionOf } from "./session/session.ts";
+import type { SessionOf } from "./session/session.ts";
 import { addTaskCommands } from "./session/task-command.ts";
-import { type TopLevelName } from "./terminal/top-level.ts";
+import { addSignInFlag } from "./settings/auth.ts";
+import type { TopLevelName } from "./terminal/top-level.ts";
 
 interface Host {
   readonly sessionOf: SessionOf;
@@ -87,12 +87,17 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
 const LOCAL_COMMANDS: readonly string[] = ["completion", "devnet", "key", "load", "network", "node"];
 
 /** Adds these top-level commands with all their subcommands. */
-export async function addTopLevelCommands(program: Command, names: readonly string[], host: Host): Promise<void> {
+export async function addTopLevelCommands(
+  program: Command,
+  names: readonly string[],
+  host: Host,
+): Promise<void> {
   const { sessionOf } = host;
   const domains = [...new Set(names.flatMap(domainsOf))];
   for (const name of domains) (await DOMAIN_COMMANDS[name]?.())?.addCommands(program, sessionOf);
   for (const name of domains) addTaskCommands(program, await DOMAINS[name].load(), sessionOf);
-  for (const [name, add] of Object.entries(OTHER_COMMANDS)) if (names.includes(name)) await add(program, host);
+  for (const [name, add] of Object.entries(OTHER_COMMANDS))
+    if (names.includes(name)) await add(program, host);
   for (const name of names) addRecordCommands(program, sessionOf, name);
   for (const it of program.commands) if (!LOCAL_COMMANDS.includes(it.name())) addSignInFlag(it);
 }

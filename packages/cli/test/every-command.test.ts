@@ -112,7 +112,16 @@ function expandSample(sample: string): string {
 
 /** The read-only commands that contact a node. */
 const QUERIES = [
-  ...["chain status", "chain block", "chain block 1", "chain validators", "chain peers", "chain clocks", "chain events", "chain proof get EUR"],
+  ...[
+    "chain status",
+    "chain block",
+    "chain block 1",
+    "chain validators",
+    "chain peers",
+    "chain clocks",
+    "chain events",
+    "chain proof get EUR",
+  ],
   ...[
     "pay balance mine",
     "participant show mine",
@@ -145,7 +154,14 @@ test("every operation's example succeeds, and an operation exits with 4 without 
       return isOptional ? [] : [flag === "--channel" ? "--channel-id" : flag, expandSample(sample)];
     });
     if (name === "pay.transfer" || name === "seal.prove") {
-      const { code, err } = await user.run("--node", UNREACHABLE_URL, "chain", "op", ...name.split("."), ...flags);
+      const { code, err } = await user.run(
+        "--node",
+        UNREACHABLE_URL,
+        "chain",
+        "op",
+        ...name.split("."),
+        ...flags,
+      );
       if (code !== EXIT.unreachable) failures.push(`${name}: ${err}`);
     }
     const result = await user.run("chain", "op", ...name.split("."), ...flags);

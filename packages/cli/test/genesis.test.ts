@@ -25,7 +25,8 @@ const ROLES = [
 async function ceremony(file: string): Promise<void> {
   await user.run(
     "node",
-    "node", "genesis",
+    "node",
+    "genesis",
     "create",
     file,
     "--name",
@@ -61,7 +62,8 @@ async function ceremony(file: string): Promise<void> {
     const added = await user.run(
       ...home,
       "node",
-      "node", "genesis",
+      "node",
+      "genesis",
       "add-validator",
       file,
       "--key",
@@ -187,10 +189,12 @@ test("networks are saved by name, and --network overrides the current one", asyn
   // Unset the variable, which would override the saved network.
   const none = { TOUCHMARK_NODE: undefined };
   expect((await user.runIn({ env: none }, "chain", "status")).err).toContain("127.0.0.1:1");
-  expect((await user.runIn({ env: none }, "chain", "status", "--network", "test")).err).toContain("127.0.0.1:2");
-  expect((await user.runIn({ env: { ...none, TOUCHMARK_NETWORK: "test" } }, "chain", "status")).err).toContain(
+  expect((await user.runIn({ env: none }, "chain", "status", "--network", "test")).err).toContain(
     "127.0.0.1:2",
   );
+  expect(
+    (await user.runIn({ env: { ...none, TOUCHMARK_NETWORK: "test" } }, "chain", "status")).err,
+  ).toContain("127.0.0.1:2");
   await user.run("network", "use", "test");
   expect(await inUse()).toContain("test");
   expect((await user.run("network", "use", "tset")).err).toContain("did you mean test?");

@@ -20,7 +20,11 @@ function exists([word, ...rest]: readonly string[], parent: Command = program): 
 }
 
 test("every command that a guide, an error or a help text mentions exists", () => {
-  const texts = textsOf("*.md", "{docs,deploy,examples}/**/*.{md,yaml,yml}", "packages/*/{src,native}/**/*.{ts,tsx}");
+  const texts = textsOf(
+    "*.md",
+    "{docs,deploy,examples}/**/*.{md,yaml,yml}",
+    "packages/*/{src,native}/**/*.{ts,tsx}",
+  );
   const unknown = texts.flatMap(([path, text]) =>
     [...text.matchAll(/(?:^|`|pnpm |\$ )touchmark((?: [a-z][a-z-]*(?![\w.=]))+)/gm)]
       .map(([, words = ""]) => words.trim())

@@ -3,11 +3,20 @@ import { join } from "node:path";
 import { buildGenesis, type GenesisPlan, genesisParameter, InputError } from "@touchmark/client";
 import { newEncryptionKeyPair } from "@touchmark/client/files";
 import { newKey, newLedgerSecret, signerOf } from "@touchmark/client/keys";
-import { addEncryptionKey, createDirectory, encryptionKeyPathOf, writeKeyFile, DEVNET_FILE, runNodeCommand, nodeEnv, type NodeHost } from "@touchmark/client/native";
+import {
+  addEncryptionKey,
+  createDirectory,
+  DEVNET_FILE,
+  encryptionKeyPathOf,
+  type NodeHost,
+  nodeEnv,
+  runNodeCommand,
+  writeKeyFile,
+} from "@touchmark/client/native";
 import { bytesToHex, idToText, Nanos, type SecretKey, type Signer } from "@touchmark/core";
 import { ledgerSecretToText, type Role } from "@touchmark/state";
-import { PARTICIPANTS } from "./participants.ts";
 import { DevnetError } from "./errors.ts";
+import { PARTICIPANTS } from "./participants.ts";
 
 /** The values of a node's `api.access` setting. */
 export const ACCESS_MODES = ["public", "members"] as const;

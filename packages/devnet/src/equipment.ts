@@ -6,18 +6,18 @@ import { ChipFile, createDirectory } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, type Id } from "@touchmark/core";
 import {
-  createProgramme,
   certifyProgramme,
   createAccreditation,
-  createStandard,
   createAudit,
+  createProgramme,
+  createStandard,
 } from "@touchmark/tasks/certification";
 import {
   acceptLot,
   calibrateMachine,
-  transferLot,
   createLot,
   createMachine,
+  transferLot,
 } from "@touchmark/tasks/production";
 import type { Actors } from "./actors.ts";
 

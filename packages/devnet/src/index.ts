@@ -2,7 +2,7 @@
 export { Actors } from "./actors.ts";
 export { CHANNEL_NAME, DevnetChannel } from "./channel.ts";
 export { DEMOS } from "./demos/all.ts";
-export { type Demo, type DemoOutput } from "./demos/demo.ts";
+export type { Demo, DemoOutput } from "./demos/demo.ts";
 export { runManufacturingDemo } from "./demos/manufacturing.ts";
 export { equipMaker, makeStock, publishProduct } from "./demos/products.ts";
 export {

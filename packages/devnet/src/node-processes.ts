@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type StatusResponse } from "@touchmark/api";
+import type { StatusResponse } from "@touchmark/api";
 import { Api, type Credentials } from "@touchmark/client";
+import { type NodeHost, stopSignal } from "@touchmark/client/native";
 import { MILLISECOND } from "@touchmark/core";
-import { stopSignal, type NodeHost } from "@touchmark/client/native";
 import { apiUrl, type Devnet, devnetEnv, nodeHome, serviceUrl } from "./devnet-home.ts";
 import { DevnetError } from "./errors.ts";
 

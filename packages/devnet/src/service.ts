@@ -2,12 +2,12 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { Amount, bytesToHex, idToText } from "@touchmark/core";
 import { type Actors, accountId } from "./actors.ts";
-import { type DevnetChannel } from "./channel.ts";
+import type { DevnetChannel } from "./channel.ts";
 import { apiUrl, serviceUrl } from "./devnet-home.ts";
+import { DevnetError } from "./errors.ts";
 import { giveMoney } from "./faucet.ts";
 import { listedParticipants } from "./participants.ts";
 import { EQUIPMENT_ROUTES } from "./service-equipment.ts";
-import { DevnetError } from "./errors.ts";
 
 /** 1,000 EUR. */
 const GIFT = Amount.of(100_000);

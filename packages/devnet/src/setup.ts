@@ -2,11 +2,18 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount } from "@touchmark/core";
 import { writeDurably } from "@touchmark/client/native";
+import { Amount } from "@touchmark/core";
 import { createSeals } from "@touchmark/tasks/units";
-import { type Actors } from "./actors.ts";
-import { addGauge, addPrinter, chipsNamed, setUpProgramme, setUpStandard, supplyMaterial } from "./equipment.ts";
+import type { Actors } from "./actors.ts";
+import {
+  addGauge,
+  addPrinter,
+  chipsNamed,
+  setUpProgramme,
+  setUpStandard,
+  supplyMaterial,
+} from "./equipment.ts";
 import { coverWithReserves, mint } from "./faucet.ts";
 import { confirmPrefixes } from "./gtins.ts";
 

@@ -11,8 +11,19 @@ export * from "./records/related.ts";
 export { confirmRemoval, readUnitUsage, unitSerial } from "./records/unit-usage.ts";
 export * from "./runtime/client.ts";
 export { ALREADY_SIGNED, DryRunStop } from "./runtime/dry-run.ts";
-export type { AnyField, Control, Entry, Field, Fields, Input, Viewer } from "./runtime/field.ts";
-export { type ControlOption, type RecordControl } from "./runtime/field.ts";
+export type {
+  AnyField,
+  Control,
+  ControlOption,
+  Entry,
+  Field,
+  FieldContext,
+  Fields,
+  Input,
+  RecordControl,
+  Values,
+  Viewer,
+} from "./runtime/field.ts";
 export * from "./runtime/ids.ts";
 export { applies, currencyOfRecord, type Entries, TaskInput, viewerOf } from "./runtime/input.ts";
 export { getIfReadable } from "./runtime/ledger-reads.ts";
@@ -32,5 +43,3 @@ export {
   task,
   tasksIn,
 } from "./runtime/task.ts";
-export type { FieldContext } from "./runtime/field.ts";
-export type { Values } from "./runtime/field.ts";

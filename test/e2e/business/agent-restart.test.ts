@@ -1,5 +1,5 @@
-import { publishProduct } from "@touchmark/devnet";
 import { Amount, idToText } from "@touchmark/core";
+import { publishProduct } from "@touchmark/devnet";
 import { rfqs } from "@touchmark/state";
 import { cancelRfq, createOrder, receiveOrder } from "@touchmark/tasks/trade";
 import { expect, onTestFinished, test } from "vitest";

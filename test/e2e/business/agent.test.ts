@@ -1,9 +1,10 @@
 /** An agent's decisions, on a devnet in members mode. Mia's agent runs in this process, one idle period at a time. */
 
-import { Amount, DAY, Duration, type Id, idToText, SECOND, must } from "@touchmark/core";
+import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
 import { Api, ApiError } from "@touchmark/client";
-import { orders, numberOfKey, rfqs } from "@touchmark/state";
+import { Amount, DAY, Duration, type Id, idToText, must, SECOND } from "@touchmark/core";
 import { publishProduct } from "@touchmark/devnet";
+import { numberOfKey, orders, rfqs } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { repriceDesign } from "@touchmark/tasks/designs";
@@ -12,7 +13,6 @@ import { cancelRfq, createOrder, createRfq, readOrderParts, receiveOrder } from 
 import { afterAll, expect, test, vi } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { provenBalance, waitFor } from "./support/agent.ts";
-import { getBill, listAssemblies, listSubOrders } from "@touchmark/api";
 
 const LIMITS = "limits: { per-order: 50.00, per-day: 100.00, open-orders: 3 }";
 /** Only the clock can close bidding that has a winner. An agent needs a small part of this time for its bid. */

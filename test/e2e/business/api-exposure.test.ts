@@ -46,8 +46,11 @@ test("the CLI accepts a node's private CA through NODE_EXTRA_CA_CERTS, and expla
   const status = (variables: Readonly<Record<string, string>>) =>
     new Promise<string>((resolve) => {
       const env = { ...process.env, TOUCHMARK_HOME: join(network.directory, "user"), ...variables };
-      execFile(process.execPath, [CLI, "chain", "status", "--node", url()], { env }, (error, stdout, stderr) =>
-        resolve(`exit ${error?.code ?? 0}\n${stdout}${stderr}`),
+      execFile(
+        process.execPath,
+        [CLI, "chain", "status", "--node", url()],
+        { env },
+        (error, stdout, stderr) => resolve(`exit ${error?.code ?? 0}\n${stdout}${stderr}`),
       );
     });
   const [trusting, other] = await Promise.all([status({ NODE_EXTRA_CA_CERTS: files.ca }), status({})]);

@@ -119,11 +119,17 @@ test("a credential's document is readable by its subject only, and the issuer ca
 });
 
 test("a raised quota takes effect, and an invalid proposal is refused", async () => {
-  expect(await ok("governance proposal create set-storage dave --state-mib 2048 --wait --as operator-0")).toMatchObject({
+  expect(
+    await ok("governance proposal create set-storage dave --state-mib 2048 --wait --as operator-0"),
+  ).toMatchObject({
     action: "Give dave the standard daily budget and a state quota of 2048 MiB",
   });
-  expect(await ok("governance proposal create set fundBps 200 --as operator-0")).toMatchObject({ action: "Set fundBps to 200" });
-  expect(await ok("governance proposal create activate-version 99 --height 9000000 --as operator-0")).toMatchObject({
+  expect(await ok("governance proposal create set fundBps 200 --as operator-0")).toMatchObject({
+    action: "Set fundBps to 200",
+  });
+  expect(
+    await ok("governance proposal create activate-version 99 --height 9000000 --as operator-0"),
+  ).toMatchObject({
     action: "Activate ledger version 99 at height 9000000",
   });
   expect(await ok("participant storage --as dave")).toMatchObject({

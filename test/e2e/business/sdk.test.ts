@@ -26,7 +26,11 @@ const EXAMPLE_OUTPUTS = [
 ];
 
 test("the examples in the client guide run and print the expected output", async () => {
-  const programs = [...`${readGuide("../../packages/tasks/README.md")}${readGuide("client.md")}`.matchAll(/^```ts\n(.*?)^```$/gms)];
+  const programs = [
+    ...`${readGuide("../../packages/tasks/README.md")}${readGuide("client.md")}`.matchAll(
+      /^```ts\n(.*?)^```$/gms,
+    ),
+  ];
   expect(programs).toHaveLength(EXAMPLE_OUTPUTS.length);
   // Under node_modules, the examples resolve the workspace's packages, and Vite does not transform them.
   const directory = mkdtempSync(join(import.meta.dirname, "../../node_modules/.examples-"));

@@ -94,7 +94,9 @@ test("a tampered seal stops the payment, and only the parties can read the evide
   expect(readFileSync(out, "utf8")).toMatch(/^The loop was cut\n\nReference: [0-9a-f]{32}\n$/);
   await devnet.run(`order rule ${order} --winner buyer --reason Tampered --as arbiter`);
   await devnet.run(`order propose ${order} --settle --as mia`);
-  expect(await devnet.failure(`order approve ${order} --as cy`)).toContain("choose the ruling or the proposal");
+  expect(await devnet.failure(`order approve ${order} --as cy`)).toContain(
+    "choose the ruling or the proposal",
+  );
   expect(await devnet.run(`order approve ${order} --ruling --as cy`)).toMatch(
     /cy \(refund\) +10.00 EUR.*SETTLED/s,
   );

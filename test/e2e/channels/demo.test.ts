@@ -4,10 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Api } from "@touchmark/client";
 import { Amount, bytesToHex, encode, Height, idToText, must, toId } from "@touchmark/core";
 import { Actors, CHANNEL_NAME, existingDevnet, nodeHome } from "@touchmark/devnet";
-import { disclosures, ENTITIES, files, isListed, orders } from "@touchmark/state";
+import { disclosures, ENTITIES, files, isListed, orders, units } from "@touchmark/state";
 import type { WorkflowClient } from "@touchmark/tasks";
 import { disclose } from "@touchmark/tasks/channels";
-import { units } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stoppedDevnet } from "../../support/devnet.ts";
 import { runExample } from "./support/examples.ts";
@@ -115,7 +114,10 @@ test("the demo discloses one unit, and the main chain's API serves no order, pri
 test("a member discloses the unit again under the same id", async () => {
   // A disclosure replaces only one from an earlier block.
   await devnet.run("pay transfer max 0.01 --channel supply --as mia");
-  const { subject } = must((await new Api({ url: devnet.url }).list(disclosures)).items[0], "the disclosure").record;
+  const { subject } = must(
+    (await new Api({ url: devnet.url }).list(disclosures)).items[0],
+    "the disclosure",
+  ).record;
   const { serial } = await member.require(units, toId("unit", subject.id));
   expect(await runExample(disclose, devnet, { "WINCH-1": serial })).toContain("Published the unit");
   expect((await new Api({ url: devnet.url }).list(disclosures)).items).toHaveLength(1);

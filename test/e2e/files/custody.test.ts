@@ -261,7 +261,9 @@ test("F-8 F-10 the buyer of a design checks its key, rekeys its file, and a lice
   const offer = ["design", "sale", "create", TITLE, "--to", "ben", "--price", "0"];
   await cli("ada", ...offer);
   expect((await custodyOfDesign()).custody.ownerCopies).toEqual(before.custody.ownerCopies);
-  expect((await tryCli("ben", "design", "sale", "accept", TITLE)).err).toContain("gives you no key that decrypts");
+  expect((await tryCli("ben", "design", "sale", "accept", TITLE)).err).toContain(
+    "gives you no key that decrypts",
+  );
   await cli("ada", "design", "sale", "cancel", TITLE);
   await cli("ada", ...offer, "--share-keys");
   await cli("ben", "design", "sale", "accept", TITLE);

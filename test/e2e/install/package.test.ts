@@ -40,9 +40,9 @@ test("the installed CLI loads the gateway, its inputs and the integration server
   );
   for (const input of ["mqtt", "opc-ua"]) {
     writeFileSync(join(cwd, "incomplete.yaml"), `inputs: [{ type: ${input} }]`);
-    await expect(touchmark("production gateway --config incomplete.yaml --as mia-printer --check")).rejects.toThrow(
-      /inputs\[0\]/,
-    );
+    await expect(
+      touchmark("production gateway --config incomplete.yaml --as mia-printer --check"),
+    ).rejects.toThrow(/inputs\[0\]/);
   }
   await touchmark("integrations serve --check --as mia");
 });
@@ -157,7 +157,8 @@ runStoryFile(process.argv[2], lending);`;
         .toBe(200);
     await max.run("channel deposit tools 100 EUR --yes");
 
-    const offer = "chain op loan offer --borrower max --tool Mould --currency EUR --deposit 3000 --due +7d --json";
+    const offer =
+      "chain op loan offer --borrower max --tool Mould --currency EUR --deposit 3000 --due +7d --json";
     const mould = /loan1[0-9a-z]{38}/.exec(await mia.inChannel(offer))?.[0] ?? "";
     await max.inChannel(`chain op loan accept --loan ${mould}`);
     await expect(max.inChannel(`chain op loan accept --loan ${mould}`)).rejects.toThrow(

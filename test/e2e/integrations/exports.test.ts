@@ -25,7 +25,11 @@ function touchmark(as: string, ...args: readonly string[]) {
   return devnet.attempt(args.map((it) => `"${it}"`).join(" "), { env: { TOUCHMARK_AS: as } });
 }
 
-async function rows(as: string, command: string, ...args: readonly string[]): Promise<readonly Record<string, string>[]> {
+async function rows(
+  as: string,
+  command: string,
+  ...args: readonly string[]
+): Promise<readonly Record<string, string>[]> {
   const { code, out, err } = await touchmark(as, ...command.split(" "), ...args, "--csv");
   expect(code, err).toBe(0);
   return parse<Record<string, string>>(out, { columns: true });
@@ -79,7 +83,8 @@ async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (r
     (await rows("cy", "unit", "list"))[0]?.["id"] ?? "",
     await first("production lot"),
   ];
-  const block = (await rows("mia", "chain block")).find((it) => it["transactionCount"] !== "0")?.["height"] ?? "";
+  const block =
+    (await rows("mia", "chain block")).find((it) => it["transactionCount"] !== "0")?.["height"] ?? "";
   return {
     "chain block": [[], [block]],
     "chain tx get": [[(await rows("mia", "chain block", block))[0]?.["txid"] ?? ""]],

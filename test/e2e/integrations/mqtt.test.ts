@@ -60,7 +60,9 @@ test("the example records a step with its telemetry and a warning", async () => 
   const job = await factory.openJob("Bracket");
   const text = readFileSync(join(EXAMPLE, "gateway.yaml"), "utf8");
   const config = factory.write("example/gateway.yaml", text.replace(":1883", `:${broker.port}`));
-  expect(await factory.run(`production gateway --config ${config} --check --as mia-printer`)).toContain("is valid");
+  expect(await factory.run(`production gateway --config ${config} --check --as mia-printer`)).toContain(
+    "is valid",
+  );
   const gateway = factory.startGateway(config);
   await gateway.logged("subscribed to");
   await promisify(execFile)(process.execPath, [join(EXAMPLE, "machine.ts"), `${broker.port}`]);

@@ -2,8 +2,8 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Actors } from "@touchmark/devnet";
 import { idToText, must } from "@touchmark/core";
+import type { Actors } from "@touchmark/devnet";
 import { units } from "@touchmark/state";
 import { resolveUnit } from "@touchmark/tasks";
 import { createRecall } from "@touchmark/tasks/recalls";

@@ -1,5 +1,5 @@
-import { makeStock, publishProduct } from "@touchmark/devnet";
 import { idToText } from "@touchmark/core";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { test } from "vitest";
 import { openTab, visit } from "./support/browser.ts";
 import { button, press } from "./support/controls.ts";

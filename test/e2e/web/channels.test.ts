@@ -1,11 +1,12 @@
 /** The web app in a channel with one member, whose main chain is in members mode. */
 import { join } from "node:path";
-import { DevnetChannel } from "@touchmark/devnet";
 import { bytesSource } from "@touchmark/client/files";
 import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
-import { finishJob, startJob, createMachine } from "@touchmark/tasks/production";
+import { DevnetChannel } from "@touchmark/devnet";
+import { createDesign } from "@touchmark/tasks/designs";
+import { createMachine, finishJob, startJob } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
-import { type Page } from "playwright-core";
+import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
@@ -16,7 +17,6 @@ import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { balanceOf, memoryChip } from "./support/devnet.ts";
 import { hideDevnetService, NEW_PASSPHRASE_FIELDS } from "./support/membership.ts";
 import { CHANNEL_PAGES, PAGES, readPage } from "./support/pages.ts";
-import { createDesign } from "@touchmark/tasks/designs";
 
 const TITLE = "Confidential winch";
 const SERIAL = "WINCH-1";
@@ -46,7 +46,8 @@ async function makeUnit() {
     newKey: machineKeys,
   });
   const { job } = await startJob(mia, {
-    target: { version }, type: "stock",
+    target: { version },
+    type: "stock",
     qty: 1,
     machine,
   });

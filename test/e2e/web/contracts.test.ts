@@ -1,6 +1,6 @@
-import { makeStock, publishProduct } from "@touchmark/devnet";
 import { verifyRightOfUse } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
+import { makeStock, publishProduct } from "@touchmark/devnet";
 import { expect, test } from "vitest";
 import { actAs, visit } from "./support/browser.ts";
 import { card, downloaded, press, submitForm } from "./support/controls.ts";

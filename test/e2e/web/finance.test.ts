@@ -1,6 +1,6 @@
 import { Amount, bytesToHex, Duration, HOUR, idToText } from "@touchmark/core";
 import { balances, storeKey } from "@touchmark/state";
-import { createHold, cancelHold } from "@touchmark/tasks/payments";
+import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";
 import { alterResponses, goTo, settled, visit } from "./support/browser.ts";
@@ -36,7 +36,9 @@ test("a payer sets money aside, its releaser pays a part, and its payee returns 
   const [payer, payee] = [await balanceOf(ivo), await balanceOf(ben)];
   const page = await visit("/balances", "ivo");
   await submitForm(page, "Set money aside", { Payee: "ben", Amount: "4.13" });
-  await submitForm(card(page, "On hold").getByRole("row").filter({ hasText: "4.13 EUR" }), "Release", { Amount: "1" });
+  await submitForm(card(page, "On hold").getByRole("row").filter({ hasText: "4.13 EUR" }), "Release", {
+    Amount: "1",
+  });
   await goTo(page, "/balances", "ben");
   const rest = card(page, "Set aside by others").getByRole("row").filter({ hasText: "3.13 EUR" });
   await press(rest, "Return to the payer");

@@ -16,10 +16,17 @@ test("every task is listed, and its form has a labelled control for each field o
     const fields = Object.values(input);
     if (texts.includes("This task has its own page.")) continue;
     const labels = fields
-      .filter(({ kind, options }) => !["provided", "currency"].includes(kind.control.kind) && !options.condition)
+      .filter(
+        ({ kind, options }) => !["provided", "currency"].includes(kind.control.kind) && !options.condition,
+      )
       .map((it) => it.options.label);
     expect.soft(new Set(labels).size, `${name} has two fields with one label`).toBe(labels.length);
-    expect.soft(labels.filter((label) => !texts.some((it) => it.startsWith(label))), name).toEqual([]);
+    expect
+      .soft(
+        labels.filter((label) => !texts.some((it) => it.startsWith(label))),
+        name,
+      )
+      .toEqual([]);
     const unobtainable = fields.filter((it) => it.kind.control.kind === "provided" && it.options.isRequired);
     expect.soft(unobtainable, `${name} needs a page of its own`).toEqual([]);
   }

@@ -1,11 +1,11 @@
 /** A devnet in the test's process, with the devnet's participants and setup, and a clock that the test controls. */
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { Actors, apiUrl, createDevnet, type Devnet, setUp } from "@touchmark/devnet";
 import { genesisParameter, systemTimer } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { encryptionKeyPathOf, readEncryptionKeys, readKeyFile } from "@touchmark/client/native";
 import { MILLISECOND } from "@touchmark/core";
+import { Actors, apiUrl, createDevnet, type Devnet, setUp } from "@touchmark/devnet";
 import { CLAIM_AGE_MIN } from "@touchmark/state";
 import { onTestFinished, vi } from "vitest";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
-import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
 import { fingerprintOf, type SignedTransaction, submitOnce, type Wait } from "@touchmark/client";
-import { type Op } from "@touchmark/state";
-import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
 import { Journal } from "@touchmark/client/native";
+import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
+import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
 import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
@@ -11,11 +11,18 @@ import { reportDryRun } from "../session/dry-run.ts";
 import { fullId } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
-import { type Session, type SessionOf } from "../session/session.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { checkName, parseDuration, parseId, parseInteger, requiredOption, withExample } from "../terminal/flags.ts";
+import {
+  checkName,
+  parseDuration,
+  parseId,
+  parseInteger,
+  requiredOption,
+  withExample,
+} from "../terminal/flags.ts";
 import { describeNoun, group } from "../terminal/groups.ts";
 import { printProofOutcome } from "./proof-outcome.ts";
 

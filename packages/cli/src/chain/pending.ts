@@ -1,10 +1,10 @@
 import { ClientError, describeTransaction, type Outcome, readTransaction } from "@touchmark/client";
+import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
 import { isStepKey } from "@touchmark/tasks";
-import { type Command } from "commander";
-import { Journal } from "@touchmark/client/native";
+import type { Command } from "commander";
 import { outcomeRow, settle } from "../session/outcomes.ts";
-import { type Session, type SessionOf } from "../session/session.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { withExample } from "../terminal/flags.ts";

@@ -1,10 +1,26 @@
-import { blockResponse, blocksResponse, clocksResponse, type FeedEvent, feedEvent, type LedgerVersions, peersResponse, statusResponse, validatorsResponse, versionsResponse, getLedgerVersions, listBlocks, listClocks, listPeers, listValidators } from "@touchmark/api";
-import { bytesToHex, Height, toJson } from "@touchmark/core";
+import {
+  blockResponse,
+  blocksResponse,
+  clocksResponse,
+  type FeedEvent,
+  feedEvent,
+  getLedgerVersions,
+  type LedgerVersions,
+  listBlocks,
+  listClocks,
+  listPeers,
+  listValidators,
+  peersResponse,
+  statusResponse,
+  validatorsResponse,
+  versionsResponse,
+} from "@touchmark/api";
 import { eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
 import { readVerifiedEvents } from "@touchmark/client/light";
 import { KeyFileError } from "@touchmark/client/native";
-import { type Command } from "commander";
-import { type Session, type SessionOf } from "../session/session.ts";
+import { bytesToHex, Height, toJson } from "@touchmark/core";
+import type { Command } from "commander";
+import type { Session, SessionOf } from "../session/session.ts";
 import { parseLimit, withCsv } from "../terminal/csv.ts";
 import { CliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
@@ -138,7 +154,6 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
     });
   withExample(clocks, "clocks");
 }
-
 
 interface EventsOptions {
   readonly from?: string;

@@ -2,7 +2,7 @@ import { parseTolerances } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type AnyTask, type Entries, performTask, resolveVersion } from "@touchmark/tasks";
 import { createDesign, readDesignPage, reviseDesign } from "@touchmark/tasks/designs";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";

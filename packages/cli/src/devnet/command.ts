@@ -3,18 +3,36 @@ import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
+import {
+  ACCESS_MODES,
+  type Access,
+  Actors,
+  CURRENCY,
+  DEMOS,
+  type Demo,
+  type DemoOutput,
+  DevnetChannel,
+  DevnetService,
+  existingDevnet,
+  giveMoney,
+  NodeProcesses,
+  openDevnet,
+  openFollower,
+  runManufacturingDemo,
+  setUp,
+  withOperatorApis,
+} from "@touchmark/devnet";
 import { type Command, Option } from "commander";
+import { statementRows } from "../contracts/contract-output.ts";
 import { runNodeBinary } from "../node/node.ts";
+import { MAINTENANCE_COLUMNS, maintenanceRow } from "../service/service.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../session/session.ts";
 import { toCliError, usageError } from "../terminal/errors.ts";
 import { parseInteger, withExample } from "../terminal/flags.ts";
-import { Actors, DevnetChannel, DEMOS, type Demo, runManufacturingDemo, ACCESS_MODES, type Access, CURRENCY, existingDevnet, openDevnet, openFollower, giveMoney, NodeProcesses, withOperatorApis, DevnetService, setUp, type DemoOutput } from "@touchmark/devnet";
-import { printWelcome, saveNetwork } from "./welcome.ts";
-import { statementRows } from "../contracts/contract-output.ts";
-import { MAINTENANCE_COLUMNS, maintenanceRow } from "../service/service.ts";
-import { Output } from "../terminal/output.ts";
+import type { Output } from "../terminal/output.ts";
 import { ThreadFormatter } from "../units/thread-formatter.ts";
+import { printWelcome, saveNetwork } from "./welcome.ts";
 
 const VALIDATORS_MAX = 31;
 const PORT_BASE_MIN = 1_024;

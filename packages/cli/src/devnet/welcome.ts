@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { passportUrl } from "@touchmark/client/light";
-import { type Id } from "@touchmark/core";
-import { Networks } from "../session/networks.ts";
-import { type Session } from "../session/session.ts";
-import { objectOf } from "../terminal/output.ts";
+import type { Id } from "@touchmark/core";
 import { apiUrl, type Devnet, listedParticipants } from "@touchmark/devnet";
+import { Networks } from "../session/networks.ts";
+import type { Session } from "../session/session.ts";
+import { objectOf } from "../terminal/output.ts";
 
 const NETWORK = "devnet";
 

@@ -2,15 +2,15 @@
 
 import { accessSync, constants, statSync } from "node:fs";
 import { dirname } from "node:path";
+import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { addEncryptionKey, saveStream } from "@touchmark/client/native";
+import { shortId } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { contentDigestOf } from "@touchmark/state";
-import { type EncryptionKeyPair } from "@touchmark/client/files";
-import { shortId } from "@touchmark/client/text";
-import { addEncryptionKey, saveStream } from "@touchmark/client/native";
 import { defaultFileName, fetchFile, resolveFile } from "@touchmark/tasks/files";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 
 interface DownloadFlags {

@@ -1,12 +1,12 @@
 /** Commands for the sides of a case whose arbiter is drawn. */
 
 import { idToText } from "@touchmark/core";
-import { describeDraw, requireDraw, resolveCase, CASE_HINT } from "@touchmark/tasks/governance";
-import { type Command } from "commander";
-import { defineCommand, onRead } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
-import { group } from "../terminal/groups.ts";
 import { TaskInput } from "@touchmark/tasks";
+import { CASE_HINT, describeDraw, requireDraw, resolveCase } from "@touchmark/tasks/governance";
+import type { Command } from "commander";
+import { defineCommand, onRead } from "../session/invocation.ts";
+import type { SessionOf } from "../session/session.ts";
+import { group } from "../terminal/groups.ts";
 
 export function addArbiterCommands(program: Command, sessionOf: SessionOf): void {
   const noun = group(program, "governance arbiter");

@@ -8,18 +8,18 @@ import {
   listParameters,
   listParkedTimers,
   listProposals,
-  parkedSubjects,
-  waitForProposal,
   PROPOSAL_HINT,
+  parkedSubjects,
   proposalDetails,
+  waitForProposal,
 } from "@touchmark/tasks/governance";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-import { type Row } from "../terminal/output.ts";
+import type { Row } from "../terminal/output.ts";
 
 function addReading(noun: Command, sessionOf: SessionOf): void {
   const show = defineCommand(noun, "show <proposal>", {

@@ -7,7 +7,7 @@ import { describeCredit } from "@touchmark/tasks/trade";
 import type { Command } from "commander";
 import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
 import { withInvocation } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { withExample } from "../terminal/flags.ts";

@@ -2,9 +2,9 @@ import { shortIdText, timeToText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { participantName, performTask } from "@touchmark/tasks";
 import { acceptDelegation, delegationsWith, describeScope } from "@touchmark/tasks/identity";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, onRead } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";
 import { group } from "../terminal/groups.ts";
 

@@ -2,16 +2,21 @@
 
 import { type Digest, idToText, portableHasher } from "@touchmark/core";
 import { participantName, performTask, suggest } from "@touchmark/tasks";
-import { approveRegistration, describeLedgerStorage, readLedgerStorage, requestRegistration } from "@touchmark/tasks/identity";
+import {
+  approveRegistration,
+  describeLedgerStorage,
+  readLedgerStorage,
+  requestRegistration,
+} from "@touchmark/tasks/identity";
 import { type Command, Option } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
+import { addTaskCommand } from "../session/task-command.ts";
 import { readFileOrInput } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { printKeyRequest } from "./key-request-output.ts";
-import { addTaskCommand } from "../session/task-command.ts";
 
 const FALLBACK_KEY_NAME = "me";
 

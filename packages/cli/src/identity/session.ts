@@ -1,11 +1,11 @@
 import { idToText } from "@touchmark/core";
 import { keys } from "@touchmark/state";
-import { revokeSession, createSession } from "@touchmark/tasks/identity";
-import { type Command } from "commander";
-import { type Invocation } from "../session/invocation.ts";
-import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import { type SessionOf } from "../session/session.ts";
 import { performTask, suggest, TaskInput } from "@touchmark/tasks";
+import { createSession, revokeSession } from "@touchmark/tasks/identity";
+import type { Command } from "commander";
+import type { Invocation } from "../session/invocation.ts";
+import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
+import type { SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";
 
 /** The id of the session whose local key has this name. */

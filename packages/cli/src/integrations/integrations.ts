@@ -1,11 +1,11 @@
 /** Runs the integration server and manages its API keys. */
 
 import { once } from "node:events";
-import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
-import { type Command } from "commander";
-import { defineCommand, onRead } from "../session/invocation.ts";
 import { Journal } from "@touchmark/client/native";
-import { type Session, type SessionOf } from "../session/session.ts";
+import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
+import type { Command } from "commander";
+import { defineCommand, onRead } from "../session/invocation.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect } from "../terminal/flags.ts";

@@ -1,16 +1,24 @@
 import { existsSync, readFileSync } from "node:fs";
 import { GenesisDraft, genesisParameter } from "@touchmark/client";
 import { newLedgerSecret, signerOf } from "@touchmark/client/keys";
+import { writeDurably } from "@touchmark/client/native";
 import { timeFromText } from "@touchmark/client/text";
-import { bytesToHex, closestMatch, hexToBytes, idToText, isRejection, portableHasher, toDigest } from "@touchmark/core";
+import {
+  bytesToHex,
+  closestMatch,
+  hexToBytes,
+  idToText,
+  isRejection,
+  portableHasher,
+  toDigest,
+} from "@touchmark/core";
 import { ledgerSecretToText, ROLES, type Role } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { type Command, Option } from "commander";
-import { type Session, type SessionOf } from "../session/session.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
-import { writeDurably } from "@touchmark/client/native";
 import { collect, requiredOption, withExample } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 

@@ -5,7 +5,7 @@ import type { GlobalOptions, SessionOf } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { commandPath } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-import { type Io } from "../terminal/io.ts";
+import type { Io } from "../terminal/io.ts";
 
 /**
  * Commands that are forwarded to the `touchmark-node` binary, which also supplies their help and exit

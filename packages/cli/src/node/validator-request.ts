@@ -3,7 +3,7 @@ import { requestValidator } from "@touchmark/tasks/governance";
 import type { Command } from "commander";
 import { printKeyRequest } from "../identity/key-request-output.ts";
 import { defineCommand, onRead } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { group } from "../terminal/groups.ts";
 
 export function addValidatorRequestCommand(program: Command, sessionOf: SessionOf): void {

@@ -10,8 +10,8 @@ import {
   usageFields,
 } from "@touchmark/tasks/service";
 import type { Command } from "commander";
+import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { defineCommand, onRead } from "../session/invocation.ts";
-import { findUnit, makerOption, type UnitFlags } from "../session/production.ts";
 import type { SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";
 import { withCsv } from "../terminal/csv.ts";

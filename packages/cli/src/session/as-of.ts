@@ -1,6 +1,6 @@
 /** The parts that commands share to read an account, now or as of a past height. */
 
-import { type LightClient } from "@touchmark/client/light";
+import type { LightClient } from "@touchmark/client/light";
 import { Height, hexToBytes, type Id, idFromText, isRejection } from "@touchmark/core";
 import { usageError } from "../terminal/errors.ts";
 import { parseInteger } from "../terminal/flags.ts";

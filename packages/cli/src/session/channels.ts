@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "@touchmark/client/native";
 import { closestMatch, type Json } from "@touchmark/core";
 import { usageError } from "../terminal/errors.ts";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject } from "../terminal/output.ts";
-import { DEVNET_FILE, CHANNEL_FILE, channelsDirectory, saveChannel } from "@touchmark/client/native";
 
 /** A channel that this user has joined. */
 export interface SavedChannel {

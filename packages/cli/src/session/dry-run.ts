@@ -3,7 +3,7 @@
 import { previewError } from "@touchmark/client";
 import { toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
-import { type DryRunStop } from "@touchmark/tasks";
+import type { DryRunStop } from "@touchmark/tasks";
 import { type Output, objectOf } from "../terminal/output.ts";
 
 export const DRY_RUN_FLAG = ["--dry-run", "Check the first transaction, and sign nothing"] as const;

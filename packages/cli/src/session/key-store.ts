@@ -17,7 +17,7 @@ import {
 import { bytesToHex, type SecretKey } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName } from "../terminal/flags.ts";
-import { type Io } from "../terminal/io.ts";
+import type { Io } from "../terminal/io.ts";
 
 const EXTENSION = ".json";
 const PASSPHRASE_VARIABLE = "TOUCHMARK_PASSPHRASE";

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Witnesses, witnesses as witnessesSchema } from "@touchmark/client/light";
+import { writeDurably } from "@touchmark/client/native";
 import { closestMatch, fromJson, isRejection, type Json, toJson } from "@touchmark/core";
 import { usageError } from "../terminal/errors.ts";
-import { writeDurably } from "@touchmark/client/native";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject, objectOf } from "../terminal/output.ts";
 

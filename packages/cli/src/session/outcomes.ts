@@ -12,7 +12,7 @@ import { StepReceipt } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";
 import { refusalError } from "./refusals.ts";
-import { type Session } from "./session.ts";
+import type { Session } from "./session.ts";
 
 export function outcomeRow({ txid, kind, code, title, height }: Outcome) {
   return { txid: bytesToHex(txid), status: kind, height, code, reason: title };

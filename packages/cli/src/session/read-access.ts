@@ -1,14 +1,14 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type TokenResponse } from "@touchmark/api";
+import type { TokenResponse } from "@touchmark/api";
 import { Api, ApiError, type Credentials, type TokenNeed } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { writeDurably } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { type Io } from "../terminal/io.ts";
-import { type KeyStore } from "./key-store.ts";
+import type { Io } from "../terminal/io.ts";
+import type { KeyStore } from "./key-store.ts";
 
 const API_KEY_VARIABLE = "TOUCHMARK_API_KEY";
 const API_KEY = /^tmk_[0-9a-f]{64}$/;

@@ -2,11 +2,11 @@
 
 import { accessSync, constants, readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
-import { type FileInput } from "@touchmark/client/files";
-import { pathSource, hasCode } from "@touchmark/client/native";
-import { type Json } from "@touchmark/core";
+import type { FileInput } from "@touchmark/client/files";
+import { hasCode, pathSource } from "@touchmark/client/native";
+import type { Json } from "@touchmark/core";
 import { usageError } from "./errors.ts";
-import { type Io } from "./io.ts";
+import type { Io } from "./io.ts";
 
 const FILE_BYTES_MAX = 1_048_576;
 

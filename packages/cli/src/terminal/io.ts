@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
-import { type NodeHost } from "@touchmark/client/native";
+import type { NodeHost } from "@touchmark/client/native";
 
 /**
  * A command's access to its environment. `process.ts` supplies the real process and tests supply fakes.

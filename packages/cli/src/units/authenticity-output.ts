@@ -3,9 +3,9 @@ import { ApiError, ClientError } from "@touchmark/client";
 import { type Authenticity, FAULT_TEXT, isTap, unitGtin } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { participantName, versionTitle, type WorkflowClient, readUnitUsage } from "@touchmark/tasks";
+import { participantName, readUnitUsage, versionTitle, type WorkflowClient } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
-import { type Session } from "../session/session.ts";
+import type { Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 
@@ -111,7 +111,8 @@ export async function printAuthenticity(
 
 const ADVICE: Readonly<Partial<Record<Authenticity["reasons"][number]["code"], string>>> = {
   CHALLENGE_FAILED: "Scan the chip again. If the ledger refuses the proof again, do not accept the item.",
-  NO_SEAL: "Its owner can attach one with `touchmark unit seal attach`. Until then, do not rely on this record.",
+  NO_SEAL:
+    "Its owner can attach one with `touchmark unit seal attach`. Until then, do not rely on this record.",
   SEAL_NOT_ACTIVATED:
     "The order's inspector or buyer, or an independent participant, must run `touchmark unit seal activate`, or `touchmark unit ntag activate` for an NFC tag.",
   NO_GENESIS: "Pass the network's genesis file with --trust GENESIS.",

@@ -4,9 +4,9 @@ import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api"
 import { idToText } from "@touchmark/core";
 import { type Entries, performTask } from "@touchmark/tasks";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { addTaskCommand } from "../session/task-command.ts";
 import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";

@@ -1,12 +1,12 @@
-import { companyPrefixes, isCompanyPrefix, normalizeGtin } from "@touchmark/state";
-import { findCompanyPrefix } from "@touchmark/client/light";
-import { type Id, idToText } from "@touchmark/core";
 import { InputError } from "@touchmark/client";
+import { findCompanyPrefix } from "@touchmark/client/light";
 import { parseGtin } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { companyPrefixes, isCompanyPrefix, normalizeGtin } from "@touchmark/state";
 import { participantName, suggest } from "@touchmark/tasks";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { group } from "../terminal/groups.ts";
 
 /** 8 and 12 digits can be a prefix or a GTIN, so both are tried. */

@@ -1,13 +1,13 @@
 /** N-611: commands for the keys and settings of NTAG 424 DNA tags, and for software tags. They need no node. */
 
 import { writeFileSync } from "node:fs";
-import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/core";
 import { hasCode, writeDurably } from "@touchmark/client/native";
-import { type SoftwareTag, type TagOptions, type TagSettings } from "@touchmark/standards";
+import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/core";
+import type { SoftwareTag, TagOptions, TagSettings } from "@touchmark/standards";
 import { parseTagUid } from "@touchmark/tasks/units";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import { defineCommand } from "../session/invocation.ts";
-import { type Session, type SessionOf } from "../session/session.ts";
+import type { Session, SessionOf } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson, readText } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";

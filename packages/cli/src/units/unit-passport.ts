@@ -8,7 +8,7 @@ import { type PublicUnit, publicUnits, type Unit, units } from "@touchmark/state
 import { participantName, readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
-import { type Command } from "commander";
+import type { Command } from "commander";
 import {
   isDisclosureArgument,
   openDisclosure,
@@ -16,9 +16,9 @@ import {
   requireVouched,
 } from "../channels/disclosure-output.ts";
 import { laterLifeFields } from "../service/remanufacture.ts";
+import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
-import { findUnit, makerOption, type UnitFlags } from "../session/production.ts";
-import { type SessionOf } from "../session/session.ts";
+import type { SessionOf } from "../session/session.ts";
 import { CliError } from "../terminal/errors.ts";
 import { group } from "../terminal/groups.ts";
 import { formatTime, type Row } from "../terminal/output.ts";

@@ -1,10 +1,10 @@
 /** The second part of the rewards demo: an RFQ with a bonus for early bids. */
 import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
 import { bids, rfqs } from "@touchmark/state";
-import { type PublishedDesign } from "@touchmark/tasks/designs";
+import type { PublishedDesign } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
-import { awardedOrder, receiveOrder, shipOrder, createBid, createRfq } from "@touchmark/tasks/trade";
-import { type Actors } from "../actors.ts";
+import { awardedOrder, createBid, createRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import type { Actors } from "../actors.ts";
 import { COMMUNITY_CURRENCY, communityBalance, formatCommunityMoney as money } from "./community-currency.ts";
 import { type Demo, mismatchError } from "./demo.ts";
 import { equipMaker } from "./products.ts";
@@ -73,7 +73,7 @@ async function deliver(actors: Actors, order: Id<"ordr">): Promise<void> {
     machine,
     lots: [lot],
   });
-  await finishJob(mia, { job, });
+  await finishJob(mia, { job });
   await shipOrder(mia, { order });
   await receiveOrder(await actors.as("carol"), { order });
 }

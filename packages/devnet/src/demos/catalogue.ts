@@ -2,16 +2,16 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { parseMaterial, parseTolerances } from "@touchmark/client/files";
-import { createOffer } from "@touchmark/tasks/trade";
 import { writeDurably } from "@touchmark/client/native";
-import { type Actors } from "../actors.ts";
+import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { createDesign } from "@touchmark/tasks/designs";
+import { createOffer } from "@touchmark/tasks/trade";
+import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { CATALOGUE, type CatalogueDesign } from "./catalogue-designs.ts";
 import { modelFiles } from "./models.ts";
-import { createDesign } from "@touchmark/tasks/designs";
 
 const DONE_FILE = "catalogue.done";
 const OFFERED_UNITS = 200;

@@ -3,10 +3,17 @@
 import { op, TransactionError } from "@touchmark/client";
 import { Amount, DAY, Duration, type Id, SECOND } from "@touchmark/core";
 import { balances, invoices, type Op, orderOutcomes, receivables } from "@touchmark/state";
-import { acceptAdvance, acceptReceivable, createAdvance, payInvoice, sellReceivable, transferReceivable } from "@touchmark/tasks/finance";
+import {
+  acceptAdvance,
+  acceptReceivable,
+  createAdvance,
+  payInvoice,
+  sellReceivable,
+  transferReceivable,
+} from "@touchmark/tasks/finance";
 import { finishJob, startJob } from "@touchmark/tasks/production";
-import { acceptOrder, receiveOrder, shipOrder, createOrder } from "@touchmark/tasks/trade";
-import { type Actors } from "../actors.ts";
+import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
 import { type Demo, formatCents, mismatchError } from "./demo.ts";
@@ -84,7 +91,7 @@ async function fulfil(actors: Actors, id: Id<"ordr">): Promise<Id<"inv"> | undef
     machine,
     lots: [lot],
   });
-  await finishJob(otto, { job, });
+  await finishJob(otto, { job });
   await shipOrder(otto, { order: id });
   await receiveOrder(alice, { order: id });
   const outcome = await alice.get(orderOutcomes, id);

@@ -5,12 +5,20 @@ import { NodePassportSource, readDisclosure, reportOf } from "@touchmark/client/
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { balances, channelPools } from "@touchmark/state";
-import { WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
+import { createCertificate } from "@touchmark/tasks/certification";
 import { depositToChannel, disclose, linkClients, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
-import { acceptLot, finishJob, inspectUnits, transferLot, startJob, createLot } from "@touchmark/tasks/production";
-import { acceptOrder, receiveOrder, shipOrder, createOrder } from "@touchmark/tasks/trade";
-import { activateSeals, attachSeals, installUnit, createSeals } from "@touchmark/tasks/units";
+import {
+  acceptLot,
+  createLot,
+  finishJob,
+  inspectUnits,
+  startJob,
+  transferLot,
+} from "@touchmark/tasks/production";
+import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { activateSeals, attachSeals, createSeals, installUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
 import { CURRENCY } from "../devnet-home.ts";
@@ -18,7 +26,6 @@ import { chipsNamed, MATERIAL, setUpProgramme } from "../equipment.ts";
 import { giveMoney } from "../faucet.ts";
 import { type Demo, formatCents, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
-import { createCertificate } from "@touchmark/tasks/certification";
 
 const MEMBERS = ["mia", "max", "sue"] as const;
 type Member = (typeof MEMBERS)[number];
@@ -124,7 +131,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
     machine,
     lots: [lot],
   });
-  const [first] = (await finishJob(max, { job, })).units;
+  const [first] = (await finishJob(max, { job })).units;
   await shipOrder(max, { order });
   await receiveOrder(mia, { order });
   if (first === undefined) throw mismatchError("no gearbox was produced");
@@ -158,7 +165,8 @@ async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): 
   // A new part voids the earlier inspection.
   await inspectUnits(mia, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   await createCertificate(await actors.as("certifier"), {
-    kind: "unit", subject: unit,
+    kind: "unit",
+    subject: unit,
     standard,
     verdict: "pass",
   });

@@ -4,7 +4,7 @@ import { formatMoney } from "@touchmark/client/text";
 import { Amount } from "@touchmark/core";
 import { balances, currencies, proposals } from "@touchmark/state";
 import { hashFile } from "@touchmark/tasks/files";
-import { voteOnProposal, waitForProposal, proposeCurrency } from "@touchmark/tasks/governance";
+import { proposeCurrency, voteOnProposal, waitForProposal } from "@touchmark/tasks/governance";
 import { attestReserves, mintMoney } from "@touchmark/tasks/payments";
 import { type Actors, sampleFile } from "../actors.ts";
 import { mismatchError } from "./demo.ts";

@@ -1,12 +1,12 @@
-import { type MaintenanceItem } from "@touchmark/api";
+import type { MaintenanceItem } from "@touchmark/api";
 import { type Api, TransactionError } from "@touchmark/client";
 import { formatMoney } from "@touchmark/client/text";
-import { type Id } from "@touchmark/core";
-import { type ContractTerms } from "@touchmark/state";
-import { WorkflowClient } from "@touchmark/tasks";
-import { readContractStatements } from "@touchmark/tasks/contracts";
-import { type Actors } from "../actors.ts";
-import { type DevnetChannel } from "../channel.ts";
+import type { Id } from "@touchmark/core";
+import type { ContractTerms } from "@touchmark/state";
+import type { WorkflowClient } from "@touchmark/tasks";
+import type { readContractStatements } from "@touchmark/tasks/contracts";
+import type { Actors } from "../actors.ts";
+import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
 

@@ -4,7 +4,7 @@ import { searchDesigns } from "@touchmark/api";
 import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
-import { type Input, type WorkflowClient } from "@touchmark/tasks";
+import type { Input, WorkflowClient } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
 import {
   createDesign,
@@ -18,7 +18,7 @@ import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { hinge, modelFiles } from "./models.ts";
-import { type Workshop } from "./workshop.ts";
+import type { Workshop } from "./workshop.ts";
 
 export const PASSING_MEASUREMENTS = Object.entries({
   bore: "10.012mm",

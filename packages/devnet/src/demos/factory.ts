@@ -6,9 +6,9 @@ import { Amount, DAY, Duration, type Id, idToText, MILLISECOND } from "@touchmar
 import { balances, orders, rfqs } from "@touchmark/state";
 import { memoryStore, type WorkflowClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
-import { acceptLot, transferLot, createLot } from "@touchmark/tasks/production";
-import { awardedOrder, readOrderParts, receiveOrder, createRfq } from "@touchmark/tasks/trade";
-import { type Actors } from "../actors.ts";
+import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
+import { awardedOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
+import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { giveMoney } from "../faucet.ts";
 import { type Demo, formatCents, mismatchError } from "./demo.ts";

@@ -5,7 +5,18 @@ import { op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
 import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
-import { authoriseService, bindMeter, certifyTotals, declareServicePlan, readServiceHistory, recordService, relayReadings, reportDamage, type SignedReading, signReading } from "@touchmark/tasks/service";
+import {
+  authoriseService,
+  bindMeter,
+  certifyTotals,
+  declareServicePlan,
+  readServiceHistory,
+  recordService,
+  relayReadings,
+  reportDamage,
+  type SignedReading,
+  signReading,
+} from "@touchmark/tasks/service";
 import { installUnit, removeUnit } from "@touchmark/tasks/units";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";

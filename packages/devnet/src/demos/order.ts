@@ -1,19 +1,20 @@
 /** The manufacturing demo's order. Cy buys, Mia, Max and Moe bid as makers, and Ivo inspects. */
-import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
+
+import type { SealChip } from "@touchmark/client";
 import { readAllBytes } from "@touchmark/client/files";
-import { type SealChip } from "@touchmark/client";
+import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
+import { WorkflowClient } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
 import { finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
-import { receiveOrder, revealBid, shipOrder, createBid, createRfq } from "@touchmark/tasks/trade";
+import { createBid, createRfq, receiveOrder, revealBid, shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
-import { type Actors } from "../actors.ts";
+import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { chipsNamed } from "../equipment.ts";
 import { mismatchError } from "./demo.ts";
 import { license, PASSING_MEASUREMENTS } from "./designs.ts";
-import { type Workshop } from "./workshop.ts";
-import { WorkflowClient } from "@touchmark/tasks";
+import type { Workshop } from "./workshop.ts";
 
 const UNITS = 3;
 const BIDS = { mia: 4_999, max: 5_150, moe: 4_999 } as const;
@@ -36,7 +37,8 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
       qty: UNITS,
       currency: CURRENCY,
       maxUnitPrice: Amount.of(6_000),
-      isSealed: true, revealWithin: DAY,
+      isSealed: true,
+      revealWithin: DAY,
     },
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
@@ -88,7 +90,7 @@ export async function produceUnits(
     ...workshop.mia,
     target: { order },
   });
-  const units = (await finishJob(mia, { job, })).units.map((it) => it.unit);
+  const units = (await finishJob(mia, { job })).units.map((it) => it.unit);
   await inspectUnits(await actors.as("ivo"), {
     units,
     instrument: workshop.ivosGauge,
@@ -104,9 +106,7 @@ export async function certifyUnits(
 ): Promise<void> {
   const certifier = await actors.as("certifier");
   await Promise.all(
-    units.map((id) =>
-      createCertificate(certifier, { kind: "unit", subject: id, standard, verdict: "pass" }),
-    ),
+    units.map((id) => createCertificate(certifier, { kind: "unit", subject: id, standard, verdict: "pass" })),
   );
 }
 

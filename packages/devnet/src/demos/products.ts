@@ -3,11 +3,18 @@ import { randomBytes } from "node:crypto";
 import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, type Id } from "@touchmark/core";
-import { type DesignOptions, type PublishedDesign, createDesign } from "@touchmark/tasks/designs";
-import { finishJob, inspectUnits, startJob, serialPrefixOf } from "@touchmark/tasks/production";
+import { createDesign, type DesignOptions, type PublishedDesign } from "@touchmark/tasks/designs";
+import { finishJob, inspectUnits, serialPrefixOf, startJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import { addGauge, addPrinter, MATERIAL, setUpProgramme, setUpStandard, supplyMaterial } from "../equipment.ts";
+import {
+  addGauge,
+  addPrinter,
+  MATERIAL,
+  setUpProgramme,
+  setUpStandard,
+  supplyMaterial,
+} from "../equipment.ts";
 import { modelFiles } from "./models.ts";
 import { type Solid, tube } from "./solids.ts";
 
@@ -109,7 +116,7 @@ export async function makeStock(
     // Identical requests would share one run, and so one job.
     settings: await digestOfSource(sampleFile("settings.ini", prefix).source),
   });
-  const units = (await finishJob(client, { job, serials, })).units.map((it) => it.unit);
+  const units = (await finishJob(client, { job, serials })).units.map((it) => it.unit);
   await inspectUnits(client, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   return { job, machine, units, serials };
 }

@@ -6,9 +6,16 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, equalBytes, type Id } from "@touchmark/core";
 import { holds, recallFunds } from "@touchmark/state";
 import { readBalances } from "@touchmark/tasks/payments";
-import { acceptLot, mergeLots, transferLot, createLot, splitLot } from "@touchmark/tasks/production";
-import { acceptRemedy, fundRecall, offerRemedy, createRecall } from "@touchmark/tasks/recalls";
-import { acceptUnit, assignMarket, checkCode, installUnit, createCodes, transferUnit } from "@touchmark/tasks/units";
+import { acceptLot, createLot, mergeLots, splitLot, transferLot } from "@touchmark/tasks/production";
+import { acceptRemedy, createRecall, fundRecall, offerRemedy } from "@touchmark/tasks/recalls";
+import {
+  acceptUnit,
+  assignMarket,
+  checkCode,
+  createCodes,
+  installUnit,
+  transferUnit,
+} from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";

@@ -9,8 +9,20 @@ import { type CoreCharge, lots, unhonouredWarranties } from "@touchmark/state";
 import { grantRemanufacture, type PublishedDesign } from "@touchmark/tasks/designs";
 import { documentDigest, fetchFile } from "@touchmark/tasks/files";
 import { readBalances } from "@touchmark/tasks/payments";
-import { acceptLot, mergeLots, transferLot, createLot } from "@touchmark/tasks/production";
-import { answerWarrantyClaim, createWarrantyClaim, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
+import { acceptLot, createLot, mergeLots, transferLot } from "@touchmark/tasks/production";
+import {
+  answerWarrantyClaim,
+  createWarrantyClaim,
+  declareServicePlan,
+  disputeWarrantyAnswer,
+  laterLifeOf,
+  recycleUnit,
+  refundCoreDeposit,
+  remanufactureUnit,
+  resolveCoreDeposit,
+  returnCore,
+  ruleOnWarrantyClaim,
+} from "@touchmark/tasks/service";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { apiUrl, CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";

@@ -4,13 +4,18 @@ import { digestOfSource } from "@touchmark/client/files";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { type RewardActivity, type RewardWork, rewards } from "@touchmark/state";
 import { createKit, type PublishedDesign } from "@touchmark/tasks/designs";
-import { finishJob, inspectUnits, closeJob, startJob } from "@touchmark/tasks/production";
+import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
 import { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { runBonusTender } from "./bid-bonus.ts";
-import { COMMUNITY_CURRENCY, communityBalance, issueCommunityCurrency, formatCommunityMoney as money } from "./community-currency.ts";
+import {
+  COMMUNITY_CURRENCY,
+  communityBalance,
+  issueCommunityCurrency,
+  formatCommunityMoney as money,
+} from "./community-currency.ts";
 import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
 

@@ -17,11 +17,11 @@ import {
   linksetJson,
   wantsLinkset,
 } from "@touchmark/standards";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
-import { type Call, type ServerContext } from "../server/integration.ts";
-import { type PassportsConfig } from "./config.ts";
-import { type PassportDocuments } from "./documents.ts";
+import type { Call, ServerContext } from "../server/integration.ts";
+import type { PassportsConfig } from "./config.ts";
+import type { PassportDocuments } from "./documents.ts";
 import { addPublicRoute } from "./public-route.ts";
 
 const LINKSET_CONTEXT = "https://ref.gs1.org/standards/resolver/linkset-context";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { STATUS_CODES } from "node:http";
 import { inputErrorFrom } from "@touchmark/client";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import { HttpError, toHttpError } from "./http-error.ts";

@@ -1,7 +1,7 @@
 /** Writes GS1 Digital Link URIs whose primary key is a GTIN. */
 import { passportUrl } from "@touchmark/client/light";
 import { type DigitalLink, type SerialisedGtin, URI_CHARACTERS_MAX } from "@touchmark/client/text";
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 
 /** URL parsers remove these path segments, even if they are percent-encoded. */
 const DOT_SEGMENT = /^\.\.?$/;

@@ -46,4 +46,3 @@ export function parseMasterKey(fileName: string, text: string): Uint8Array {
     "Create one with `touchmark unit ntag create-key FILE`.",
   );
 }
-

@@ -3,7 +3,7 @@
  * proven state and on the agent's own store, so a restart continues where the ledger is.
  */
 
-import { type InboxItem, getInbox } from "@touchmark/api";
+import { getInbox, type InboxItem } from "@touchmark/api";
 import { InputError, type WorkflowStore } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { needsRekey, shareKeyAgain } from "../files/rekey.ts";
@@ -12,9 +12,9 @@ import { storageName } from "../runtime/run.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
 import { considerRfq, followBid } from "./bidding.ts";
 import { Commitments } from "./commitments.ts";
-import { type AgentContext, type AgentEvent } from "./context.ts";
+import type { AgentContext, AgentEvent } from "./context.ts";
 import { advanceOrder } from "./fulfilment.ts";
-import { type AgentPolicy } from "./policy.ts";
+import type { AgentPolicy } from "./policy.ts";
 import { Declined } from "./pricing.ts";
 
 export interface AgentOptions {

@@ -3,7 +3,7 @@ import { type Amount, durationToText, equalBytes, type Id, type Nanos, ZERO_DIGE
 import { bids, ORDER_UNITS_MAX, type Order, rfqs, type Terms } from "@touchmark/state";
 import { requireFunds } from "../payments/payments.ts";
 import type { Found } from "../records/names.ts";
-import { ownBid, createBid, revealBid } from "../trade/bids.ts";
+import { createBid, ownBid, revealBid } from "../trade/bids.ts";
 import { describeGoods } from "../trade/order-summary.ts";
 import { acceptOrder } from "../trade/orders.ts";
 import type { Commitment } from "./commitments.ts";

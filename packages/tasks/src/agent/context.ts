@@ -1,6 +1,6 @@
 /** What the parts of an agent share. */
 
-import { type WorkflowStore } from "@touchmark/client";
+import type { WorkflowStore } from "@touchmark/client";
 import { decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
 import { WorkflowClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";

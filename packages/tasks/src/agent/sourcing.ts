@@ -138,7 +138,8 @@ async function makePart(ctx: AgentContext, own: Commitment, part: OrderPart, { r
       ...plan,
       ...(await createJob(withRoyaltyLimit(client, record.price), {
         ...plan,
-        target: { version }, type: "stock",
+        target: { version },
+        type: "stock",
       })),
     }),
   });

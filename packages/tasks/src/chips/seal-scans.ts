@@ -114,7 +114,11 @@ function requireSound(found: readonly UnitSeal[]): void {
   );
 }
 
-async function isScanDue(client: WorkflowClient, { seal, record }: Omit<UnitSeal, "serial">, purpose: ProofPurpose) {
+async function isScanDue(
+  client: WorkflowClient,
+  { seal, record }: Omit<UnitSeal, "serial">,
+  purpose: ProofPurpose,
+) {
   if (record.profile === "attested") return false;
   if (record.status !== (purpose.kind === "activate" ? "BOUND" : "ACTIVE")) return false;
   if (purpose.kind !== "receive") return true;
@@ -123,7 +127,12 @@ async function isScanDue(client: WorkflowClient, { seal, record }: Omit<UnitSeal
 }
 
 /** An earlier attempt's transaction does not cover the seals that have become due since. */
-async function scanRemaining(client: WorkflowClient, run: Run, scans: readonly Scan[], purpose: ProofPurpose) {
+async function scanRemaining(
+  client: WorkflowClient,
+  run: Run,
+  scans: readonly Scan[],
+  purpose: ProofPurpose,
+) {
   const left: Scan[] = [];
   for (const it of scans) {
     const record = await client.get(publicSeals, it.seal);
@@ -159,8 +168,13 @@ export async function scanSeals(
     if (await isScanDue(client, it, purpose)) scans.push({ seal: it.seal, chip: chipOf(it, chips) });
   const scanned: Id<"seal">[] = [];
   // A step is named after all seals of its batch, so that a retry finds it after some have changed their status.
-  for (const batch of batchesOf(found.filter((it) => it.record.profile !== "attested").map((it) => it.seal))) {
-    const [step, due] = [`scan ${purpose.kind} ${batch.map((it) => bytesToHex(it))}`, scans.filter((it) => batch.includes(it.seal))];
+  for (const batch of batchesOf(
+    found.filter((it) => it.record.profile !== "attested").map((it) => it.seal),
+  )) {
+    const [step, due] = [
+      `scan ${purpose.kind} ${batch.map((it) => bytesToHex(it))}`,
+      scans.filter((it) => batch.includes(it.seal)),
+    ];
     const wasSigned = await run.isSigned(step);
     if (due.length === 0 && !wasSigned) continue;
     client.progress({ message: "Scanning the seals" });

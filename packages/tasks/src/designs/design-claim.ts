@@ -7,8 +7,8 @@ import { checkStorable, type StoreFileInput } from "../files/store-file.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Run } from "../runtime/run.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 
 export interface ClaimedFile extends StoreFileInput {

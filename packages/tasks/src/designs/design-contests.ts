@@ -1,16 +1,23 @@
 /** D-8: contesting a version's authorship, deciding the contest, and appealing the ruling. */
 
-import { durationInWords, timeToText } from "@touchmark/client/text";
 import { InputError, op } from "@touchmark/client";
+import { durationInWords, timeToText } from "@touchmark/client/text";
 import { Amount, equalBytes, type Id, idToText, must } from "@touchmark/core";
-import { type Contest, contests, designVersions, isIndependent, lapsedContests, minContestBond } from "@touchmark/state";
+import {
+  type Contest,
+  contests,
+  designVersions,
+  isIndependent,
+  lapsedContests,
+  minContestBond,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, task } from "../runtime/task.ts";

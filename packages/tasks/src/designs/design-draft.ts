@@ -1,11 +1,46 @@
 /** Turns what a designer asks for into the files and the ledger fields of a version. It signs nothing. */
 
-import { type FileInput, bytesSource, characteristicOf, type DesignImage, type DesignMetadata, digestOfSource, encodeMetadata, formatShare, type Geometry, imageMediaType, METADATA_MEDIA_TYPE, readModel } from "@touchmark/client/files";
 import { InputError } from "@touchmark/client";
+import {
+  bytesSource,
+  characteristicOf,
+  type DesignImage,
+  type DesignMetadata,
+  digestOfSource,
+  encodeMetadata,
+  type FileInput,
+  formatShare,
+  type Geometry,
+  imageMediaType,
+  METADATA_MEDIA_TYPE,
+  readModel,
+} from "@touchmark/client/files";
 import { mediaTypeOf } from "@touchmark/client/text";
-import { Amount, bytesToKey, type Digest, equalBytes, type Id, isRejection, portableHasher, utf8Length, ZERO_DIGEST } from "@touchmark/core";
-import { type Attachment, AUTHORS_MAX, BILL_PARTS_MAX, type BillLines, BPS, CHARACTERISTICS_MAX, type FileRecord, REQUIRED_STEPS_MAX, VERSION_MATERIALS_MAX, VERSION_PARENTS_MAX, type Version } from "@touchmark/state";
-import { type ClaimedFile } from "./design-claim.ts";
+import {
+  Amount,
+  bytesToKey,
+  type Digest,
+  equalBytes,
+  type Id,
+  isRejection,
+  portableHasher,
+  utf8Length,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import {
+  type Attachment,
+  AUTHORS_MAX,
+  BILL_PARTS_MAX,
+  type BillLines,
+  BPS,
+  CHARACTERISTICS_MAX,
+  type FileRecord,
+  REQUIRED_STEPS_MAX,
+  VERSION_MATERIALS_MAX,
+  VERSION_PARENTS_MAX,
+  type Version,
+} from "@touchmark/state";
+import type { ClaimedFile } from "./design-claim.ts";
 import { type DesignOptions, REMIX_BPS_DEFAULT } from "./design-options.ts";
 
 export interface DraftInput extends DesignOptions {

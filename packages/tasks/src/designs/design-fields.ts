@@ -2,10 +2,10 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import { designs, designVersions, type Version } from "@touchmark/state";
-import { type RecordOptions } from "../fields/records.ts";
+import type { RecordOptions } from "../fields/records.ts";
 import { versionField } from "../fields/version.ts";
-import { WorkflowClient } from "../runtime/client.ts";
-import { Field, type Viewer } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Field, Viewer } from "../runtime/field.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 
 export async function isOwner({ design }: Version, { client, isMe }: Viewer): Promise<boolean> {

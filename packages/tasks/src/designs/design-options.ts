@@ -9,13 +9,13 @@ import {
   parseShare,
   parseTolerances,
 } from "@touchmark/client/files";
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import { BILL_PARTS_MAX, type BillLines, designVersions, type Version } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId, lookUpParticipant } from "../fields/records.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { Field, type FieldContext, type Input } from "../runtime/field.ts";
-import { type RemixParent } from "./design-royalties.ts";
+import type { RemixParent } from "./design-royalties.ts";
 
 export const REMIX_BPS_DEFAULT = 1_000;
 

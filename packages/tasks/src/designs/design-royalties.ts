@@ -1,13 +1,34 @@
 /** The parents, the minimum price and the royalty split of a version, from the ledger's own functions. */
 
-import { formatShare } from "@touchmark/client/files";
 import { InputError } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
-import { Amount, bytesToKey, compareBytes, equalBytes, ID_BYTES, type Id, idToText, toId } from "@touchmark/core";
-import { ANCESTORS_MAX, BPS, catchRefusal, computePayoutTable, DEPTH_MAX, designs, designVersions, remixApprovals, type StateView, splitAmongAuthors, type Version } from "@touchmark/state";
+import {
+  Amount,
+  bytesToKey,
+  compareBytes,
+  equalBytes,
+  ID_BYTES,
+  type Id,
+  idToText,
+  toId,
+} from "@touchmark/core";
+import {
+  ANCESTORS_MAX,
+  BPS,
+  catchRefusal,
+  computePayoutTable,
+  DEPTH_MAX,
+  designs,
+  designVersions,
+  remixApprovals,
+  type StateView,
+  splitAmongAuthors,
+  type Version,
+} from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
 

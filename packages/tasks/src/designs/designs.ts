@@ -1,7 +1,7 @@
 /** Changes to a published design: its price and status, remix approvals and authors' shares. */
 
-import { formatShare } from "@touchmark/client/files";
 import { InputError, op } from "@touchmark/client";
+import { formatShare } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { designVersions, remixApprovals } from "@touchmark/state";

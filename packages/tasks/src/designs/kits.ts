@@ -1,17 +1,17 @@
 /** D-9: publishing the settings of a passed test job as a kit, and changing the kit. */
 
-import { type FileInput } from "@touchmark/client/files";
 import { InputError, op, type Suggestion } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import { type Job, jobs, kitSettings, kits } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { documentDigest } from "../files/documents.ts";
-import { type HashedFile } from "../files/order-documents.ts";
+import type { HashedFile } from "../files/order-documents.ts";
 import { checkStorable, storeFile } from "../files/store-file.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 const SETTINGS = field.file("Settings", "The settings file that the test job was started with");

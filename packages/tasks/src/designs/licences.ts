@@ -3,14 +3,24 @@
 import { InputError, op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { durationToText, equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
-import { designVersions, hasRole, kits, type Licence, licences, type Machine, machines, orders, participants } from "@touchmark/state";
+import {
+  designVersions,
+  hasRole,
+  kits,
+  type Licence,
+  licences,
+  type Machine,
+  machines,
+  orders,
+  participants,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
-import { type BuildStep, Run } from "../runtime/run.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Viewer } from "../runtime/field.ts";
+import type { BuildStep, Run } from "../runtime/run.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { designField, ownDesignField, ownerOf } from "./design-fields.ts";
 import { OWN_KIT, requireOwnKit } from "./kits.ts";

@@ -9,7 +9,7 @@ import { requireActingAs } from "../records/checks.ts";
 import { pendingDesignOffer, quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { WorkflowClient } from "../runtime/client.ts";
-import { Run } from "../runtime/run.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { designField, isOwner, versionReport } from "./design-fields.ts";
 

@@ -14,7 +14,10 @@ function parseRoleName(text: string): Role {
 
 /** A form lists `offered`. The field accepts any role, so that the task can explain why it refuses one. */
 export function roleField(label: string, hint: string | undefined, offered: Iterable<Role>): Field<Role> {
-  const options = [...offered].map((value) => ({ value, label: value.replaceAll(/[A-Z]/g, (it) => ` ${it.toLowerCase()}`).replace(/^./, (it) => it.toUpperCase()) }));
+  const options = [...offered].map((value) => ({
+    value,
+    label: value.replaceAll(/[A-Z]/g, (it) => ` ${it.toLowerCase()}`).replace(/^./, (it) => it.toUpperCase()),
+  }));
   return parsed<Role>(label, hint, {
     control: { kind: "options", load: () => options },
     argument: "role",

@@ -1,11 +1,25 @@
 /** F-4: chooses the custodians of a file's key, and gives each one its share. */
 
-import { type EncryptionKeyPair, defaultThreshold, encryptOwnerCopy, type ShareBinding, splitKey } from "@touchmark/client/files";
-import { ApiError, InputError } from "@touchmark/client";
-import { bytesToKey, type Id, must } from "@touchmark/core";
-import { encryptionKeys, type FileCustody, type Proposal, participants, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
-import { type WorkflowClient } from "../runtime/client.ts";
 import { getCustodyOutlook } from "@touchmark/api";
+import { ApiError, InputError } from "@touchmark/client";
+import {
+  defaultThreshold,
+  type EncryptionKeyPair,
+  encryptOwnerCopy,
+  type ShareBinding,
+  splitKey,
+} from "@touchmark/client/files";
+import { bytesToKey, type Id, must } from "@touchmark/core";
+import {
+  encryptionKeys,
+  type FileCustody,
+  type Proposal,
+  participants,
+  SINGLETON_KEY,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
+import type { WorkflowClient } from "../runtime/client.ts";
 
 export interface Custodians {
   readonly threshold: number;

@@ -26,7 +26,6 @@ export interface DocumentResult {
   readonly file: Id<"file"> | undefined;
 }
 
-
 export interface DocumentPlan {
   /** Who may read the document besides the caller. */
   readonly readers: "public" | readonly (Id<"acct"> | undefined)[];

@@ -1,14 +1,29 @@
 /** N-198: downloads a file, decrypts it if necessary, and checks it against its record. */
 
-import { type EncryptionKeyPair, bytesSource, decryptStream, digestOfSource, downloadFile, type FileSource } from "@touchmark/client/files";
 import { ClientError } from "@touchmark/client";
+import {
+  bytesSource,
+  decryptStream,
+  digestOfSource,
+  downloadFile,
+  type EncryptionKeyPair,
+  type FileSource,
+} from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Run } from "../runtime/run.ts";
-import { type FileRef } from "./file-access.ts";
-import { faultError, isFileFault, type KeyRequestOptions, keyFromOwnCopy, recoverKey, removedError, requestKey } from "./file-key.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+import type { FileRef } from "./file-access.ts";
+import {
+  faultError,
+  isFileFault,
+  type KeyRequestOptions,
+  keyFromOwnCopy,
+  recoverKey,
+  removedError,
+  requestKey,
+} from "./file-key.ts";
 
 type Sink = (bytes: AsyncIterable<Uint8Array>) => Promise<void>;
 

@@ -1,15 +1,15 @@
 /** F-7: a licence holder challenges a file, and an arbiter examines it and rules. */
 
-import { type FileInput } from "@touchmark/client/files";
 import { InputError, op } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { type FileRecord, type FileRequest, fileRequests, firstRequests } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Values, type Viewer } from "../runtime/field.ts";
-import { type Run } from "../runtime/run.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { documentDigest, submitWithDocument, textDocument } from "./documents.ts";
 import { discardBytes, fetchFile, liveFile } from "./fetch-file.ts";

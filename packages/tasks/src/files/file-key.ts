@@ -1,17 +1,41 @@
 /** F-5, F-7: requests the key of an encrypted file, and recovers it from the custodians' shares. */
 
-import { type AsyncSigner } from "@touchmark/client/keys";
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
-import { type CustodianOutcome, collectShares, combineShares, decryptOwnerCopy, type EncryptionKeyPair, encryptionKeyPairOf, newEncryptionKeyPair, type ShareBinding } from "@touchmark/client/files";
+import {
+  type CustodianOutcome,
+  collectShares,
+  combineShares,
+  decryptOwnerCopy,
+  type EncryptionKeyPair,
+  encryptionKeyPairOf,
+  newEncryptionKeyPair,
+  type ShareBinding,
+} from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
 import { DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
-import { type AccessReason, balances, type FileRecord, fileCustody, fileRequests, firstRequests, keys, licences } from "@touchmark/state";
+import {
+  type AccessReason,
+  balances,
+  type FileRecord,
+  fileCustody,
+  fileRequests,
+  firstRequests,
+  keys,
+  licences,
+} from "@touchmark/state";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Run } from "../runtime/run.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
-import { type Entitlement, type FileRef, fileOwnerOf, findEntitlement, meetRestriction } from "./file-access.ts";
+import {
+  type Entitlement,
+  type FileRef,
+  fileOwnerOf,
+  findEntitlement,
+  meetRestriction,
+} from "./file-access.ts";
 
 export interface KeyRequestOptions {
   /** Overrides the reason that the workflow would find. */

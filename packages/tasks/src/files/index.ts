@@ -5,7 +5,16 @@ export { type FileRef, fileOwnerOf, mayReadFile } from "./file-access.ts";
 export * from "./file-challenges.ts";
 export * from "./file-details.ts";
 export * from "./file-names.ts";
-export { fileAccessLog, fileGrantsOf, grantFile, type LoggedRequest, removeFile, restrictFile, revokeFileGrant, setFileFee } from "./manage-file.ts";
+export {
+  fileAccessLog,
+  fileGrantsOf,
+  grantFile,
+  type LoggedRequest,
+  removeFile,
+  restrictFile,
+  revokeFileGrant,
+  setFileFee,
+} from "./manage-file.ts";
 export { type HashedFile, hashFile, messageOf } from "./order-documents.ts";
 export { reencryptFile, rekeyFile } from "./rekey.ts";
 export * from "./store-file.ts";

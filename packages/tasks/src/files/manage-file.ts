@@ -3,12 +3,21 @@
 import { ApiError, InputError, op } from "@touchmark/client";
 import { formatSize, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { attachments, type FileRecord, type FileRequest, fileGrantees, fileGrants, fileRequests, hasFileGrant, standards } from "@touchmark/state";
+import {
+  attachments,
+  type FileRecord,
+  type FileRequest,
+  fileGrantees,
+  fileGrants,
+  fileRequests,
+  hasFileGrant,
+  standards,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import { linkedRecords } from "../records/related.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { liveFile } from "./fetch-file.ts";

@@ -1,10 +1,10 @@
 /** A description that the user gives either as a sentence or as a file. */
 
-import { type FileInput } from "@touchmark/client/files";
 import { InputError } from "@touchmark/client";
+import type { FileInput } from "@touchmark/client/files";
 import { idToText } from "@touchmark/core";
 import { field } from "../fields/field.ts";
-import { type Values } from "../runtime/field.ts";
+import type { Values } from "../runtime/field.ts";
 import { type DocumentResult, textDocument } from "./documents.ts";
 
 /** `subject` starts the hints, for example "What was done". */

@@ -1,14 +1,29 @@
 /** N-197: registers a file, encrypted unless it is public, and uploads it. */
 
-import { digestOfSource, encryptStream, type FileInput, type FileSource, newEncryptionKeyPair, uploadFile, waitForCopies } from "@touchmark/client/files";
-import { formatSize, mediaTypeOf } from "@touchmark/client/text";
 import { InputError, isSafeToSignAgain, op, TransactionError } from "@touchmark/client";
+import {
+  digestOfSource,
+  encryptStream,
+  type FileInput,
+  type FileSource,
+  newEncryptionKeyPair,
+  uploadFile,
+  waitForCopies,
+} from "@touchmark/client/files";
+import { formatSize, mediaTypeOf } from "@touchmark/client/text";
 import { bytesToHex, bytesToKey, type Digest, equalBytes, type Id, idToText } from "@touchmark/core";
-import { FILE_BYTES_MAX, FILE_CHARGE_BYTES_MIN, type FileRecord, files, keys, storageUsage } from "@touchmark/state";
+import {
+  FILE_BYTES_MAX,
+  FILE_CHARGE_BYTES_MIN,
+  type FileRecord,
+  files,
+  keys,
+  storageUsage,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Run } from "../runtime/run.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { currentCustodians, shareKey } from "./custodians.ts";
 

@@ -1,11 +1,11 @@
 /** Checks and descriptions that invoices, receivables and advances share. */
 
 import { InputError } from "@touchmark/client";
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import { creditRecords, hasRole, type Invoice, participants } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** For example "the invoice to cy for Wheel hub". */

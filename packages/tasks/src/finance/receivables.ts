@@ -9,14 +9,14 @@ import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
-import { type SummaryLine, type WorkflowClient } from "../runtime/client.ts";
-import { type Values, type Viewer } from "../runtime/field.ts";
-import { type Run } from "../runtime/run.ts";
+import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
 import { describeInvoice, requireFinancier, requireNoDefault } from "./debts.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** Nobody else can accept or has lent against the receivable. */
 function isUnencumbered({ status, offer, pledge }: Receivable, now: Nanos): boolean {

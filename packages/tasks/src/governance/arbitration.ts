@@ -3,14 +3,21 @@
 import { InputError, op } from "@touchmark/client";
 import { timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, type IdKind } from "@touchmark/core";
-import { type ArbiterDraw, type ArbitrationCase, arbiterDraws, coreDeposits, fileRequests, warrantyClaims } from "@touchmark/state";
-import { resolveVersion } from "../records/design-lookup.ts";
-import { participantName, resolve } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
+import {
+  type ArbiterDraw,
+  type ArbitrationCase,
+  arbiterDraws,
+  coreDeposits,
+  fileRequests,
+  warrantyClaims,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
-import { type FieldContext } from "../runtime/field.ts";
+import { resolveVersion } from "../records/design-lookup.ts";
+import { participantName, resolve } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { FieldContext } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { task } from "../runtime/task.ts";
 
 export const CASE_HINT =

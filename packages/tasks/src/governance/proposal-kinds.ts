@@ -19,7 +19,7 @@ import { roleField } from "../fields/roles.ts";
 import { storeFile } from "../files/store-file.ts";
 import { keyRequestField, verifyKeyRequest } from "../identity/key-requests.ts";
 import { disableableOperations, operationNamed } from "../identity/scopes.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { task } from "../runtime/task.ts";
 import { activationHeight } from "./activation.ts";

@@ -6,7 +6,7 @@ import { type Proposal, proposals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describeCustodyImpact } from "../files/custodians.ts";
 import { participantName } from "../records/names.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { activationOutlook } from "./activation.ts";
 import { describeAction } from "./proposal-text.ts";

@@ -3,7 +3,7 @@
 import type { Id } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import type { Field, Fields, Values } from "../runtime/field.ts";
 import { type AnyTask, type Task, task } from "../runtime/task.ts";
 import { reportProposal, WAIT_FIELD } from "./proposal-report.ts";

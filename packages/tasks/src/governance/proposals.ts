@@ -1,17 +1,29 @@
 /** Opening and finding governance proposals, and counting their votes (G-1 to G-3). */
 
 import { InputError, op } from "@touchmark/client";
-import { type AsyncSigner } from "@touchmark/client/keys";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
 import { Duration, equalBytes, type Id, idToText } from "@touchmark/core";
-import { ACTION_RULES, type Action, majorityOf, openProposalKey, openProposals, type Proposal, proposals, quorumOf, SINGLETON_KEY, validatorSet, validators } from "@touchmark/state";
-import { type KeyRequestOf } from "../identity/key-requests.ts";
+import {
+  ACTION_RULES,
+  type Action,
+  majorityOf,
+  openProposalKey,
+  openProposals,
+  type Proposal,
+  proposals,
+  quorumOf,
+  SINGLETON_KEY,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
+import type { KeyRequestOf } from "../identity/key-requests.ts";
 import { type Found, participantName, resolve } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Run } from "../runtime/run.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
 import { activationOutlook, checkActivation } from "./activation.ts";
 import { describeAction, subjectOf } from "./proposal-text.ts";
-import { suggest } from "../runtime/task.ts";
 
 const PAGE_SIZE = 1_000;
 /** Stops a malicious node from serving pages forever. */

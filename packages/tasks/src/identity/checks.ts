@@ -4,7 +4,7 @@ import { InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { hasRole, keys, participants, type Role, TRADING_ROLES } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
 export async function requireRegistrar(client: WorkflowClient, id: Id<"acct">): Promise<void> {

@@ -1,10 +1,10 @@
 /** Statements by a registrar, certifier, standards body or auditor about another participant (I-11). */
 
 import { InputError, op } from "@touchmark/client";
-import { CREDENTIAL_ISSUER_ROLES, hasRole, participants, credentials } from "@touchmark/state";
-import { storeFile } from "../files/store-file.ts";
 import { idToText } from "@touchmark/core";
+import { CREDENTIAL_ISSUER_ROLES, credentials, hasRole, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { storeFile } from "../files/store-file.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 export const createCredential = task({

@@ -3,11 +3,11 @@
 import { InputError, op } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { delegations } from "@touchmark/state";
-import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { buildScope, describeScope, scopeFields } from "./scopes.ts";
 import { field } from "../fields/field.ts";
+import { participantName } from "../records/names.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { buildScope, describeScope, scopeFields } from "./scopes.ts";
 
 function participantArgument(label: string) {
   return field.participant(label).flag("participant").positional();

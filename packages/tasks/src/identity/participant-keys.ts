@@ -1,13 +1,13 @@
 /** Replacing a participant's key (I-6, I-7). The caller stores a new key before passing it in. */
 
 import { InputError, op } from "@touchmark/client";
-import { type AsyncSigner } from "@touchmark/client/keys";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireUnusedKey } from "./checks.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";

@@ -7,8 +7,8 @@ import { hasRole, type Participant, participants, type Role, TRADING_ROLES } fro
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
-import { WorkflowClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Viewer } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles } from "./checks.ts";

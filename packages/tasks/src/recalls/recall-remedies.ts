@@ -4,15 +4,26 @@ import { InputError, op, type Suggestion } from "@touchmark/client";
 import { isUnrepaired, type UnitRecall, verifyAuthenticity } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { isAffected, isRefundable, jobPeriods, markCountOf, publicUnits, type Remedy, recallFunds, recalls, remedyOffers, units } from "@touchmark/state";
+import {
+  isAffected,
+  isRefundable,
+  jobPeriods,
+  markCountOf,
+  publicUnits,
+  type Remedy,
+  recallFunds,
+  recalls,
+  remedyOffers,
+  units,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { readOutermost } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Values } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { OWN_RECALL, requireOwnRecall } from "./recalls.ts";

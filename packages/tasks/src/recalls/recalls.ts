@@ -31,8 +31,8 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { type Values } from "../runtime/field.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 

@@ -3,7 +3,7 @@
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";

@@ -1,7 +1,7 @@
 import { InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** The unit, which must be paid for and not installed in another. */

@@ -90,7 +90,12 @@ export async function resolveAnyLot(
 }
 
 /** The public records of seals, with the noun that messages use. */
-export const namedSeals: Entity<Id<"seal">, PublicSeal> = { ...publicSeals, noun: "seal", path: "seals", idKind: "seal" };
+export const namedSeals: Entity<Id<"seal">, PublicSeal> = {
+  ...publicSeals,
+  noun: "seal",
+  path: "seals",
+  idKind: "seal",
+};
 
 /** Finds a seal by id or id prefix, without a key. */
 export function resolveSeal(client: WorkflowClient, text: string): Promise<Found<"seal", PublicSeal>> {

@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { readUsage, type Usage } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
-import { Duration, type Id, Nanos, SECOND } from "@touchmark/core";
+import { Duration, type Id, type Nanos, SECOND } from "@touchmark/core";
 import {
   hasOwnMeter,
   limitsOf,
@@ -13,7 +13,7 @@ import {
   secondsUnmetered,
   unitUsage,
 } from "@touchmark/state";
-import { WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 
 /** The unit's public record, with its proven totals, limits and faults. */
 export async function readUnitUsage(

@@ -1,18 +1,72 @@
 /** Everything that a workflow needs to act for one participant. */
 
-import { type Api, ApiError, buildTransaction, ClientError, failureDetails, InputError, isSafeToSignAgain, requireValidOps, Submitter, submitOnce, systemTimer, TransactionError, previewError, type SealChip, RUN_REQUEST_KEY, type WorkflowStore } from "@touchmark/client";
+import {
+  type Api,
+  ApiError,
+  buildTransaction,
+  ClientError,
+  failureDetails,
+  InputError,
+  isSafeToSignAgain,
+  previewError,
+  RUN_REQUEST_KEY,
+  requireValidOps,
+  type SealChip,
+  Submitter,
+  submitOnce,
+  systemTimer,
+  TransactionError,
+  type WorkflowStore,
+} from "@touchmark/client";
 import { memorySpool, type Spool } from "@touchmark/client/files";
-import { type AsyncSigner } from "@touchmark/client/keys";
-import { type LightCrypto, LightClient, ProofBuilder, type Proven, type ReadOptions, type TrustPoint, withSharedStore } from "@touchmark/client/light";
+import type { AsyncSigner } from "@touchmark/client/keys";
+import {
+  LightClient,
+  type LightCrypto,
+  ProofBuilder,
+  type Proven,
+  type ReadOptions,
+  type TrustPoint,
+  withSharedStore,
+} from "@touchmark/client/light";
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
-import { addNanos, type Duration, type Id, MILLISECOND, Nanos, portableHasher, type StreamHasher } from "@touchmark/core";
-import { type BusinessTime, currencies, type Entity, isCurrencyCode, type Keyspace, keys, machines, type Op, PARAMETERS, type ParameterName, type ParameterValue, parameters, pausedUpTo, pauses, SINGLETON_KEY, sessions, type VersionSchedule, versionSchedule, versions, storeKey } from "@touchmark/state";
+import {
+  addNanos,
+  type Duration,
+  type Id,
+  MILLISECOND,
+  Nanos,
+  portableHasher,
+  type StreamHasher,
+} from "@touchmark/core";
+import {
+  type BusinessTime,
+  currencies,
+  type Entity,
+  isCurrencyCode,
+  type Keyspace,
+  keys,
+  machines,
+  type Op,
+  PARAMETERS,
+  type ParameterName,
+  type ParameterValue,
+  parameters,
+  pausedUpTo,
+  pauses,
+  SINGLETON_KEY,
+  sessions,
+  storeKey,
+  type VersionSchedule,
+  versionSchedule,
+  versions,
+} from "@touchmark/state";
+import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
+import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
 import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
 import { getOrCreate, memoryStore } from "./store.ts";
-import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
-import { preview } from "./preview.ts";
 
 /** A key that is unlocked only if something must be signed. */
 export interface LockedKey {
@@ -410,7 +464,10 @@ export class WorkflowClient {
     return await StepReceipt.read(this.api, this.light, outcome.txid);
   }
 
-  private async previewStep({ outbox, key, signer, skipsPreview }: StepRequest, ops: readonly Op[]): Promise<void> {
+  private async previewStep(
+    { outbox, key, signer, skipsPreview }: StepRequest,
+    ops: readonly Op[],
+  ): Promise<void> {
     const { dryRun, for: actor } = this.options;
     if ((this.options.preview !== true || skipsPreview) && dryRun !== true) return;
     const result = await preview(this, ops, {

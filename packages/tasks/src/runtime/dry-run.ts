@@ -1,6 +1,6 @@
 /** A dry run stops before its first signature, and changes no stored data. */
 
-import { type WorkflowStore } from "@touchmark/client";
+import type { WorkflowStore } from "@touchmark/client";
 import type { Op, Preview } from "@touchmark/state";
 import { memoryStore } from "./store.ts";
 

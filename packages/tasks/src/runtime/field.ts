@@ -32,7 +32,10 @@ export type Control =
   | { readonly kind: "text" | "paragraph" | "number" | "money" | "currency" | "duration" | "flag" }
   | { readonly kind: "choice"; readonly choices: readonly string[]; readonly isFlags: boolean }
   /** A form lists the values that `load` returns. A command takes text. */
-  | { readonly kind: "options"; load(client: WorkflowClient): readonly ControlOption[] | Promise<readonly ControlOption[]> }
+  | {
+      readonly kind: "options";
+      load(client: WorkflowClient): readonly ControlOption[] | Promise<readonly ControlOption[]>;
+    }
   | { readonly kind: "participant"; readonly role: Role | undefined }
   /** `presets` are words that the user can enter instead of a file. */
   | { readonly kind: "file"; readonly accept: string | undefined; readonly presets?: readonly string[] }
@@ -97,7 +100,11 @@ export class Field<V, IsRequired extends boolean = true> {
 
   /** The value is undefined if it is left out. Say in the hint what that means. */
   optional(): Field<V | undefined, false> {
-    return new Field<V | undefined, false>(this.kind, { ...this.options, isRequired: false, isInferred: false });
+    return new Field<V | undefined, false>(this.kind, {
+      ...this.options,
+      isRequired: false,
+      isInferred: false,
+    });
   }
 
   default(defaultText: string): Field<V, false> {
@@ -144,7 +151,10 @@ export class Field<V, IsRequired extends boolean = true> {
         display: async (values, context) =>
           (await each(values, (it) => kind.display?.(it, context) ?? "")).join(", "),
         prepare: (values, context) => each(values, (it) => kind.prepare?.(it, context) ?? it),
-        ...(kind.currencyOf && { currencyOf: async ([first], context) => first === undefined ? undefined : (await kind.currencyOf?.(first, context)) }),
+        ...(kind.currencyOf && {
+          currencyOf: async ([first], context) =>
+            first === undefined ? undefined : await kind.currencyOf?.(first, context),
+        }),
         identify: (values) => values.map((it) => (kind.identify ? kind.identify(it) : it)),
       },
       { ...this.options, isList: true },

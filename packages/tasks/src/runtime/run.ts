@@ -100,7 +100,13 @@ export class Run {
       this.effective.add(key);
     };
     try {
-      return await this.submitStep({ outbox: this.outbox, key, build: buildAgain, beforeSigning, ...options });
+      return await this.submitStep({
+        outbox: this.outbox,
+        key,
+        build: buildAgain,
+        beforeSigning,
+        ...options,
+      });
     } catch (error) {
       if (error instanceof TransactionError && isSafeToSignAgain(error.outcome)) this.effective.delete(key);
       throw error;

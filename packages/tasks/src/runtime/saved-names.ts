@@ -22,7 +22,10 @@ interface Request {
 
 function textsOf(entries: Entries): unknown {
   return Object.entries(entries)
-    .map(([name, value]) => [name, ...[value ?? []].flat().map((it) => (typeof it === "string" ? it : it.name))])
+    .map(([name, value]) => [
+      name,
+      ...[value ?? []].flat().map((it) => (typeof it === "string" ? it : it.name)),
+    ])
     .filter(([, first]) => first !== undefined && first !== "")
     .toSorted(([a = ""], [b = ""]) => (a < b ? -1 : 1));
 }
@@ -42,7 +45,9 @@ export async function withSavedNames<T>(
   const run = await client.runId(task, await input.identity());
   if (input.names.size === 0) return await use(input);
   if (!isResumed) {
-    const bytes = new TextEncoder().encode(JSON.stringify({ run, names: [...input.names] } satisfies SavedNames));
+    const bytes = new TextEncoder().encode(
+      JSON.stringify({ run, names: [...input.names] } satisfies SavedNames),
+    );
     // A concurrent command with the same words has saved its names, and this one must use them too.
     if (!(await outbox.replace(NAMES_KEY, stored, { fingerprint: NAMES_KEY, bytes })))
       return await withSavedNames(client, { task, entries, inputWith }, use);

@@ -1,7 +1,6 @@
 /** Durable storage for workflows. */
 
-import type { Outbox, OutboxEntry } from "@touchmark/client";
-import { type WorkflowStore } from "@touchmark/client";
+import type { Outbox, OutboxEntry, WorkflowStore } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";
 
 /** A store for callers that do not resume after a restart. */

@@ -12,7 +12,7 @@ import { participantName, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 

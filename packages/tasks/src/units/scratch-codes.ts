@@ -19,8 +19,8 @@ import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/
 import { requireActingAs } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
-import { Run } from "../runtime/run.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 /** Crockford's base 32, which has no letters that look like digits. */

@@ -3,13 +3,13 @@
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { type PublicSeal } from "@touchmark/state";
+import type { PublicSeal } from "@touchmark/state";
 import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
-import { type RecordOptions } from "../fields/records.ts";
+import type { RecordOptions } from "../fields/records.ts";
 import { makerField } from "../fields/units.ts";
 import { namedSeals, resolveSeal, resolveUnit } from "../records/production-names.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
 export interface SealQuery {

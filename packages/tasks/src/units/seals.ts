@@ -8,7 +8,7 @@ import { field } from "../fields/field.ts";
 import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import { type WorkflowClient } from "../runtime/client.ts";
+import type { WorkflowClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { SLOT_FIELD } from "./seal-fields.ts";
 
@@ -123,14 +123,20 @@ export const attachSeals = task({
       if ((await sealIn(unit)) === undefined) unsealed.add(unit);
     }
     const blanks = await blankSeals(client, chips, unsealed.size);
-    const bindings = [...unsealed].flatMap((unit, at) => blanks.slice(at, at + 1).map((it) => ({ ...it, unit })));
+    const bindings = [...unsealed].flatMap((unit, at) =>
+      blanks.slice(at, at + 1).map((it) => ({ ...it, unit })),
+    );
     let kept = 0;
     for (const [at, batch] of batchesOf(all).entries()) {
       const [step, due] = [`attach ${at}`, bindings.filter((it) => batch.includes(it.unit))];
       const isSigned = await run.isSigned(step);
       if (!isSigned) kept += batch.length - due.length;
       if (isSigned || due.length > 0)
-        await run.submit(step, () => Promise.all(due.map(({ seal, chip, unit }) => bindSeal(client.chainId, chip, { seal, unit, slot }))));
+        await run.submit(step, () =>
+          Promise.all(
+            due.map(({ seal, chip, unit }) => bindSeal(client.chainId, chip, { seal, unit, slot })),
+          ),
+        );
     }
     if (kept > 0) client.warn(`Units that already have a seal in the slot "${slot}" keep it: ${kept}.`);
     const seals: Id<"seal">[] = [];

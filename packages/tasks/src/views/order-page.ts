@@ -1,11 +1,23 @@
 /** Everything that a party needs to know about one order. All of it is proven. */
 
-import { type Id, type Nanos } from "@touchmark/core";
-import { type Advance, type CancellationReason, fileDigests, type Order, type OrderOutcome, orderDocuments, orderOutcomes, orderProposals, orders, publicUnits, type StateView } from "@touchmark/state";
+import type { Id, Nanos } from "@touchmark/core";
+import {
+  type Advance,
+  type CancellationReason,
+  fileDigests,
+  type Order,
+  type OrderOutcome,
+  orderDocuments,
+  orderOutcomes,
+  orderProposals,
+  orders,
+  publicUnits,
+  type StateView,
+} from "@touchmark/state";
 import { sealsOnUnits } from "../chips/seal-scans.ts";
 import { consentNotes, describeAdvance, readAdvanceOf } from "../finance/invoice-page.ts";
 import { type Found, participantName } from "../records/names.ts";
-import { type Summary, type WorkflowClient } from "../runtime/client.ts";
+import type { Summary, WorkflowClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { orderBonusNotes } from "../trade/bid-bonus.ts";

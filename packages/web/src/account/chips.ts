@@ -1,12 +1,21 @@
 /** The software chips that the page can use. Two copies of a chip look like a clone, so a chip moves between holders. */
-import { admitChipRecord, type ChipRecord, DEFAULT_CHIP_TYPE, InputError, newChipRecord, parseChipRecord, type SealChip, SoftwareChip } from "@touchmark/client";
+import {
+  admitChipRecord,
+  type ChipRecord,
+  DEFAULT_CHIP_TYPE,
+  InputError,
+  newChipRecord,
+  parseChipRecord,
+  type SealChip,
+  SoftwareChip,
+} from "@touchmark/client";
 import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
 import { seals, sealUids } from "@touchmark/state";
 import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
-import { DURABLE } from "./database.ts";
-import { isDevnet } from "../network/devnet.ts";
 import { equipmentStore, type StoredChip } from "../account/equipment-store.ts";
+import { isDevnet } from "../network/devnet.ts";
 import { download } from "../ui/download.ts";
+import { DURABLE } from "./database.ts";
 import { devnetChipNamed, devnetChips } from "./devnet-chips.ts";
 
 const CHIP_FILE_BYTES_MAX = 4_096;

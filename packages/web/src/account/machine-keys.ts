@@ -1,10 +1,22 @@
 /** The keys with which machines report their own work. */
 import { InputError } from "@touchmark/client";
-import { type AsyncSigner, decryptKeyFile, importWebCryptoKey, KEY_FILE_BYTES_MAX, keyFromSeed, newWebCryptoKey, parseKeyFile, publicKeyOfFile, signerOf, type WebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
+import {
+  type AsyncSigner,
+  decryptKeyFile,
+  importWebCryptoKey,
+  KEY_FILE_BYTES_MAX,
+  keyFromSeed,
+  newWebCryptoKey,
+  parseKeyFile,
+  publicKeyOfFile,
+  signerOf,
+  type WebCryptoKey,
+  webCryptoSigner,
+} from "@touchmark/client/keys";
 import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
-import { type Machine } from "@touchmark/state";
-import { DURABLE } from "./database.ts";
+import type { Machine } from "@touchmark/state";
 import { callEquipment, isDevnet } from "../network/devnet.ts";
+import { DURABLE } from "./database.ts";
 import { equipmentStore } from "./equipment-store.ts";
 
 async function storeKey(key: WebCryptoKey): Promise<AsyncSigner> {

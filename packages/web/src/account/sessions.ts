@@ -4,8 +4,8 @@ import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/c
 import { idToText } from "@touchmark/core";
 import type { WorkflowClient } from "@touchmark/tasks";
 import {
-  DAILY_OPERATION_NAMES,
   createSession,
+  DAILY_OPERATION_NAMES,
   revokeSession,
   type ScopeInput,
   sessionOfKey,

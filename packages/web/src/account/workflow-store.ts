@@ -1,6 +1,7 @@
 /** Keeps signed steps and secrets, such as a sealed bid's salt, across reloads. */
+
+import type { WorkflowStore } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";
-import { type WorkflowStore } from "@touchmark/client";
 import { DURABLE, database, startingWith } from "./database.ts";
 
 export function workflowStore(owner: string): WorkflowStore {

@@ -2,14 +2,14 @@
 
 import { equalBytes, type Id } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import { type AnyTask } from "@touchmark/tasks";
+import type { AnyTask } from "@touchmark/tasks";
 import { appealContest, confirmAuthorship, describeContest } from "@touchmark/tasks/designs";
 import { useClient, useMe } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { type DesignView } from "./design-view.ts";
+import type { DesignView } from "./design-view.ts";
 
 export function Authorship({
   id,

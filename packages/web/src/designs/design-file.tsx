@@ -7,7 +7,7 @@ import { type Attachment, FILE_BYTES_MAX, type FileRecord, standards } from "@to
 import { mayReadFile } from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
+import { ActionButton } from "../account/action-button.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { Money } from "../records/money.tsx";
 import { saveFile } from "../records/save-file.ts";

@@ -1,10 +1,11 @@
-import { type Attachment, designVersions } from "@touchmark/state";
-import { bytesSource, formatRange, formatShare } from "@touchmark/client/files";
-import { formatSize, shortId } from "@touchmark/client/text";
 import { InputError } from "@touchmark/client";
-import { idToText } from "@touchmark/core";
+import { bytesSource, formatRange, formatShare } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
+import { formatSize, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { type Attachment, designVersions } from "@touchmark/state";
 import { imagesAmong, tasksIn } from "@touchmark/tasks";
+import * as designTasks from "@touchmark/tasks/designs";
 import { readDesignPage } from "@touchmark/tasks/designs";
 import { validCertificates } from "@touchmark/tasks/identity";
 import { BadgeCheck } from "lucide-preact";
@@ -30,11 +31,10 @@ import { Authorship } from "./authorship.tsx";
 import { DesignFile } from "./design-file.tsx";
 import { Lineage } from "./design-lineage.tsx";
 import { Offers, OrderCard, useOffers } from "./design-offers.tsx";
-import { type DesignView } from "./design-view.ts";
+import type { DesignView } from "./design-view.ts";
 import { Gallery } from "./gallery.tsx";
 import { geometryDetails } from "./geometry-details.ts";
 import { PolicyBadge } from "./policies.tsx";
-import * as designTasks from "@touchmark/tasks/designs";
 
 const BACK = { href: "/", label: "Designs" };
 /** The notices about authorship have the buttons of the other two. */

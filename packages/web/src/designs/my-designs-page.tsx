@@ -1,7 +1,14 @@
 import { equalBytes, idToText } from "@touchmark/core";
-import { type Licence, licences, type Version, designVersions } from "@touchmark/state";
+import { designVersions, type Licence, licences, type Version } from "@touchmark/state";
 import { type Found, findMine, findOwnVersions } from "@touchmark/tasks";
-import { approveRemix, grantLicence, repriceDesign, retireDesign, reviseDesign, revokeLicence } from "@touchmark/tasks/designs";
+import {
+  approveRemix,
+  grantLicence,
+  repriceDesign,
+  retireDesign,
+  reviseDesign,
+  revokeLicence,
+} from "@touchmark/tasks/designs";
 import { PencilRuler, Upload } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";

@@ -1,10 +1,10 @@
-import { tasksIn, participantName } from "@touchmark/tasks";
-import { RecordTasks } from "../tasks/task-controls.tsx";
-import { type Id, idToText } from "@touchmark/core";
-import { ignoreDenial } from "@touchmark/client";
-import { type Participant, participants } from "@touchmark/state";
 import { SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { type Participant, participants } from "@touchmark/state";
+import { participantName, tasksIn } from "@touchmark/tasks";
+import * as identity from "@touchmark/tasks/identity";
 import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";
 import { useRoute } from "preact-iso";
@@ -12,6 +12,7 @@ import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -25,7 +26,6 @@ import { Time } from "../ui/time.tsx";
 import { capabilitiesOf } from "./capabilities.ts";
 import { DESIGNS_PER_PAGE, DesignGrid } from "./design-grid.tsx";
 import { regionName } from "./places.ts";
-import * as identity from "@touchmark/tasks/identity";
 
 interface ParticipantView {
   readonly id: Id<"acct">;
@@ -52,7 +52,15 @@ export function ParticipantPage() {
   const view = valueOfLoad(load);
   const badge = view && <Badge tone={STATUS_TONES[view.record.status]}>{humanize(view.record.status)}</Badge>;
   return (
-    <Page title={view?.name ?? "Participant"} badge={badge} actions={view && <RecordTasks tasks={tasksIn(identity)} entity={participants} id={view.id} record={view.record} />}>
+    <Page
+      title={view?.name ?? "Participant"}
+      badge={badge}
+      actions={
+        view && (
+          <RecordTasks tasks={tasksIn(identity)} entity={participants} id={view.id} record={view.record} />
+        )
+      }
+    >
       <Loaded load={load}>{(it) => <Sections {...it} />}</Loaded>
     </Page>
   );

@@ -1,9 +1,9 @@
-import { blobSource, formatShare } from "@touchmark/client/files";
-import { designVersions, type Version } from "@touchmark/state";
-import { extensionOf } from "@touchmark/client/text";
 import { InputError } from "@touchmark/client";
+import { blobSource, formatShare } from "@touchmark/client/files";
+import { extensionOf } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { type Found, type WorkflowClient } from "@touchmark/tasks";
+import { designVersions, type Version } from "@touchmark/state";
+import type { Found, WorkflowClient } from "@touchmark/tasks";
 import { createDesign, mayRemix } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";
 import { useLocation } from "preact-iso";

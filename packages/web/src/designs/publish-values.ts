@@ -1,8 +1,8 @@
 /** The text in the publishing form, and its conversion to the entries of the task. */
 
 import { PIECES } from "@touchmark/client/files";
-import { type Version } from "@touchmark/state";
-import { type Entries } from "@touchmark/tasks";
+import type { Version } from "@touchmark/state";
+import type { Entries } from "@touchmark/tasks";
 import { REMIX_BPS_DEFAULT } from "@touchmark/tasks/designs";
 import { type PartValues, partEntries } from "./part-fields.tsx";
 

@@ -1,7 +1,7 @@
 import { findUnitByGtin } from "@touchmark/client/light";
 import { entityOfId, serialisedGtinIn } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
 import { useEffect } from "preact/hooks";

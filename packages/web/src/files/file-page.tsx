@@ -1,12 +1,20 @@
+import { formatSize, shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, idToText } from "@touchmark/core";
 import { contentDigestOf, files } from "@touchmark/state";
-import { formatSize, shortId } from "@touchmark/client/text";
 import { tasksIn, type WorkflowClient } from "@touchmark/tasks";
-import { defaultFileName, type FileDetails, type FileUse, fileUseOf, mayReadFile, readFileDetails } from "@touchmark/tasks/files";
+import * as fileTasks from "@touchmark/tasks/files";
+import {
+  defaultFileName,
+  type FileDetails,
+  type FileUse,
+  fileUseOf,
+  mayReadFile,
+  readFileDetails,
+} from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
+import { ActionButton } from "../account/action-button.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { parseId } from "../records/ids.ts";
@@ -24,7 +32,6 @@ import { countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { AccessLog } from "./access-log.tsx";
 import { Readers } from "./readers.tsx";
-import * as fileTasks from "@touchmark/tasks/files";
 
 const BACK = { href: "/files", label: "Files" };
 const DIGEST_DIGITS_SHOWN = 12;

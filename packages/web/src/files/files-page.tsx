@@ -1,5 +1,5 @@
-import { equalBytes, idToText } from "@touchmark/core";
 import { formatSize, shortId } from "@touchmark/client/text";
+import { equalBytes, idToText } from "@touchmark/core";
 import { storageUsage } from "@touchmark/state";
 import { createFile, type FileRef, listFilesOf, reencryptFile, rekeyFile } from "@touchmark/tasks/files";
 import { Files, Upload } from "lucide-preact";
@@ -145,9 +145,16 @@ export function FilesPage() {
       actions={
         useMe() && (
           <>
-<TaskButton task={rekeyFile} fixed={ALL_FILES} />
-<TaskButton task={reencryptFile} fixed={ALL_FILES}>Encrypt all again</TaskButton>
-<TaskButton task={createFile} variant="primary" icon={Upload} onDone={({ fields }) => route(`/files/${fields?.["file"]}`)} />
+            <TaskButton task={rekeyFile} fixed={ALL_FILES} />
+            <TaskButton task={reencryptFile} fixed={ALL_FILES}>
+              Encrypt all again
+            </TaskButton>
+            <TaskButton
+              task={createFile}
+              variant="primary"
+              icon={Upload}
+              onDone={({ fields }) => route(`/files/${fields?.["file"]}`)}
+            />
           </>
         )
       }

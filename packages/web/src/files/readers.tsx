@@ -1,7 +1,7 @@
 import { type Id, idToText } from "@touchmark/core";
 import { type FileDetails, grantFile, revokeFileGrant } from "@touchmark/tasks/files";
 import { Globe, UserPlus } from "lucide-preact";
-import { type ComponentChildren } from "preact";
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";

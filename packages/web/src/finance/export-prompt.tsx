@@ -1,7 +1,7 @@
 /** Downloads an invoice or a settled order as EN 16931 UBL. The parties file stays in the browser. */
 import { InputError } from "@touchmark/client";
 import { type Charge, parseParties, ublInvoice } from "@touchmark/standards";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { Button } from "../ui/button.tsx";

@@ -1,5 +1,5 @@
 import { equalBytes, idToText, toId } from "@touchmark/core";
-import { type ArbitrationCase } from "@touchmark/state";
+import type { ArbitrationCase } from "@touchmark/state";
 import { describeDraw, readDraw, rejectArbiter } from "@touchmark/tasks/governance";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

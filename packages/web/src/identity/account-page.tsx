@@ -1,10 +1,9 @@
-import { createSession, setRecoveryKey } from "@touchmark/tasks/identity";
-import { NewKeyButton } from "./new-key-button.tsx";
-import { bytesToHex } from "@touchmark/core";
 import { shortIdText } from "@touchmark/client/text";
+import { bytesToHex } from "@touchmark/core";
+import { createSession, setRecoveryKey } from "@touchmark/tasks/identity";
 import { Download } from "lucide-preact";
 import { type Me, useConnection } from "../account/account.ts";
-import { type StoredKey } from "../account/database.ts";
+import type { StoredKey } from "../account/database.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { signInOf, storedKey } from "../account/stored-keys.ts";
 import { ParticipantLink } from "../records/links.tsx";
@@ -16,6 +15,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { countryName } from "./countries.ts";
 import { downloadBackup, Fingerprint } from "./key-parts.tsx";
+import { NewKeyButton } from "./new-key-button.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
 import { RoleBadges, StatusBadge } from "./roles.tsx";
 import { SessionForm } from "./session-form.tsx";
@@ -94,8 +94,8 @@ function Account({ me }: { readonly me: Me }) {
           </NewKeyButton>
         </div>
         <p class="muted small">
-          To replace your participant key, run <code>touchmark participant rotate</code> with a backup of it. The
-          command keeps the old key, which you need to rekey your encrypted files.
+          To replace your participant key, run <code>touchmark participant rotate</code> with a backup of it.
+          The command keeps the old key, which you need to rekey your encrypted files.
         </p>
       </Card>
       <StorageCard me={me} />

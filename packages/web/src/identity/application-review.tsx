@@ -1,25 +1,30 @@
 /** A registrar checks an application and approves it. */
 
 import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
-import { type WorkflowClient } from "@touchmark/tasks";
-import { approveRegistration, checkApproval, type KeyRequestOf, verifyKeyRequest } from "@touchmark/tasks/identity";
+import type { WorkflowClient } from "@touchmark/tasks";
+import {
+  approveRegistration,
+  checkApproval,
+  type KeyRequestOf,
+  verifyKeyRequest,
+} from "@touchmark/tasks/identity";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { findHolder } from "../account/connection.ts";
-import { type Application } from "../account/database.ts";
+import type { Application } from "../account/database.ts";
 import { storedKey } from "../account/stored-keys.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
-import { ButtonLink, Button } from "../ui/button.tsx";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { Button, ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
+import { Form } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { requestOf } from "./application-link.ts";
 import { countryName } from "./countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
 import { RolesField } from "./roles.tsx";
-import { useStartTask } from "../tasks/task-controls.tsx";
-import { Form } from "../ui/forms/fields.tsx";
 
 type Request = KeyRequestOf<"registration">;
 

@@ -1,19 +1,25 @@
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Participant, participants, type Role } from "@touchmark/state";
-import { type WorkflowClient } from "@touchmark/tasks";
-import { grantRoles, reinstateParticipant, suspendParticipant, verifyParticipant, revokeRoles } from "@touchmark/tasks/identity";
+import type { WorkflowClient } from "@touchmark/tasks";
+import {
+  grantRoles,
+  reinstateParticipant,
+  revokeRoles,
+  suspendParticipant,
+  verifyParticipant,
+} from "@touchmark/tasks/identity";
 import { Search } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { countryName } from "./countries.ts";
 import { RoleBadges, StatusBadge } from "./roles.tsx";
-import { TaskButton } from "../tasks/task-controls.tsx";
 
 interface Row {
   readonly id: Id<"acct">;

@@ -16,9 +16,9 @@ import { ModelButton } from "./model-button.tsx";
 import { withOwnTap } from "./own-tap.ts";
 import { PassportRouter } from "./passport-router.tsx";
 import { Checking } from "./result.tsx";
-import { type Site } from "./site.ts";
+import type { Site } from "./site.ts";
 import { ProofFileField } from "./source-picker.tsx";
-import { type PassportTarget } from "./use-passport.ts";
+import type { PassportTarget } from "./use-passport.ts";
 
 const NODES = [location.origin];
 

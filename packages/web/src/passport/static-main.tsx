@@ -15,7 +15,7 @@ import { Notice } from "../ui/notice.tsx";
 import { applyTheme } from "../ui/theme.tsx";
 import { Frame } from "./frame.tsx";
 import { PassportRouter } from "./passport-router.tsx";
-import { type Site } from "./site.ts";
+import type { Site } from "./site.ts";
 import { SourcePicker } from "./source-picker.tsx";
 
 function siteOf({ trusted, nodes: [node] }: StaticPassportConfig): Site {

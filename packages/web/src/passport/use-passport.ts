@@ -12,7 +12,7 @@ import {
   subjectToText,
   type TrustPoint,
 } from "@touchmark/client/light";
-import { type SerialisedGtin } from "@touchmark/client/text";
+import type { SerialisedGtin } from "@touchmark/client/text";
 import { useEffect, useState } from "preact/hooks";
 
 /** What the page's address names. */

@@ -13,7 +13,7 @@ import {
 } from "@touchmark/tasks/production";
 import { Clock, Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
-import { ActionButton } from "../account/action-controls.tsx";
+import { ActionButton } from "../account/action-button.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantName } from "../records/links.tsx";
 import { saveFile } from "../records/save-file.ts";

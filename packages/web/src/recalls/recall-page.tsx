@@ -1,7 +1,14 @@
-import { completionOf, listRecalledUnits, type RecalledUnit, SEARCH_PAGE_MAX, getRecallProgress } from "@touchmark/api";
+import {
+  completionOf,
+  getRecallProgress,
+  listRecalledUnits,
+  type RecalledUnit,
+  SEARCH_PAGE_MAX,
+} from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { tasksIn, type WorkflowClient } from "@touchmark/tasks";
+import * as recallTasks from "@touchmark/tasks/recalls";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
@@ -21,7 +28,6 @@ import { type Column, Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { RecallStatus } from "./recall-status.tsx";
-import * as recallTasks from "@touchmark/tasks/recalls";
 
 /** The list of affected units has the button that extends the recall. */
 const TASKS = tasksIn(recallTasks).filter((it) => it !== extendRecall);

@@ -6,7 +6,7 @@ import { fetchFile, messageOf } from "@touchmark/tasks/files";
 import type { ListedDocument } from "@touchmark/tasks/trade";
 import { FileText } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { ActionButton } from "../account/action-controls.tsx";
+import { ActionButton } from "../account/action-button.tsx";
 import { download } from "../ui/download.ts";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";

@@ -19,7 +19,7 @@ interface LocalPromptProps {
   readonly children: ComponentChildren;
 }
 
-/** Like `ActionPrompt`, for a change to this browser's storage, which signs nothing. */
+/** A button that opens a form, for a change to this browser's storage, which signs nothing. */
 export function LocalPrompt(props: LocalPromptProps) {
   const [isOpen, setOpen] = useState(false);
   return (

@@ -13,7 +13,6 @@ import { loadSignInPage, MEMBERSHIP_ROUTES } from "../identity/routes.ts";
 import { isInChannel } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
 import { FINANCE_ROUTES } from "../payments/routes.ts";
-import { UNIT_ROUTES } from "../units/routes.ts";
 import { PRODUCTION_ROUTES } from "../production/routes.ts";
 import { RECALL_ROUTES } from "../recalls/routes.ts";
 import { REWARD_ROUTES } from "../rewards/routes.ts";
@@ -25,6 +24,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Page } from "../ui/page.tsx";
 import type { PageRoute } from "../ui/route.ts";
 import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
+import { UNIT_ROUTES } from "../units/routes.ts";
 import { VIEW_ROUTES } from "../views/routes.ts";
 
 const ROUTES: readonly PageRoute[] = [

@@ -1,9 +1,18 @@
 /** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
 
 import { toJson } from "@touchmark/core";
-import { type Entity } from "@touchmark/state";
-import { type AnyTask, currencyOfRecord, type Entries, performTask, recordFieldOf, type TaskReport, viewerOf, type WorkflowClient } from "@touchmark/tasks";
-import { type ComponentChildren } from "preact";
+import type { Entity } from "@touchmark/state";
+import {
+  type AnyTask,
+  currencyOfRecord,
+  type Entries,
+  performTask,
+  recordFieldOf,
+  type TaskReport,
+  viewerOf,
+  type WorkflowClient,
+} from "@touchmark/tasks";
+import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";

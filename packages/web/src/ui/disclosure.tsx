@@ -11,7 +11,13 @@ interface DisclosureProps {
 }
 
 /** A section that opens and closes. Its content is rendered only while it is open. */
-export function Disclosure({ summary, class: name, startsOpen = false, keepsContent = false, children }: DisclosureProps) {
+export function Disclosure({
+  summary,
+  class: name,
+  startsOpen = false,
+  keepsContent = false,
+  children,
+}: DisclosureProps) {
   const [isOpen, setOpen] = useState(startsOpen);
   return (
     <details class={name} open={isOpen} onToggle={(event) => setOpen(event.currentTarget.open)}>

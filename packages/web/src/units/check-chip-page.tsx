@@ -1,7 +1,7 @@
 /** N-162: challenges a seal's chip, and shows the result on the passport. */
 
-import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { InputError, type SealChip } from "@touchmark/client";
+import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicSeals, publicUnits } from "@touchmark/state";
 import { checkSeal, type WorkflowClient } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";

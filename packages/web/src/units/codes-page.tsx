@@ -3,7 +3,13 @@
 import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { type Fields, performTask, type Task } from "@touchmark/tasks";
-import { assignMarket, type CodeCheck, checkCode, createCodes, type IssuedCode } from "@touchmark/tasks/units";
+import {
+  assignMarket,
+  type CodeCheck,
+  checkCode,
+  createCodes,
+  type IssuedCode,
+} from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";

@@ -1,16 +1,16 @@
 /** The actions that need chips. Each asks for the chip files first if some are out of reach. */
 
 import { equalBytes, idToText } from "@touchmark/core";
-import { type UnitSeal } from "@touchmark/tasks";
-import { type SealedUnit } from "@touchmark/tasks/production";
+import type { UnitSeal } from "@touchmark/tasks";
+import type { SealedUnit } from "@touchmark/tasks/production";
 import { attachSeals, findBlankSeals } from "@touchmark/tasks/units";
-import { type ComponentChildren } from "preact";
+import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
 import { chipsInReach } from "../account/chips.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { type ButtonStyle } from "../ui/button.tsx";
+import type { ButtonStyle } from "../ui/button.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { countOf } from "../ui/text.ts";
 import { LoadChips } from "./chip-controls.tsx";

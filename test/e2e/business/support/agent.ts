@@ -2,10 +2,10 @@
 
 import { setTimeout } from "node:timers/promises";
 import { listBlocks } from "@touchmark/api";
-import { type Actors } from "@touchmark/devnet";
-import { type Id, Height } from "@touchmark/core";
+import { Height, type Id } from "@touchmark/core";
+import type { Actors } from "@touchmark/devnet";
 import { balances, orders } from "@touchmark/state";
-import { type WorkflowClient } from "@touchmark/tasks";
+import type { WorkflowClient } from "@touchmark/tasks";
 
 const POLL_MS = 300;
 

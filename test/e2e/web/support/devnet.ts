@@ -5,9 +5,9 @@ import { bytesSource } from "@touchmark/client/files";
 import { Amount, type Id, idToText, must } from "@touchmark/core";
 import { balances, machines } from "@touchmark/state";
 import { resolve, type WorkflowClient } from "@touchmark/tasks";
-import { type DesignOptions, createDesign } from "@touchmark/tasks/designs";
+import { createDesign, type DesignOptions } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
-import { acceptOrder, type OrderTerms, receiveOrder, shipOrder, createOrder } from "@touchmark/tasks/trade";
+import { acceptOrder, createOrder, type OrderTerms, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { privateDevnet, type TestDevnet } from "../../../support/devnet.ts";
 
 let shared: Promise<TestDevnet> | undefined;
@@ -81,7 +81,7 @@ export async function produce(order: Id<"ordr">, serials?: readonly string[]): P
   const { actors } = await webDevnet();
   const max = await actors.as("max");
   const { id: machine } = await resolve(max, machines, "max-printer");
-  const { job } = await startJob(max, { target: { order }, machine, });
+  const { job } = await startJob(max, { target: { order }, machine });
   const { units } = await finishJob(max, { job, serials });
   return must(units[0], "a unit").unit;
 }

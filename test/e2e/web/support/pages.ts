@@ -2,22 +2,28 @@
 
 import { randomUUID } from "node:crypto";
 import { listBlocks } from "@touchmark/api";
-import { type Actors } from "@touchmark/devnet";
 import { bytesSource } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import type { Actors } from "@touchmark/devnet";
 import { advances, type Order, orders, rfqs } from "@touchmark/state";
-import { type Found, resolveVersion, sealsOnUnits, versionFiles, type WorkflowClient } from "@touchmark/tasks";
+import {
+  type Found,
+  resolveVersion,
+  sealsOnUnits,
+  versionFiles,
+  type WorkflowClient,
+} from "@touchmark/tasks";
 import { cancelContract, createContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
-import { createReward } from "@touchmark/tasks/rewards";
-import { acceptOrder, approveOrderChange, proposeOrderChange, createOrder } from "@touchmark/tasks/trade";
-import { type Page } from "playwright-core";
-import { expect } from "vitest";
-import { goTo, settled } from "./browser.ts";
 import { createLot } from "@touchmark/tasks/production";
 import { createRecall } from "@touchmark/tasks/recalls";
+import { createReward } from "@touchmark/tasks/rewards";
+import { acceptOrder, approveOrderChange, createOrder, proposeOrderChange } from "@touchmark/tasks/trade";
+import type { Page } from "playwright-core";
+import { expect } from "vitest";
+import { goTo, settled } from "./browser.ts";
 
 /** The paths to open as each participant. A visitor has no name. */
 export const PAGES: Readonly<Record<string, readonly string[]>> = {

@@ -82,6 +82,7 @@ export function ledgerJobSource(ledger: Ledger, machineKeys: readonly Encryption
     jobs: () => ledger.jobs(),
     findGcode: (job) => findGcode(ledger.client, job),
     fetch: (file) => fetchGcode(inMemory, file, machineKeys),
-    start: async (job, file) => void (await startJob(ledger.client, { target: { job: job.id }, content: file.digest })),
+    start: async (job, file) =>
+      void (await startJob(ledger.client, { target: { job: job.id }, content: file.digest })),
   };
 }

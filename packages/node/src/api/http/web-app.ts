@@ -12,7 +12,10 @@ import type { FastifyReply, FastifyRequest } from "fastify";
 import { type OpenedHome, readForks } from "../../config/home.ts";
 
 /** The web package is next to the node package, in a clone and in an installation. */
-const BUILT_APP = join(dirname(fileURLToPath(new URL("./web-app.ts", import.meta.url))), "../../../../web/dist");
+const BUILT_APP = join(
+  dirname(fileURLToPath(new URL("./web-app.ts", import.meta.url))),
+  "../../../../web/dist",
+);
 
 const ASSETS = "/assets/";
 const APP_PAGE = "/index.html";
