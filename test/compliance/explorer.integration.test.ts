@@ -2,7 +2,7 @@ import { listTransactions } from "@touchmark/api";
 import { Api, ApiError, ClientError } from "@touchmark/client";
 import { LightClient } from "@touchmark/client/light";
 import { bytesToHex, idToText, must } from "@touchmark/core";
-import { WorkflowClient } from "@touchmark/tasks";
+import { TaskClient } from "@touchmark/tasks";
 import { lookUp, readBlockDetails, readRecordDetails, readTransactionDetails } from "@touchmark/tasks/views";
 import { expect, onTestFinished, test } from "vitest";
 import { payment, txidOf } from "../../packages/node/test/api/node.ts";
@@ -16,7 +16,7 @@ async function startWithPayments(access: "public" | "members" = "public") {
   const { node, api } = await (access === "public" ? sharedNode() : ProvableNode.start({ access }));
   const [paid, refused] = [payment(node.loop, 25), payment(node.loop, 900_000_000)];
   const height = await node.loop.commit([paid, refused]);
-  const client = new WorkflowClient({ apis: [api], trusted: TRUSTED, crypto: NATIVE });
+  const client = new TaskClient({ apis: [api], trusted: TRUSTED, crypto: NATIVE });
   return { node, api, client, height, paid: txidOf(paid), refused: txidOf(refused) };
 }
 

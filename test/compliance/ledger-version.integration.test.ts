@@ -3,7 +3,7 @@
 import { getLedgerVersions } from "@touchmark/api";
 import { DAY, Duration, HOUR, SECOND } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
-import { type Summary, WorkflowClient } from "@touchmark/tasks";
+import { type Summary, TaskClient } from "@touchmark/tasks";
 import { activationHeight, proposeVersion, voteOnProposal } from "@touchmark/tasks/governance";
 import { expect, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
@@ -14,7 +14,7 @@ async function start() {
   const summaries: Summary[] = [];
   const confirm = (summary: Summary) => Promise.resolve(summaries.push(summary) > 0);
   const as = (name: string) =>
-    new WorkflowClient({ apis: [node.api], trusted: TRUSTED, key: signerOf(name), confirm });
+    new TaskClient({ apis: [node.api], trusted: TRUSTED, key: signerOf(name), confirm });
   const activate = (height: number, version = 2) =>
     proposeVersion(as("Ada"), { version, height: `${height}` });
   return { node, summaries, as, activate };

@@ -1,7 +1,7 @@
 import { op, Submitter } from "@touchmark/client";
 import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
 import { Amount, DAY, Duration, must } from "@touchmark/core";
-import { memoryStore, type StepToSign, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { memoryStore, type StepToSign, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import {
   activeSessions,
   createSession,
@@ -21,8 +21,8 @@ const CANCELLED = new Error("cancelled");
 async function start() {
   const node = await sharedNode();
   const store = memoryStore();
-  const connect = (options: Partial<WorkflowOptions> = {}) =>
-    new WorkflowClient({ apis: [node.api], trusted: TRUSTED, key: signerOf("Ada"), store, ...options });
+  const connect = (options: Partial<TaskClientOptions> = {}) =>
+    new TaskClient({ apis: [node.api], trusted: TRUSTED, key: signerOf("Ada"), store, ...options });
   const newSession = async () => {
     const key = await newWebCryptoKey();
     const signer = webCryptoSigner(key);
@@ -36,13 +36,13 @@ async function start() {
     const state = async () => must(await sessionOfKey(connect(), key.publicKey), "the session");
     return { key, signer, session, state };
   };
-  const pay = (amount: number, options: Partial<WorkflowOptions>) =>
+  const pay = (amount: number, options: Partial<TaskClientOptions>) =>
     connect(options).submit("pay", { amount }, () => node.transfer(amount));
   return { node, connect, newSession, pay };
 }
 
 /** Signs with the session's key, and with the participant's key after a refusal. */
-function preferring(signer: AsyncSigner, seen: StepToSign[] = []): Partial<WorkflowOptions> {
+function preferring(signer: AsyncSigner, seen: StepToSign[] = []): Partial<TaskClientOptions> {
   const review = (step: StepToSign) => {
     seen.push(step);
     return Promise.resolve(step.refusal === undefined ? signer : undefined);

@@ -13,7 +13,7 @@ import { setTimeout } from "node:timers/promises";
 import type { Outbox, OutboxEntry } from "@touchmark/client";
 import { bytesToHex, hexToBytes, type Json } from "@touchmark/core";
 import { InputError, inputErrorFrom } from "../src/errors.ts";
-import { RUN_REQUEST_KEY, type WorkflowStore } from "../src/submission/run-store.ts";
+import { RUN_REQUEST_KEY, type RunStore } from "../src/submission/run-store.ts";
 import { hasCode, writeDurably } from "./durable-files.ts";
 import { createDirectory } from "./files.ts";
 
@@ -37,7 +37,7 @@ export class Journal implements Outbox {
   }
 
   /** A store for a process that has no operator. It deletes runs at once, and takes over stale locks. */
-  static unattendedStore(home: string): WorkflowStore {
+  static unattendedStore(home: string): RunStore {
     const open = (name: string) => new Journal(join(home, "workflows", name), true);
     return { open, remove: (name) => Promise.resolve(open(name).remove()) };
   }

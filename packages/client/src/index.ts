@@ -63,7 +63,7 @@ export {
 } from "./seals/taps/protocol.ts";
 export { findTappedSeal, requestAttestation, requestPeerAttestation } from "./seals/taps/verifier-api.ts";
 export { type FailureDetails, failureDetails, previewError, TransactionError } from "./submission/failure.ts";
-export { RUN_REQUEST_KEY, type WorkflowStore } from "./submission/run-store.ts";
+export { RUN_REQUEST_KEY, type RunStore } from "./submission/run-store.ts";
 export {
   isSafeToSignAgain,
   type Outcome,

@@ -6,7 +6,7 @@ import { newKey, signerOf } from "@touchmark/client/keys";
 import { type TrustPoint, trustGenesis } from "@touchmark/client/light";
 import { Journal, NATIVE_CRYPTO, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { equalBytes, type Id, idFromText, isRejection, type SecretKey, type Signer } from "@touchmark/core";
-import { memoryStore, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { memoryStore, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
 
 /** Runs public workflows as a devnet's participants, with verified submissions and without confirmation. */
@@ -15,7 +15,7 @@ export class Actors {
   readonly trusted: TrustPoint;
   readonly signal: AbortSignal;
   private readonly store = memoryStore();
-  private readonly clients = new Map<string, Promise<WorkflowClient>>();
+  private readonly clients = new Map<string, Promise<TaskClient>>();
 
   constructor(devnet: Devnet, signal: AbortSignal) {
     this.devnet = devnet;
@@ -42,20 +42,20 @@ export class Actors {
   }
 
   /** A participant's client. It reads from the given node, and submits there first. */
-  as(name: string, node = 0): Promise<WorkflowClient> {
+  as(name: string, node = 0): Promise<TaskClient> {
     const client = this.clients.get(`${name} ${node}`) ?? this.connect(name, node);
     this.clients.set(`${name} ${node}`, client);
     return client;
   }
 
   /** A client for one step that executes once in the devnet's life. Repeating it returns the same result. */
-  async once(name: string, step: string): Promise<WorkflowClient> {
+  async once(name: string, step: string): Promise<TaskClient> {
     const home = join(this.devnet.directory, "setup");
-    const store: WorkflowOptions["store"] = {
+    const store: TaskClientOptions["store"] = {
       open: (run) => Journal.workflow(home, run),
       remove: (run) => Promise.resolve(Journal.workflow(home, run).remove()),
     };
-    return new WorkflowClient({ ...(await this.as(name)).options, store, idempotencyKey: step });
+    return new TaskClient({ ...(await this.as(name)).options, store, idempotencyKey: step });
   }
 
   /** The key of a printer, whose name ends with "printer". */
@@ -67,7 +67,7 @@ export class Actors {
     return signers.find((it) => equalBytes(it.publicKey, publicKey));
   }
 
-  private async connect(name: string, node: number): Promise<WorkflowClient> {
+  private async connect(name: string, node: number): Promise<TaskClient> {
     const { devnet, trusted, signal, store } = this;
     const key = await this.signer(name);
     const credentials = devnet.access === "members" ? { signer: key } : undefined;
@@ -76,7 +76,7 @@ export class Actors {
       (_, offset) => new Api({ url: apiUrl(devnet, (node + offset) % devnet.validators), credentials }),
     );
     const localKey = (publicKey: Uint8Array) => this.printerKey(publicKey);
-    return new WorkflowClient({ apis, trusted, key, localKey, signal, store, crypto: NATIVE_CRYPTO });
+    return new TaskClient({ apis, trusted, key, localKey, signal, store, crypto: NATIVE_CRYPTO });
   }
 }
 

@@ -1,6 +1,6 @@
 import { Amount, type Id } from "@touchmark/core";
 import { currencies } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { hashFile } from "@touchmark/tasks/files";
 import { attestReserves, mintMoney } from "@touchmark/tasks/payments";
 import { type Actors, sampleFile } from "./actors.ts";
@@ -19,7 +19,7 @@ export async function coverWithReserves(actors: Actors, amount: Amount): Promise
   await attestReserves(attestor, { amount: reserves, currency: CURRENCY, report });
 }
 
-export async function mint(bank: WorkflowClient, to: Id<"acct">, amount: Amount): Promise<void> {
+export async function mint(bank: TaskClient, to: Id<"acct">, amount: Amount): Promise<void> {
   await mintMoney(bank, { to, amount, currency: CURRENCY });
 }
 

@@ -5,7 +5,7 @@ import { backoffMs, InputError, systemTimer } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { directorySpool } from "@touchmark/client/native";
 import { formatSize, shortId } from "@touchmark/client/text";
-import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { Database, lockBuffer } from "./buffer/database.ts";
 import { openOutbox, removeOutbox } from "./buffer/outbox.ts";
 import { Problems } from "./buffer/problems.ts";
@@ -27,7 +27,7 @@ const LEDGER = "ledger";
 export interface GatewayOptions {
   readonly config: GatewayConfig;
   /** The network, and the machine's key. */
-  readonly client: Pick<WorkflowOptions, "apis" | "trusted" | "crypto" | "timeoutMs" | "key">;
+  readonly client: Pick<TaskClientOptions, "apis" | "trusted" | "crypto" | "timeoutMs" | "key">;
   /** The keys of meter devices, by the id of their unit as text. */
   readonly meterKeys: ReadonlyMap<string, AsyncSigner>;
   /** Returns the log of an input, or of the recorder. */
@@ -71,7 +71,7 @@ class Gateway {
       open: (name: string) => openOutbox(database, name),
       remove: async (name: string) => removeOutbox(database, name),
     };
-    const client = new WorkflowClient({ ...clientOptions, store, onWarning: (it) => log.warn(it) });
+    const client = new TaskClient({ ...clientOptions, store, onWarning: (it) => log.warn(it) });
     this.ledger = {
       client,
       machine: () => this.recorder.machine(),

@@ -15,7 +15,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { channels, type GenesisChannel, genesisSchema, participants } from "@touchmark/state";
-import { type Summary, WorkflowClient } from "@touchmark/tasks";
+import { type Summary, TaskClient } from "@touchmark/tasks";
 import {
   addChannelMember,
   type ChannelGenesis,
@@ -51,11 +51,11 @@ beforeEach(() => {
 afterEach(() => void vi.useRealTimers());
 
 /** Reads with proofs. A step is executed on the chain, and the workflow then ends with SENT, as after a crash. */
-function clientOf(name: string, chain = main): WorkflowClient {
+function clientOf(name: string, chain = main): TaskClient {
   const api = new Api({ url: "http://127.0.0.1:1" });
   vi.spyOn(api, "proof").mockImplementation((key) => chain.proof(key));
   vi.spyOn(api, "setChanges").mockImplementation((from) => chain.setChanges(from));
-  return new WorkflowClient({
+  return new TaskClient({
     apis: [api],
     trusted: chain.trusted,
     crypto: NATIVE_CRYPTO,

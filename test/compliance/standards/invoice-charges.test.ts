@@ -4,7 +4,7 @@ import { DAY, idToText } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { readInvoiceCharge, readOrderCharge } from "@touchmark/standards";
 import { type Keyspace, PAY_IN_FULL } from "@touchmark/state";
-import { WorkflowClient } from "@touchmark/tasks";
+import { TaskClient } from "@touchmark/tasks";
 import { expect, test } from "vitest";
 import {
   FinanceFixture,
@@ -14,10 +14,10 @@ import {
 import { amount } from "../../../packages/state/test/support/money.ts";
 
 /** Reads the fixture's state directly. */
-function readerOf({ ledger }: FinanceFixture): WorkflowClient {
+function readerOf({ ledger }: FinanceFixture): TaskClient {
   const get = <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(ledger.view.get(space, key));
   const currency = (code: string) => Promise.resolve({ code, decimals: 2 });
-  return Object.assign(Object.create(WorkflowClient.prototype), {
+  return Object.assign(Object.create(TaskClient.prototype), {
     get,
     currency,
     light: { chain: { hasher } },

@@ -16,7 +16,7 @@ import { ChipFile } from "@touchmark/client/native";
 import { type IdKind, idFromText, isRejection, must, toJson } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { registry } from "@touchmark/state";
-import { resolveParticipant, WorkflowClient } from "@touchmark/tasks";
+import { resolveParticipant, TaskClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
@@ -202,7 +202,7 @@ test("another chip does not pass for a genuine seal, whatever the node says abou
 test("repeating a proof with an idempotency key does not show that the chip is present", async () => {
   const { api, light } = connect(url);
   const { height, blockHash: block } = (await light.readHead()).header;
-  const by = await resolveParticipant(new WorkflowClient({ apis: [api], trusted: light.trusted }), buyer);
+  const by = await resolveParticipant(new TaskClient({ apis: [api], trusted: light.trusted }), buyer);
   const challenge = {
     seal: parseId("seal", hinge(2).seal),
     height,

@@ -12,8 +12,8 @@ import {
   type Input,
   memoryStore,
   readMetadata,
-  WorkflowClient,
-  type WorkflowOptions,
+  TaskClient,
+  type TaskClientOptions,
 } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
 import { expect, test, vi } from "vitest";
@@ -54,11 +54,11 @@ async function errorAs(name: string, ...words: readonly string[]): Promise<strin
   return err;
 }
 
-async function clientOf(name: string, options: Partial<WorkflowOptions> & { readonly fetch?: Fetch } = {}) {
+async function clientOf(name: string, options: Partial<TaskClientOptions> & { readonly fetch?: Fetch } = {}) {
   const { trusted } = devnet.actors;
   const signer = await devnet.actors.signer(name);
   const api = new Api({ url: devnet.url, credentials: { signer }, fetch: options.fetch ?? fetch });
-  return new WorkflowClient({ apis: [api], trusted, key: signer, ...options });
+  return new TaskClient({ apis: [api], trusted, key: signer, ...options });
 }
 
 async function usageOf(name: string) {

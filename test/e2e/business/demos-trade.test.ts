@@ -1,5 +1,5 @@
 import { EXIT } from "@touchmark/cli";
-import { WorkflowClient } from "@touchmark/tasks";
+import { TaskClient } from "@touchmark/tasks";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { runDemos, TRADE_DEMOS } from "./support/demos.ts";
 
@@ -9,10 +9,10 @@ test(`the demos ${TRADE_DEMOS.join(", ")} succeed`, async () => {
 });
 
 test("a demo exits with DEMO_MISMATCH if the balances differ from its own arithmetic", async () => {
-  const { get } = WorkflowClient.prototype;
+  const { get } = TaskClient.prototype;
   let surplus = 0;
-  const spy = vi.spyOn(WorkflowClient.prototype, "get").mockImplementation(async function (
-    this: WorkflowClient,
+  const spy = vi.spyOn(TaskClient.prototype, "get").mockImplementation(async function (
+    this: TaskClient,
     space,
     key,
   ) {

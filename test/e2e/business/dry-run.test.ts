@@ -1,7 +1,7 @@
 import { globSync } from "node:fs";
 import { op, TransactionError } from "@touchmark/client";
 import { Amount } from "@touchmark/core";
-import { WorkflowClient } from "@touchmark/tasks";
+import { TaskClient } from "@touchmark/tasks";
 import { expect, test, vi } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
 import { scratchFile, sharedDevnet } from "../../support/devnet.ts";
@@ -51,7 +51,7 @@ test("a preview throws the same refusal as the ledger, before the step is review
   const to = devnet.actors.account("ben");
   const review = vi.fn(() => Promise.resolve(undefined));
   const refusalOf = (preview: boolean) =>
-    new WorkflowClient({ ...options, preview, review })
+    new TaskClient({ ...options, preview, review })
       .submit("overdraw", {}, () => op("pay.transfer", { to, currency: "EUR", amount: Amount.of(10 ** 12) }))
       .then(
         () => Promise.reject(new Error("the transfer succeeded")),

@@ -9,7 +9,7 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, idToText, must, SECOND } from "@touchmark/core";
 import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
 import { jobs, lots, orderOutcomes, orders, rfqs } from "@touchmark/state";
-import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import { participantName, type TaskClient } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
 import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
 import { awardedOrder, createRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
@@ -49,7 +49,7 @@ function fileOf(name: string) {
   return { name, source: bytesSource(readFileSync(join(DATA, name))) };
 }
 
-async function publishDrive(ada: WorkflowClient) {
+async function publishDrive(ada: TaskClient) {
   const terms = { currency: "EUR", policy: "open", licence: "MIT", price: Amount.of(5) } as const;
   const parts = await Promise.all(
     Object.entries(PARTS).map(async ([title, qty]) => {

@@ -5,7 +5,7 @@ import { Api } from "@touchmark/client";
 import { Amount, bytesToHex, encode, Height, idToText, must, toId } from "@touchmark/core";
 import { Actors, CHANNEL_NAME, existingDevnet, nodeHome } from "@touchmark/devnet";
 import { disclosures, ENTITIES, files, isListed, orders, units } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { disclose } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stoppedDevnet } from "../../support/devnet.ts";
@@ -20,7 +20,7 @@ const devnet = await stoppedDevnet("setup", "public");
 const { home } = devnet;
 const channelHome = join(home, "channels", CHANNEL_NAME);
 const { signal } = new AbortController();
-let member: WorkflowClient;
+let member: TaskClient;
 let secrets: readonly Secret[];
 
 /** A value that only the channel may hold, in each form in which a node could store or serve it. */

@@ -9,7 +9,7 @@ import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { giveMoney } from "@touchmark/devnet";
 import { balances, channels } from "@touchmark/state";
-import { resolveParticipant, WorkflowClient } from "@touchmark/tasks";
+import { resolveParticipant, TaskClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
 import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
@@ -108,7 +108,7 @@ function savedChannel({ home }: Organisation) {
 async function advanceSetChange(): Promise<void> {
   const key = await main.signer("mia");
   const apis = [new Api({ url: apiOf(mia), credentials: { signer: key } })];
-  const client = new WorkflowClient({
+  const client = new TaskClient({
     apis,
     key,
     trusted: trustGenesis(savedChannel(mia).genesis, NATIVE_CRYPTO),

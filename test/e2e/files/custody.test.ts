@@ -27,7 +27,7 @@ import {
 import { equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { balances, fileCustody, fileRequests, files, keys, licences, standards } from "@touchmark/state";
-import { memoryStore, resolve, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { fetchFile, resolveFile, storeFile } from "@touchmark/tasks/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
@@ -75,14 +75,14 @@ async function expectToRead(name: string, ...flags: readonly string[]) {
   return result;
 }
 
-async function clientOf(name: string, options: Partial<WorkflowOptions> & { readonly fetch?: Fetch } = {}) {
+async function clientOf(name: string, options: Partial<TaskClientOptions> & { readonly fetch?: Fetch } = {}) {
   const signer = signerOf(await readKeyFile(join(home, "keys", `${name}.json`), async () => ""));
   const api = new Api({ url: devnet.url, credentials: { signer }, fetch: options.fetch ?? fetch });
   const trusted = trustGenesis(JSON.parse(readFileSync(join(home, "genesis.json"), "utf8")));
-  return new WorkflowClient({ apis: [api], trusted, key: signer, ...options });
+  return new TaskClient({ apis: [api], trusted, key: signer, ...options });
 }
 
-function send(client: WorkflowClient, operation: Op) {
+function send(client: TaskClient, operation: Op) {
   return client.submit("test", randomBytes(8), () => operation);
 }
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { NodePassportSource, readPassport, readVerifiedEvents } from "@touchmark/client/light";
 import { bytesToHex, idToText, toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
-import { resolveUnit, type WorkflowClient } from "@touchmark/tasks";
+import { resolveUnit, type TaskClient } from "@touchmark/tasks";
 import { readInspections } from "@touchmark/tasks/production";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { runGuide, runMarkdown } from "../../support/guides/run-page.ts";
@@ -18,7 +18,7 @@ const ROOT = join(import.meta.dirname, "../../..");
 const hasData = hasMachineData();
 let factory: Factory;
 let directory: string;
-let mia: WorkflowClient;
+let mia: TaskClient;
 
 beforeAll(async () => {
   factory = await Factory.start();

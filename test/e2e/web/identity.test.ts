@@ -3,7 +3,7 @@ import { newKey, parseKeyFile, signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
 import { bytesToHex, must } from "@touchmark/core";
 import { participants } from "@touchmark/state";
-import { WorkflowClient } from "@touchmark/tasks";
+import { TaskClient } from "@touchmark/tasks";
 import {
   activeSessions,
   approveRegistration,
@@ -64,7 +64,7 @@ test("a newcomer joins and signs out, a damaged backup does not replace the key,
   const file = scratchFile("backup.json", backup);
   chmodSync(file, 0o600);
   const key = await readKeyFile(file, () => Promise.resolve(PASSPHRASE));
-  expect(await activeSessions(new WorkflowClient({ ...registrar.options, key: signerOf(key) }))).toEqual([]);
+  expect(await activeSessions(new TaskClient({ ...registrar.options, key: signerOf(key) }))).toEqual([]);
 
   await goTo(page, "/sign-in");
   await page

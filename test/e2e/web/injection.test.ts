@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { bytesSource, type FileSource } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { Amount, idToText, portableHasher } from "@touchmark/core";
-import { versionFiles, WorkflowClient } from "@touchmark/tasks";
+import { versionFiles, TaskClient } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
 import { storeFile } from "@touchmark/tasks/files";
 import { approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
@@ -28,7 +28,7 @@ function disguisedSvg(): FileSource {
   return { size: svg.size, stream: (offset) => (reads++ === 0 ? png : svg).stream(offset) };
 }
 
-async function registerAttacker(): Promise<WorkflowClient> {
+async function registerAttacker(): Promise<TaskClient> {
   const [registrar, key] = [await clientOf("registrar"), signerOf(newKey())];
   const application = {
     name: NAME,
@@ -40,7 +40,7 @@ async function registerAttacker(): Promise<WorkflowClient> {
     request: await requestRegistration(registrar, application),
     roles: ["designer"],
   });
-  return new WorkflowClient({ ...registrar.options, key });
+  return new TaskClient({ ...registrar.options, key });
 }
 
 async function plantRecords() {

@@ -1,7 +1,7 @@
 /** Stories run the help examples of tasks on an in-process devnet. finance.integration.test.ts explains how to write one. */
 import { durationFromText, MILLISECOND, must } from "@touchmark/core";
 import { balances, type Transaction } from "@touchmark/state";
-import type { AnyTask, WorkflowClient } from "@touchmark/tasks";
+import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
@@ -56,7 +56,7 @@ export class Story extends DevnetCli {
   }
 
   /** The SDK client of a participant. */
-  as(name: string): Promise<WorkflowClient> {
+  as(name: string): Promise<TaskClient> {
     return this.actors.as(name);
   }
 

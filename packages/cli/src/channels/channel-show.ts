@@ -2,7 +2,7 @@
 
 import { bytesToKey } from "@touchmark/core";
 import { channels, quorumOf } from "@touchmark/state";
-import { participantName, WorkflowClient } from "@touchmark/tasks";
+import { participantName, TaskClient } from "@touchmark/tasks";
 import { channelRole, listChannels, readChannelSummary } from "@touchmark/tasks/channels";
 import type { Command } from "commander";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
@@ -20,8 +20,8 @@ interface ReadFlags {
 }
 
 /** Without a chosen key, the summary leaves out the caller's own part. */
-function readerOf({ client, hasKey }: Invocation): WorkflowClient {
-  return hasKey ? client : new WorkflowClient({ ...client.options, key: undefined });
+function readerOf({ client, hasKey }: Invocation): TaskClient {
+  return hasKey ? client : new TaskClient({ ...client.options, key: undefined });
 }
 
 async function list(cli: Invocation, { all }: ReadFlags): Promise<void> {
@@ -72,7 +72,7 @@ async function show(cli: Invocation, text: string, flags: ReadFlags): Promise<vo
 }
 
 /** Only selects the advice, so the node's word about its peers is enough. */
-async function outageOf({ api, light }: WorkflowClient): Promise<ChannelOutage | undefined> {
+async function outageOf({ api, light }: TaskClient): Promise<ChannelOutage | undefined> {
   try {
     const { isValidator, validators, peers } = await api.status();
     if (isValidator && peers + 1 < quorumOf(validators)) return "stalled";

@@ -1,6 +1,6 @@
 import { formatDecimal, formatMoney } from "@touchmark/client/text";
 import type { ContractTerms } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import type { NumberedStatement } from "@touchmark/tasks/contracts";
 import type { Row } from "../terminal/output.ts";
 
@@ -11,7 +11,7 @@ export function statementColumns({ meter }: ContractTerms): readonly string[] {
 
 /** One table row for each statement. A rental has no usage columns. */
 export async function statementRows(
-  client: WorkflowClient,
+  client: TaskClient,
   { currency, meter }: ContractTerms,
   statements: readonly NumberedStatement[],
   isCsv = false,

@@ -3,7 +3,7 @@ import { type DesignMetadata, formatRange, formatShare } from "@touchmark/client
 import { formatSize, shortId } from "@touchmark/client/text";
 import { bytesToHex, type Id, idToText, toJson } from "@touchmark/core";
 import { designOffers, designVersions, standards } from "@touchmark/state";
-import { formatDeadline, participantName, type WorkflowClient } from "@touchmark/tasks";
+import { formatDeadline, participantName, type TaskClient } from "@touchmark/tasks";
 import { type DesignPage, describeContest } from "@touchmark/tasks/designs";
 import type { Row } from "../terminal/output.ts";
 
@@ -26,7 +26,7 @@ export function formatGeometry({ geometry }: DesignMetadata): string | undefined
   return `${size}${solid}, ${triangles} triangles`;
 }
 
-export async function royaltyLines(client: WorkflowClient, page: DesignPage): Promise<readonly string[]> {
+export async function royaltyLines(client: TaskClient, page: DesignPage): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const { version, payee, amount } of page.royalties) {
     const ancestor = page.ancestors.find((it) => Buffer.compare(it.version, version) === 0);
@@ -36,7 +36,7 @@ export async function royaltyLines(client: WorkflowClient, page: DesignPage): Pr
   return lines;
 }
 
-async function termsSections(client: WorkflowClient, page: DesignPage): Promise<readonly Section[]> {
+async function termsSections(client: TaskClient, page: DesignPage): Promise<readonly Section[]> {
   const { version, content, ancestors } = page;
   const { currency, remixBps, minIn } = version;
   const name = (id: Id<"acct">) => participantName(client, id);
@@ -70,7 +70,7 @@ async function termsSections(client: WorkflowClient, page: DesignPage): Promise<
 }
 
 async function pendingSections(
-  client: WorkflowClient,
+  client: TaskClient,
   { offer, contest }: DesignPage,
 ): Promise<readonly Section[]> {
   const name = (id: Id<"acct">) => participantName(client, id);
@@ -104,7 +104,7 @@ function fileLines({ files, content, metadata }: DesignPage): readonly string[] 
 
 /** The page's lines after its title. */
 export async function pageLines(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"vers">,
   page: DesignPage,
 ): Promise<readonly string[]> {

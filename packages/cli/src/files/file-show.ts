@@ -4,7 +4,7 @@ import { ApiError } from "@touchmark/client";
 import { formatSize, shortId, timeToText } from "@touchmark/client/text";
 import { bytesToHex, type Digest, type Id, idToText, toJson } from "@touchmark/core";
 import { contentDigestOf, fileDigests, files } from "@touchmark/state";
-import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import { participantName, type TaskClient } from "@touchmark/tasks";
 import { fileAccessLog, readFileDetails, resolveFile } from "@touchmark/tasks/files";
 import type { Command } from "commander";
 import { type CommandHelp, defineCommand, type Invocation, onRead } from "../session/invocation.ts";
@@ -21,7 +21,7 @@ function defineFileCommand(file: Command, usage: string, help: CommandHelp): Com
   return defineCommand(file, usage, help).option("--kit", "Use the settings file of the design's kit");
 }
 
-async function namesOf(client: WorkflowClient, ids: readonly Id<"acct">[]): Promise<string> {
+async function namesOf(client: TaskClient, ids: readonly Id<"acct">[]): Promise<string> {
   return (await Promise.all(ids.map((it) => participantName(client, it)))).join(", ");
 }
 

@@ -4,7 +4,7 @@ import { Journal } from "@touchmark/client/native";
 import { shortIdText } from "@touchmark/client/text";
 import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
 import { machines } from "@touchmark/state";
-import type { WorkflowOptions } from "@touchmark/tasks";
+import type { TaskClientOptions } from "@touchmark/tasks";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
@@ -49,7 +49,7 @@ interface AgentFlags {
 }
 
 /** Unlocks the keys at the start, because nobody is there to type a passphrase later. */
-async function unlockMachines(cli: Invocation, policy: AgentPolicy): Promise<WorkflowOptions["localKey"]> {
+async function unlockMachines(cli: Invocation, policy: AgentPolicy): Promise<TaskClientOptions["localKey"]> {
   const signers: Signer[] = [];
   for (const id of policy.simulate ? policy.machines : []) {
     const { key, serial } = await cli.client.require(machines, id);

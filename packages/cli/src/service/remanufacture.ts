@@ -1,7 +1,7 @@
 import { recycledShareText } from "@touchmark/client/light";
 import { timeToText } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { laterLifeOf } from "@touchmark/tasks/service";
 import type { Row } from "../terminal/output.ts";
 
@@ -10,7 +10,7 @@ function dayOf(time: Nanos): string {
 }
 
 /** The lines that `unit show` adds. A new unit without a warranty has none. */
-export async function laterLifeFields(client: WorkflowClient, unit: Id<"unit">): Promise<Row> {
+export async function laterLifeFields(client: TaskClient, unit: Id<"unit">): Promise<Row> {
   const { work, warranties, recycledContent } = await laterLifeOf(client, unit);
   const covers = warranties.map(({ number, basis, warrantor, until, isUnhonoured }) => [
     `warranty ${number}`,

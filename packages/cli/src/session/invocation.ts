@@ -14,8 +14,8 @@ import {
   resolveParticipant,
   type Summary,
   type TaskReport,
-  WorkflowClient,
-  type WorkflowOptions,
+  TaskClient,
+  type TaskClientOptions,
 } from "@touchmark/tasks";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
@@ -58,7 +58,7 @@ type Chains = Map<string | undefined, Invocation>;
 
 export class Invocation {
   readonly session: Session;
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   private readonly flags: SigningFlags;
   private readonly progress: ProgressLine;
   private readonly spoolDirectory: string;
@@ -68,7 +68,7 @@ export class Invocation {
   constructor(
     session: Session,
     flags: SigningFlags,
-    options: Pick<WorkflowOptions, "trusted" | "for">,
+    options: Pick<TaskClientOptions, "trusted" | "for">,
     chains: Chains = new Map(),
   ) {
     const { io, home, journalHome, keys, apis, timeoutMs } = session;
@@ -79,7 +79,7 @@ export class Invocation {
     this.spoolDirectory = session.isDryRun
       ? join(tmpdir(), `touchmark-${randomUUID()}`)
       : join(home, "spool");
-    this.client = new WorkflowClient({
+    this.client = new TaskClient({
       ...options,
       apis,
       crypto: NATIVE_CRYPTO,

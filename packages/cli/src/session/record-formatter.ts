@@ -13,16 +13,16 @@ import {
   isTitledKind,
   participantName,
   recordName,
-  type WorkflowClient,
+  type TaskClient,
 } from "@touchmark/tasks";
 import { CliError } from "../terminal/errors.ts";
 import { formatTime, isObject, type JsonObject } from "../terminal/output.ts";
 
 export class RecordFormatter {
-  private readonly client: WorkflowClient;
+  private readonly client: TaskClient;
   private readonly labels = new Map<string, string>();
 
-  constructor(client: WorkflowClient) {
+  constructor(client: TaskClient) {
     this.client = client;
   }
 

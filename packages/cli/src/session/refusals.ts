@@ -8,7 +8,7 @@ import {
 } from "@touchmark/client";
 import { idFromText, isRejection } from "@touchmark/core";
 import { channelLink, SINGLETON_KEY } from "@touchmark/state";
-import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import { participantName, type TaskClient } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { formatTime } from "../terminal/output.ts";
 
@@ -20,7 +20,7 @@ const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
 const NOT_SIGNED = "This transaction was not signed, because a preview found the refusal.";
 
 /** `client` turns ids into names and minor units into decimal money. */
-export async function refusalError(error: TransactionError, client: WorkflowClient): Promise<CliError> {
+export async function refusalError(error: TransactionError, client: TaskClient): Promise<CliError> {
   const { code, message, operation, details, advice } = error;
   if (code === "CURRENCY_PAUSED" && (await isClosedChannel(client)))
     return new CliError(
@@ -38,7 +38,7 @@ export async function refusalError(error: TransactionError, client: WorkflowClie
   return new CliError(code, EXIT.refused, text, isSigned ? fix : `${fix}\n${NOT_SIGNED}`.trim(), error);
 }
 
-async function isClosedChannel(client: WorkflowClient): Promise<boolean> {
+async function isClosedChannel(client: TaskClient): Promise<boolean> {
   try {
     return (await client.get(channelLink, SINGLETON_KEY))?.isClosed === true;
   } catch (error) {
@@ -47,7 +47,7 @@ async function isClosedChannel(client: WorkflowClient): Promise<boolean> {
   }
 }
 
-async function readableDetails(client: WorkflowClient, details: Details): Promise<Details> {
+async function readableDetails(client: TaskClient, details: Details): Promise<Details> {
   const { currency, ...rest } = details;
   const readable: Record<string, string> = {};
   try {

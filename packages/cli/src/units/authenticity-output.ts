@@ -3,7 +3,7 @@ import { ApiError, ClientError } from "@touchmark/client";
 import { type Authenticity, FAULT_TEXT, isTap, unitGtin } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { participantName, readUnitUsage, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { participantName, readUnitUsage, versionTitle, type TaskClient } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
@@ -56,13 +56,13 @@ export function scopeLines({ checked, notChecked, height, time }: Authenticity):
 }
 
 /** A unit's proven GTIN and serial number, as GS1 prints them under a barcode. */
-export async function gtinText(client: WorkflowClient, unit: Id<"unit">): Promise<string | undefined> {
+export async function gtinText(client: TaskClient, unit: Id<"unit">): Promise<string | undefined> {
   const found = await unitGtin(client, unit);
   return found && `(01) ${found.gtin} (21) ${found.serial}`;
 }
 
 /** Names the maker, because a serial number is unique only per maker. */
-async function unitFields(client: WorkflowClient, { unit, unitRecord }: Authenticity): Promise<Row> {
+async function unitFields(client: TaskClient, { unit, unitRecord }: Authenticity): Promise<Row> {
   if (unit === undefined || unitRecord === undefined) return {};
   const { serial, version, maker, status, quality } = unitRecord;
   // A node that fails now must not hide the result.
@@ -99,7 +99,7 @@ async function unitFields(client: WorkflowClient, { unit, unitRecord }: Authenti
 /** Prints the result with its unit. Throws unless it is genuine. `client` is undefined without a genesis. */
 export async function printAuthenticity(
   { out, isJson }: Pick<Session, "out" | "isJson">,
-  client: WorkflowClient | undefined,
+  client: TaskClient | undefined,
   authenticity: Authenticity,
 ): Promise<void> {
   const fields = client === undefined ? {} : await unitFields(client, authenticity);

@@ -17,7 +17,7 @@ import {
   publicMachines,
   publicUnits,
 } from "@touchmark/state";
-import { participantName, versionTitle, WorkflowClient } from "@touchmark/tasks";
+import { participantName, versionTitle, TaskClient } from "@touchmark/tasks";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "./authenticity-output.ts";
 
@@ -59,13 +59,13 @@ interface ThreadTree extends Branch {
 /** Formats a digital thread. Everything in it, including names, is verified by the light client. */
 export class ThreadFormatter {
   private readonly api: Api;
-  private readonly client: WorkflowClient;
+  private readonly client: TaskClient;
   private readonly light: LightClient;
   private readonly names = new Map<string, string>();
 
   constructor(api: Api, trusted: TrustPoint) {
     this.api = api;
-    this.client = new WorkflowClient({ apis: [api], trusted });
+    this.client = new TaskClient({ apis: [api], trusted });
     this.light = this.client.light;
   }
 

@@ -17,7 +17,7 @@ import {
   unitGtins,
 } from "@touchmark/state";
 
-/** Proven reads, such as those of a `WorkflowClient`. */
+/** Proven reads, such as those of a `TaskClient`. */
 export interface GtinSource {
   get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined>;
 }

@@ -75,7 +75,7 @@ export function meterStatuses(chain: UsageChain, plan: ServicePlan | undefined):
   });
 }
 
-/** `get` must prove what it returns, as `WorkflowClient.get` does. */
+/** `get` must prove what it returns, as `TaskClient.get` does. */
 export async function readUsage(get: Get, unit: Id<"unit">, version: Id<"vers">): Promise<Usage> {
   const [chain, plan] = await Promise.all([readChain(get, unit), get(servicePlans, version)]);
   const meters = meterStatuses(chain, plan);

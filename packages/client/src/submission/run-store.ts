@@ -4,7 +4,7 @@ import type { Outbox } from "./submit-once.ts";
 export const RUN_REQUEST_KEY = "request";
 
 /** It holds secrets, so it must be private to the user. Names and keys are safe to use as file names. */
-export interface WorkflowStore {
+export interface RunStore {
   /** The entries stored under one name. */
   open(name: string): Outbox;
   /** Deletes them. A store may delay this until the workflow's result has been shown to the user. */

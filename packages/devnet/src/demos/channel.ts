@@ -5,7 +5,7 @@ import { NodePassportSource, readDisclosure, reportOf } from "@touchmark/client/
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { balances, channelPools } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
 import { depositToChannel, disclose, linkClients, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
@@ -51,7 +51,7 @@ interface Chains {
   readonly channel: Actors;
 }
 
-async function clientOf({ main, channel }: Chains, name: string): Promise<WorkflowClient> {
+async function clientOf({ main, channel }: Chains, name: string): Promise<TaskClient> {
   return linkClients({ main: await main.as(name), channel: await channel.as(name) });
 }
 

@@ -3,7 +3,7 @@ import { type Api, TransactionError } from "@touchmark/client";
 import { formatMoney } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import type { ContractTerms } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import type { readContractStatements } from "@touchmark/tasks/contracts";
 import type { Actors } from "../actors.ts";
 import type { DevnetChannel } from "../channel.ts";
@@ -18,9 +18,9 @@ export interface DemoOutput {
   record(row: Row): void;
   list(columns: readonly string[], rows: readonly Row[], emptyMessage: string): void;
   /** Verifies a unit's digital thread, and prints it. */
-  thread(client: WorkflowClient, unit: Id<"unit">): Promise<void>;
+  thread(client: TaskClient, unit: Id<"unit">): Promise<void>;
   maintenance(items: readonly MaintenanceItem[]): void;
-  statements(client: WorkflowClient, terms: ContractTerms, statements: Statements): Promise<void>;
+  statements(client: TaskClient, terms: ContractTerms, statements: Statements): Promise<void>;
 }
 
 type Statements = Awaited<ReturnType<typeof readContractStatements>>;

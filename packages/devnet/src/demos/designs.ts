@@ -4,7 +4,7 @@ import { searchDesigns } from "@touchmark/api";
 import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
-import type { Input, WorkflowClient } from "@touchmark/tasks";
+import type { Input, TaskClient } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
 import {
   createDesign,
@@ -44,7 +44,7 @@ function specification(lengthMm: number, mass: string) {
 
 /** A repeated demo publishes a new version, so the catalogue has no duplicates and the prices are as expected. */
 async function publishOrRevise(
-  client: WorkflowClient,
+  client: TaskClient,
   input: Input<typeof createDesign.input>,
 ): Promise<PublishedDesign> {
   const { items } = await client.api.call(searchDesigns, { designer: await client.me(), q: input.title });

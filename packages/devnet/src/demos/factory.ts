@@ -4,7 +4,7 @@ import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, MILLISECOND } from "@touchmark/core";
 import { balances, orders, rfqs } from "@touchmark/state";
-import { memoryStore, type WorkflowClient } from "@touchmark/tasks";
+import { memoryStore, type TaskClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
 import { awardedOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
@@ -104,7 +104,7 @@ async function openAgent(
 }
 
 async function waitFor<T>(
-  client: WorkflowClient,
+  client: TaskClient,
   { deadline, goal }: { readonly deadline: number; readonly goal: string },
   read: () => Promise<T | false | undefined>,
 ): Promise<T> {

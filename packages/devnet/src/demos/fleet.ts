@@ -4,7 +4,7 @@ import { getUnitMaintenance } from "@touchmark/api";
 import { op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
-import { readUnitUsage, type WorkflowClient } from "@touchmark/tasks";
+import { readUnitUsage, type TaskClient } from "@touchmark/tasks";
 import {
   authoriseService,
   bindMeter,
@@ -37,9 +37,9 @@ interface Engine extends Part {
 
 interface Fleet {
   readonly demo: Demo;
-  readonly owner: WorkflowClient;
-  readonly workshop: WorkflowClient;
-  readonly certifier: WorkflowClient;
+  readonly owner: TaskClient;
+  readonly workshop: TaskClient;
+  readonly certifier: TaskClient;
   readonly engines: readonly [Engine, Engine];
   readonly fans: readonly [Part, Part, Part];
 }
@@ -107,7 +107,7 @@ function reading({ owner }: Fleet, { unit, device }: Engine, hours: number): Pro
 }
 
 /** `client` must be the one that made the last change, because only its reads are certain to include it. */
-async function expectHours(client: WorkflowClient, { unit, serial }: Part, hours: number): Promise<void> {
+async function expectHours(client: TaskClient, { unit, serial }: Part, hours: number): Promise<void> {
   const total = (await readUnitUsage(client, unit)).meters[0]?.total;
   if (total !== hours) throw mismatchError(`${serial} has ${total} hours, expected ${hours}`);
 }

@@ -3,7 +3,7 @@
 import type { SealChip } from "@touchmark/client";
 import { readAllBytes } from "@touchmark/client/files";
 import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
-import { WorkflowClient } from "@touchmark/tasks";
+import { TaskClient } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
 import { fetchFile } from "@touchmark/tasks/files";
 import { finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
@@ -127,5 +127,5 @@ export async function sealUnits(
 export async function handOver(actors: Actors, order: Id<"ordr">, chips: readonly SealChip[]): Promise<void> {
   await shipOrder(await actors.as("mia"), { order });
   const { options } = await actors.as("cy");
-  await receiveOrder(new WorkflowClient({ ...options, chips: async () => chips }), { order });
+  await receiveOrder(new TaskClient({ ...options, chips: async () => chips }), { order });
 }

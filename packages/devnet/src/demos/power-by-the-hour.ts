@@ -5,7 +5,7 @@ import { newKey, signerOf } from "@touchmark/client/keys";
 import { verifyRightOfUse } from "@touchmark/client/light";
 import { Amount, DAY, Duration, equalBytes, type Id, Nanos, SECOND, type Signer } from "@touchmark/core";
 import { balances, contracts, type Op, units } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import {
   acceptContract,
   acceptedAccount,
@@ -48,8 +48,8 @@ const POLL_INTERVAL_MS = 200;
 
 interface Lease {
   readonly demo: Demo;
-  readonly provider: WorkflowClient;
-  readonly customer: WorkflowClient;
+  readonly provider: TaskClient;
+  readonly customer: TaskClient;
   readonly unit: Id<"unit">;
   readonly device: Signer;
   readonly contract: Id<"ctrt">;
@@ -96,7 +96,7 @@ async function setUp(demo: Demo): Promise<Lease> {
 }
 
 /** Sends the operation without the workflow's own checks, so that the ledger is the one to refuse. */
-function sendUnchecked(client: WorkflowClient, attempt: Op): Promise<unknown> {
+function sendUnchecked(client: TaskClient, attempt: Op): Promise<unknown> {
   return client.submit(attempt.kind, attempt, () => attempt);
 }
 

@@ -2,7 +2,7 @@
 import type { ConfigSection } from "@touchmark/client";
 import type { Digest, Id, Nanos } from "@touchmark/core";
 import type { Job } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 
 export type Value = string | number | boolean;
 
@@ -82,7 +82,7 @@ export interface MachineJob extends Job {
 /** For an input that drives its machine, such as a printer. Its calls throw while the network is unreachable. */
 export interface Ledger {
   /** Signs with the machine's key. Its workflows resume after a restart. */
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   machine(): Promise<Id<"mach">>;
   /** The machine's running jobs and then its open jobs, each with the earliest deadline first. */
   jobs(): Promise<readonly MachineJob[]>;

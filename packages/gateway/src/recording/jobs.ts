@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idFromText, idToText, isRejection, SECOND } from "@touchmark/core";
 import { jobs } from "@touchmark/state";
-import { findRelated, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { findRelated, getIfReadable, type TaskClient } from "@touchmark/tasks";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import type { MachineJob } from "../machine-data/input.ts";
@@ -14,7 +14,7 @@ const CHOOSE_ADVICE = "Choose its job with `touchmark production gateway retry E
 
 /** Running jobs come first, and then the earliest deadline. */
 export async function activeJobs(
-  client: WorkflowClient,
+  client: TaskClient,
   machine: Id<"mach">,
 ): Promise<readonly MachineJob[]> {
   const found = await findRelated(
@@ -29,7 +29,7 @@ export async function activeJobs(
     .sort((a, b) => rank(a) - rank(b) || Number(a.dueBy - b.dueBy));
 }
 
-async function namedJob(client: WorkflowClient, machine: Id<"mach">, id: Id<"job">): Promise<MachineJob> {
+async function namedJob(client: TaskClient, machine: Id<"mach">, id: Id<"job">): Promise<MachineJob> {
   const job = await getIfReadable(client, jobs, id);
   if (job !== undefined && equalBytes(job.machine, machine)) return { id, ...job };
   throw new InputError(`${shortId("job", id)} is not a job of this machine`, CHOOSE_ADVICE, "NOT_YOURS");
@@ -56,7 +56,7 @@ function currentJob(active: readonly MachineJob[]): MachineJob {
 }
 
 export async function assignJob(
-  client: WorkflowClient,
+  client: TaskClient,
   machine: Id<"mach">,
   event: QueuedEvent,
   { job: reported, isImported }: BodyOf<"jobStart" | "step">,

@@ -5,7 +5,7 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
 import { type Digest, type Id, idToText } from "@touchmark/core";
 import { designVersions, fileDigests, type Op } from "@touchmark/state";
-import { getIfReadable, type Run, type WorkflowClient } from "@touchmark/tasks";
+import { getIfReadable, type Run, type TaskClient } from "@touchmark/tasks";
 import { storeFile } from "@touchmark/tasks/files";
 import { parseMeter, signReading } from "@touchmark/tasks/service";
 import { type BodyOf, STEP_NAME_BYTES_MAX, truncate } from "../buffer/event.ts";
@@ -18,7 +18,7 @@ import { assignJob } from "./jobs.ts";
 const DEFAULT_STEP = "run";
 
 export interface Recording {
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   readonly run: Run;
   readonly machine: Id<"mach">;
   /** The keys of meter devices, by the id of their unit as text. */
@@ -64,7 +64,7 @@ async function storeTelemetry(recording: Recording): Promise<Digest> {
   return digest;
 }
 
-async function stepName(client: WorkflowClient, job: MachineJob, { name, outcome }: BodyOf<"step">) {
+async function stepName(client: TaskClient, job: MachineJob, { name, outcome }: BodyOf<"step">) {
   const { requiredSteps } = await client.require(designVersions, job.version);
   const step =
     name ?? requiredSteps.find((it) => !job.stepsDone.includes(it)) ?? requiredSteps.at(-1) ?? DEFAULT_STEP;

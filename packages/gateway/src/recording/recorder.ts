@@ -2,7 +2,7 @@
 import { ClientError, InputError, TransactionError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { type Id, idToText } from "@touchmark/core";
-import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { actingMachine } from "@touchmark/tasks/production";
 import type { Database } from "../buffer/database.ts";
 import { describeEvent } from "../buffer/event.ts";
@@ -47,7 +47,7 @@ export function bindBuffer(database: Database, name: "chain" | "machine", value:
 }
 
 /** Returns the machine of the client's key. Throws if there is none. */
-export async function requireMachine(client: WorkflowClient): Promise<Id<"mach">> {
+export async function requireMachine(client: TaskClient): Promise<Id<"mach">> {
   const machine = await actingMachine(client);
   if (machine === undefined)
     throw new InputError(
@@ -63,7 +63,7 @@ export class Recorder {
   recorded = 0;
   private readonly database: Database;
   private readonly queue: Queue;
-  private readonly client: WorkflowClient;
+  private readonly client: TaskClient;
   private readonly meterKeys: ReadonlyMap<string, AsyncSigner>;
   private readonly log: Log;
   private knownMachine: Id<"mach"> | undefined;
@@ -71,7 +71,7 @@ export class Recorder {
 
   constructor(
     database: Database,
-    options: WorkflowOptions,
+    options: TaskClientOptions,
     meterKeys: ReadonlyMap<string, AsyncSigner>,
     log: Log,
   ) {
@@ -85,7 +85,7 @@ export class Recorder {
       // `Queue.finish` removes them.
       remove: () => Promise.resolve(),
     };
-    this.client = new WorkflowClient({ ...options, store });
+    this.client = new TaskClient({ ...options, store });
   }
 
   /** Throws while the network is unreachable, or if the key is not that of the buffer's machine. */

@@ -2,7 +2,7 @@
 import { bytesToHex, type Id } from "@touchmark/core";
 import { gtinIdentifier, type LedgerFacts, recordUri } from "@touchmark/standards";
 import { programmes, publicLots, type TraceEvent } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import type { Database } from "../server/database.ts";
 
 const TABLES = `
@@ -50,7 +50,7 @@ export class StoredFacts implements LedgerFacts {
   }
 
   /** A lot's programme and its unit never change, so the latest state is right for any event. */
-  async loadLotUnit(client: Pick<WorkflowClient, "get">, lot: Id<"lot">): Promise<void> {
+  async loadLotUnit(client: Pick<TaskClient, "get">, lot: Id<"lot">): Promise<void> {
     const key = bytesToHex(lot);
     if (this.db.get("SELECT 1 FROM epcis_lot_units WHERE lot = ?", [key]) !== undefined) return;
     const record = await client.get(publicLots, lot);

@@ -13,7 +13,7 @@ import {
 import { equalBytes, type Height, type Id, idToText } from "@touchmark/core";
 import { type SunKeys, type TagReading, verifyTapUrl } from "@touchmark/standards";
 import { participants, seals, sealUids } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";
 
@@ -54,7 +54,7 @@ export class TapVerifier {
   }
 
   /** Changes nothing. A forged URL is rejected before any request to the node. */
-  async identify(client: WorkflowClient, url: string): Promise<Tap> {
+  async identify(client: TaskClient, url: string): Promise<Tap> {
     const reading = verifyTapUrl(url, this.settings.keys);
     if (reading === undefined)
       throw new HttpError(

@@ -11,7 +11,7 @@ import {
   readProvenPassport,
 } from "@touchmark/standards";
 import { designVersions, publicUnits } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import pLimit from "p-limit";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";
@@ -56,7 +56,7 @@ export class PassportDocuments {
   }
 
   /** The links to the documents that this server provides for a unit. */
-  async linksOf(client: WorkflowClient, unit: Id<"unit">): Promise<readonly Link[]> {
+  async linksOf(client: TaskClient, unit: Id<"unit">): Promise<readonly Link[]> {
     const role = await this.roleFor(client, unit);
     const url = `${this.server.settings.publicUrl}/passports/${idToText("unit", unit)}`;
     const credential = {
@@ -75,7 +75,7 @@ export class PassportDocuments {
     return role === "maker" && this.config.address !== undefined ? [credential, nameplate] : [credential];
   }
 
-  private async roleFor(client: WorkflowClient, id: Id<"unit">): Promise<"maker" | "designer" | undefined> {
+  private async roleFor(client: TaskClient, id: Id<"unit">): Promise<"maker" | "designer" | undefined> {
     const { organisation } = this.server;
     const unit = await client.get(publicUnits, id);
     if (unit === undefined) return undefined;

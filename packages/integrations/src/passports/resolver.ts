@@ -17,7 +17,7 @@ import {
   linksetJson,
   wantsLinkset,
 } from "@touchmark/standards";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";
 import type { PassportsConfig } from "./config.ts";
@@ -93,7 +93,7 @@ export class Resolver {
   }
 
   /** Most specific first. */
-  private async contextsOf(client: WorkflowClient, link: DigitalLink): Promise<readonly LinkContext[]> {
+  private async contextsOf(client: TaskClient, link: DigitalLink): Promise<readonly LinkContext[]> {
     const { gtin, batch, serial } = link;
     const [unit, lot] = await Promise.all([
       serial === undefined ? undefined : this.unitContext(client, gtin, serial),
@@ -108,7 +108,7 @@ export class Resolver {
     throw new HttpError(404, "NOT_FOUND", `There are no links for this ${subject}.`);
   }
 
-  private async unitContext(client: WorkflowClient, gtin: string, serial: string) {
+  private async unitContext(client: TaskClient, gtin: string, serial: string) {
     const unit = await findUnitByGtin(client, { gtin, serial });
     if (unit === undefined) return undefined;
     const href = passportUrl(this.server.settings.nodeUrl, unit);
@@ -122,7 +122,7 @@ export class Resolver {
     } satisfies LinkContext;
   }
 
-  private async lotContext(client: WorkflowClient, gtin: string, batch: string) {
+  private async lotContext(client: TaskClient, gtin: string, batch: string) {
     const lot = await findLotByGtin(client, { gtin, batch });
     if (lot === undefined) return undefined;
     const href = `${this.server.settings.nodeUrl}/explorer/records/${idToText("lot", lot)}`;

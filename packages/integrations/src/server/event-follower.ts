@@ -3,11 +3,11 @@ import { setImmediate } from "node:timers/promises";
 import type { FeedEvent } from "@touchmark/api";
 import { readVerifiedEvents } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import type { EventLog } from "./event-log.ts";
 
 export interface FollowOptions {
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   readonly log: EventLog;
   /** The cursor to start from if the log is empty. */
   readonly start: string;

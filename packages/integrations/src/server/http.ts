@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { STATUS_CODES } from "node:http";
 import { inputErrorFrom } from "@touchmark/client";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import { HttpError, toHttpError } from "./http-error.ts";
@@ -23,8 +23,8 @@ export interface HttpOptions {
   readonly settings: ServerSettings;
   readonly keys: ApiKeys;
   readonly log: Logger;
-  readonly anonymous: WorkflowClient;
-  readonly organisation: WorkflowClient;
+  readonly anonymous: TaskClient;
+  readonly organisation: TaskClient;
 }
 
 function readPem(path: string): Buffer {
@@ -39,7 +39,7 @@ function readPem(path: string): Buffer {
   }
 }
 
-function callOf(request: FastifyRequest, reply: FastifyReply, client: WorkflowClient): Call {
+function callOf(request: FastifyRequest, reply: FastifyReply, client: TaskClient): Call {
   const params = new Map(Object.entries(request.params ?? {}));
   const start = request.url.indexOf("?");
   return {

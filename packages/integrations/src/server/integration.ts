@@ -1,7 +1,7 @@
 /** The interface between the server and its features. */
 import type { ConfigSection } from "@touchmark/client";
 import type { Id } from "@touchmark/core";
-import type { WorkflowClient, WorkflowOptions } from "@touchmark/tasks";
+import type { TaskClient, TaskClientOptions } from "@touchmark/tasks";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { ApiKey } from "./api-keys.ts";
 import type { Database } from "./database.ts";
@@ -17,7 +17,7 @@ export interface Call {
   /** The raw body, of any content type. */
   readonly body: Uint8Array;
   /** Anonymous on a public route, and the organisation's on any other. */
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
 }
 
 interface RouteBase {
@@ -50,9 +50,9 @@ export interface ServerContext {
   readonly log: Logger;
   readonly organisation: Id<"acct">;
   /** Reads and signs as the organisation. Its workflows resume after a crash. */
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   /** Like `client`, with options such as an idempotency key or a timeout. */
-  clientWith(options: Partial<WorkflowOptions>): WorkflowClient;
+  clientWith(options: Partial<TaskClientOptions>): TaskClient;
   route(route: Route): void;
   /** Runs a task until the signal is aborted. A task that throws is logged, shown by `/health` and restarted. */
   background(name: string, task: (signal: AbortSignal) => Promise<void>): void;

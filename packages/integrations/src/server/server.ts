@@ -1,7 +1,7 @@
 /** Starts the integration server for one organisation. */
 import { Api, type ConfigSection, InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
-import { WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { ApiKeys } from "./api-keys.ts";
 import { Background } from "./background.ts";
 import { Database, lockDirectory } from "./database.ts";
@@ -47,14 +47,14 @@ function claimDatabase(db: Database, owner: string, start: string, directory: st
   );
 }
 
-async function clientsOf(options: WorkflowOptions, signal: AbortSignal) {
+async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
   const { apis, trusted, crypto } = options;
-  const key = await new WorkflowClient(options).signer();
+  const key = await new TaskClient(options).signer();
   // If signing in fails, reads must fail too. Anonymous reads would silently skip the organisation's events.
   const signedIn = apis.map(({ url }) => new Api({ url, credentials: { signer: key } }));
-  const clientWith = (more: Partial<WorkflowOptions>) =>
-    new WorkflowClient({ ...options, apis: signedIn, key, signal, ...more });
-  const anonymous = new WorkflowClient({
+  const clientWith = (more: Partial<TaskClientOptions>) =>
+    new TaskClient({ ...options, apis: signedIn, key, signal, ...more });
+  const anonymous = new TaskClient({
     apis: apis.map(({ url }) => new Api({ url })),
     trusted,
     crypto,
@@ -92,7 +92,7 @@ function addCore(
 /** `options` must have the organisation's key and a durable store. */
 export async function startServer(
   { settings, features }: ServerPlan,
-  options: WorkflowOptions,
+  options: TaskClientOptions,
   log: Logger,
 ): Promise<RunningServer> {
   const background = new Background(log);

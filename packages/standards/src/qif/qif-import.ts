@@ -21,7 +21,7 @@ import {
   task,
   type Values,
   versionTitle,
-  type WorkflowClient,
+  type TaskClient,
 } from "@touchmark/tasks";
 import { documentDigest } from "@touchmark/tasks/files";
 import {
@@ -83,7 +83,7 @@ interface ImportedInspection extends UnitInspection {
   readonly isNew: boolean;
 }
 
-async function importQif(client: WorkflowClient, input: QifImportInput, run: Run) {
+async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
   const { qif: file, instrument, standard } = input;
   const document = await readQif(file, input.qifUnits?.split(","));
   const total = document.results.length + document.unidentifiedLines.length;
@@ -174,7 +174,7 @@ interface Scope {
   readonly notFound: string;
 }
 
-async function scopeOf(client: WorkflowClient, { job, maker, prefix }: QifImportInput): Promise<Scope> {
+async function scopeOf(client: TaskClient, { job, maker, prefix }: QifImportInput): Promise<Scope> {
   const record = job && (await client.get(publicJobs, job));
   const usual = record && serialPrefixOf(await versionTitle(client, record.version));
   const candidates = (serial: string) => {
@@ -191,7 +191,7 @@ async function scopeOf(client: WorkflowClient, { job, maker, prefix }: QifImport
 class Matcher {
   readonly inspections: ImportedInspection[] = [];
   readonly warnings: Set<string>;
-  private readonly client: WorkflowClient;
+  private readonly client: TaskClient;
   private readonly document: QifDocument;
   private readonly digest: Digest;
   private readonly scope: Scope;
@@ -199,7 +199,7 @@ class Matcher {
   /** The file's serial numbers, by the problem that they have. */
   private readonly unmatched = new Map<string, string[]>();
 
-  constructor(client: WorkflowClient, document: QifDocument, digest: Digest, scope: Scope) {
+  constructor(client: TaskClient, document: QifDocument, digest: Digest, scope: Scope) {
     this.client = client;
     this.document = document;
     this.digest = digest;

@@ -12,7 +12,7 @@ import {
   type Receivable,
   receivables,
 } from "@touchmark/state";
-import { getIfReadable, participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { getIfReadable, participantName, versionTitle, type TaskClient } from "@touchmark/tasks";
 import { paidFees, payoutTotal } from "@touchmark/tasks/trade";
 
 export interface LedgerParty {
@@ -54,7 +54,7 @@ const ITEM_NAMES: Readonly<Record<Invoice["origin"], string>> = {
   recourse: "Recourse for an unpaid invoice for",
 };
 
-async function partyOf(client: WorkflowClient, id: Id<"acct">): Promise<LedgerParty> {
+async function partyOf(client: TaskClient, id: Id<"acct">): Promise<LedgerParty> {
   return { id: idToText("acct", id), name: await participantName(client, id) };
 }
 
@@ -73,7 +73,7 @@ function holdersOf({ creditor }: Invoice, parts: readonly (Receivable | undefine
   return { isAssigned, payee: isAssigned && first !== undefined && isHeldBy(first) ? first : undefined };
 }
 
-export async function readInvoiceCharge(client: WorkflowClient, id: Id<"inv">): Promise<Charge> {
+export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Promise<Charge> {
   const invoice = await client.require(invoices, id);
   const { amount, unpaid, pooled, origin } = invoice;
   const parts = await Promise.all(invoice.receivables.map((it) => getIfReadable(client, receivables, it)));
@@ -135,7 +135,7 @@ function amountsOf({ terms }: Order, outcome: Settlement): Pick<Charge, "allowan
   };
 }
 
-export async function readOrderCharge(client: WorkflowClient, id: Id<"ordr">): Promise<Charge> {
+export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promise<Charge> {
   const order = await client.require(orders, id);
   const outcome = await client.get(orderOutcomes, id);
   const { terms, status } = order;

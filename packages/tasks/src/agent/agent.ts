@@ -4,10 +4,10 @@
  */
 
 import { getInbox, type InboxItem } from "@touchmark/api";
-import { InputError, type WorkflowStore } from "@touchmark/client";
+import { InputError, type RunStore } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { needsRekey, shareKeyAgain } from "../files/rekey.ts";
-import { WorkflowClient, type WorkflowOptions } from "../runtime/client.ts";
+import { TaskClient, type TaskClientOptions } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { awardedOrder } from "../trade/rfqs.ts";
 import { considerRfq, followBid } from "./bidding.ts";
@@ -20,9 +20,9 @@ import { Declined } from "./pricing.ts";
 export interface AgentOptions {
   readonly policy: AgentPolicy;
   /** It must be durable, and must delete entries at once. It holds the spending so far and the salts of bids. */
-  readonly store: WorkflowStore;
+  readonly store: RunStore;
   /** Needed if the policy simulates production. */
-  readonly machineKeys?: WorkflowOptions["localKey"];
+  readonly machineKeys?: TaskClientOptions["localKey"];
   readonly onEvent: (event: AgentEvent) => void;
 }
 
@@ -63,7 +63,7 @@ export class Agent {
   }
 
   /** The agent acts for the participant of `connection`, without confirmations, until its signal aborts. */
-  static async open(connection: WorkflowOptions, options: AgentOptions): Promise<Agent> {
+  static async open(connection: TaskClientOptions, options: AgentOptions): Promise<Agent> {
     const { policy, store, machineKeys, onEvent } = options;
     const unattended = {
       confirm: undefined,
@@ -72,7 +72,7 @@ export class Agent {
       idempotencyKey: undefined,
       localKey: machineKeys,
     };
-    const client = new WorkflowClient({ ...connection, ...unattended, store });
+    const client = new TaskClient({ ...connection, ...unattended, store });
     const me = await client.me();
     const outbox = store.open(`agent-${storageName([client.chainId, me, policy.currency])}`);
     const commitments = new Commitments(outbox, policy.limits, await client.currency(policy.currency));

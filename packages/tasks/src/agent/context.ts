@@ -1,8 +1,8 @@
 /** What the parts of an agent share. */
 
-import type { WorkflowStore } from "@touchmark/client";
+import type { RunStore } from "@touchmark/client";
 import { decode, encode, type Id, isRejection, must, type Schema } from "@touchmark/core";
-import { WorkflowClient } from "../runtime/client.ts";
+import { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { getOrCreate } from "../runtime/store.ts";
 import type { Commitments } from "./commitments.ts";
@@ -34,8 +34,8 @@ export interface AgentEvent {
 
 /** The context of the work on one RFQ or order. */
 export interface AgentContext {
-  readonly client: WorkflowClient;
-  readonly store: WorkflowStore;
+  readonly client: TaskClient;
+  readonly store: RunStore;
   readonly me: Id<"acct">;
   readonly policy: AgentPolicy;
   readonly commitments: Commitments;
@@ -46,7 +46,7 @@ interface Purchase<Plan, Result> {
   readonly key: string;
   readonly schema: Schema<Plan>;
   plan(): Plan | Promise<Plan>;
-  perform(client: WorkflowClient, plan: Plan): Promise<Result>;
+  perform(client: TaskClient, plan: Plan): Promise<Result>;
 }
 
 /**
@@ -67,7 +67,7 @@ export async function purchaseOnce<Plan, Result>(
     await store.remove(run);
     await store.remove(name);
   };
-  const keyed = new WorkflowClient({
+  const keyed = new TaskClient({
     ...client.options,
     idempotencyKey: name,
     store: { open: (run) => store.open(run), remove },

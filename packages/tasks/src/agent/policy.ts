@@ -19,7 +19,7 @@ import {
 import { BPS, designVersions, machines } from "@touchmark/state";
 import { requireOwnRole } from "../records/checks.ts";
 import { resolve, resolveParticipant } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { exampleOf, type PolicyKey, parsePolicyFile, type WrittenPolicy } from "./policy-file.ts";
 
 /** `per` of the material's `unit` cost `price`. */
@@ -89,7 +89,7 @@ function countOf(text: string): number {
   );
 }
 
-async function ownFabricator(client: WorkflowClient, text: string): Promise<Id<"mach">> {
+async function ownFabricator(client: TaskClient, text: string): Promise<Id<"mach">> {
   const me = await client.me();
   const { id, record } = await resolve(client, machines, text, {
     where: (it) => equalBytes(it.owner, me),
@@ -143,7 +143,7 @@ class Values {
   }
 }
 
-async function readSourcing(client: WorkflowClient, values: Values): Promise<Sourcing> {
+async function readSourcing(client: TaskClient, values: Values): Promise<Sourcing> {
   const bidding = await values.one("sourcing.bidding", durationOf);
   const delivery = await values.one("sourcing.delivery", (text) => {
     if (durationOf(text) > bidding) return durationOf(text);
@@ -168,7 +168,7 @@ async function readLimits(values: Values, currency: CurrencyFormat): Promise<Lim
 
 /** Parses a policy file, and resolves its names for the client's participant. */
 export async function readPolicy(
-  client: WorkflowClient,
+  client: TaskClient,
   fileName: string,
   text: string,
 ): Promise<AgentPolicy> {

@@ -11,7 +11,7 @@ import {
   type Terms,
   type Version,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { AgentPolicy } from "./policy.ts";
 
 /** The terms of an agent's own RFQs, as parts of the highest price. */
@@ -47,7 +47,7 @@ export interface Estimate {
   readonly parts: readonly PartPlan[];
 }
 
-type Reader = Pick<WorkflowClient, "get" | "require" | "parameter">;
+type Reader = Pick<TaskClient, "get" | "require" | "parameter">;
 type Prices = Pick<AgentPolicy, "currency" | "pricing" | "sourcing">;
 
 /** The lowest unit price that leaves the cost and the margin after the royalties and the fund's share. */

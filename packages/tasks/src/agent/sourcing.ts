@@ -26,7 +26,7 @@ import {
 import { createJob } from "../production/jobs.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { isUsablePart, type OrderPart, unorderedParts } from "../trade/bills.ts";
 import { receiveOrder } from "../trade/order-delivery.ts";
@@ -107,8 +107,8 @@ async function requestQuotes(
 }
 
 /** The designer can raise the royalty after the agent has checked its limits. */
-function withRoyaltyLimit({ options }: WorkflowClient, max: Amount): WorkflowClient {
-  return new WorkflowClient({
+function withRoyaltyLimit({ options }: TaskClient, max: Amount): TaskClient {
+  return new TaskClient({
     ...options,
     review({ ops }) {
       for (const it of ops)

@@ -18,7 +18,7 @@ import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName, resolve, resolveParticipant } from "../records/names.ts";
 import { findMine, findRelated, onlyChoice } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -102,7 +102,7 @@ function sanction(action: "suspend" | "revoke", statuses: readonly Accreditation
   return {
     examples: ['ben --standard DEV-1 --reason "Failed the review" --as bureau'] as const,
     input,
-    execute: (client: WorkflowClient, { accreditation, reason: text }: Values<typeof input>, run: Run) =>
+    execute: (client: TaskClient, { accreditation, reason: text }: Values<typeof input>, run: Run) =>
       submitWithDocument(client, run, textDocument(text), async (reason) => {
         const { standard, status } = await client.require(accreditations, accreditation);
         await requireActingAs(client, [(await client.require(standards, standard)).body], `${action} it`);
@@ -147,7 +147,7 @@ export const accreditedStandardField = standardField({
   .optional()
   .under("Accreditation");
 
-export async function isAccredited(client: WorkflowClient, offices: readonly Office[], standard: Id<"stnd">) {
+export async function isAccredited(client: TaskClient, offices: readonly Office[], standard: Id<"stnd">) {
   for (const office of offices) {
     const id = await client.get(accreditationHolders, { standard, holder: await client.me(), office });
     if (id && (await client.require(accreditations, id)).status === "ACTIVE") return true;
@@ -157,7 +157,7 @@ export async function isAccredited(client: WorkflowClient, offices: readonly Off
 
 /** The standard for which the caller is accredited in one of these offices: `standard`, or the only one. */
 export async function accreditedStandard(
-  client: WorkflowClient,
+  client: TaskClient,
   offices: readonly [Office, ...Office[]],
   standard: Id<"stnd"> | undefined,
 ): Promise<Id<"stnd">> {
@@ -176,7 +176,7 @@ export async function accreditedStandard(
   );
 }
 
-async function onlyAccreditedStandard(client: WorkflowClient, offices: readonly Office[]) {
+async function onlyAccreditedStandard(client: TaskClient, offices: readonly Office[]) {
   const held = await findMine(
     client,
     accreditations,

@@ -21,7 +21,7 @@ import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -58,7 +58,7 @@ export const CERTIFICATE_FIELDS = {
 
 /** `encryptionKey` is the key of a machine to which restricted files are released (F-6). */
 export async function issueCertificate(
-  client: WorkflowClient,
+  client: TaskClient,
   input: Values<typeof CERTIFICATE_FIELDS>,
   run: Run,
   finding: Pick<FieldsOf<"certificate.issue">, "subject" | "verdict" | "values" | "encryptionKey">,
@@ -119,7 +119,7 @@ export const createCertificate = task({
   },
 });
 
-async function revokersOf(client: WorkflowClient, { issuer, standard }: Certificate) {
+async function revokersOf(client: TaskClient, { issuer, standard }: Certificate) {
   return [issuer, (await client.require(standards, standard)).body];
 }
 

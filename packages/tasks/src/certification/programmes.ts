@@ -18,7 +18,7 @@ import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { findRelated } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values, Viewer } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -31,7 +31,7 @@ const CERTIFIED: Statuses = ["ACTIVE", "SUSPENDED"];
 const AUDITABLE: Statuses = ["APPLIED", ...CERTIFIED];
 const fixes = { WRONG_STATUS: "certification.programme.show" };
 
-async function requireProgramme(client: WorkflowClient, id: Id<"prog">, statuses: Statuses) {
+async function requireProgramme(client: TaskClient, id: Id<"prog">, statuses: Statuses) {
   const programme = await client.require(programmes, id);
   requireStatus(`programme ${shortId("prog", id)}`, programme.status, statuses, "");
   return { ...programme, body: (await client.require(standards, programme.standard)).body };
@@ -127,7 +127,7 @@ export const createAudit = task({
 });
 
 /** The newest passed audit since the programme's last decision and last failed audit. */
-async function usableAudit(client: WorkflowClient, id: Id<"prog">, { decidedAt, failedAt }: Programme) {
+async function usableAudit(client: TaskClient, id: Id<"prog">, { decidedAt, failedAt }: Programme) {
   const passed = await findRelated(
     client,
     audits,
@@ -217,7 +217,7 @@ function sanction(action: "suspend" | "revoke") {
   return {
     examples: ['PETG --reason "Contaminated samples" --as certifier'] as const,
     input,
-    execute: (client: WorkflowClient, { programme, reason: text }: Values<typeof input>, run: Run) =>
+    execute: (client: TaskClient, { programme, reason: text }: Values<typeof input>, run: Run) =>
       submitWithDocument(client, run, textDocument(text), async (reason) => {
         const { producer, certifier, body } = await requireProgramme(client, programme, CERTIFIED);
         await requireActingAs(client, [certifier, body], `${action} this programme`);

@@ -8,7 +8,7 @@ import { standardField } from "../fields/production.ts";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 
@@ -17,7 +17,7 @@ export const ownStandardField = standardField({
 });
 
 export async function requireOwnStandard(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"stnd">,
   statuses: readonly Standard["status"][] = ["CURRENT", "SUPERSEDED"],
 ): Promise<Standard> {

@@ -6,23 +6,23 @@ import { type Channel, channels } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
-import { WorkflowClient } from "../runtime/client.ts";
+import { TaskClient } from "../runtime/client.ts";
 import { Field, type FieldContext } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { channelRole, resolveChannel } from "./lookup.ts";
 import type { ChannelClients } from "./relayer.ts";
 
 /** A main-chain client with which the tasks of this channel can reach both chains. */
-export function linkClients({ main, channel }: ChannelClients): WorkflowClient {
-  const clientOn = (id: Id<"chan"> | undefined): Promise<WorkflowClient> =>
+export function linkClients({ main, channel }: ChannelClients): TaskClient {
+  const clientOn = (id: Id<"chan"> | undefined): Promise<TaskClient> =>
     Promise.resolve(id === undefined ? onMain : inChannel);
-  const onMain = new WorkflowClient({ ...main.options, clientOn });
-  const inChannel = new WorkflowClient({ ...channel.options, clientOn });
+  const onMain = new TaskClient({ ...main.options, clientOn });
+  const inChannel = new TaskClient({ ...channel.options, clientOn });
   return onMain;
 }
 
 /** A client without the option `clientOn` must itself be on the main chain. */
-export async function mainChainOf(client: WorkflowClient): Promise<WorkflowClient> {
+export async function mainChainOf(client: TaskClient): Promise<TaskClient> {
   const main = client.options.clientOn === undefined ? client : await client.options.clientOn(undefined);
   if (main !== undefined) return main;
   throw new InputError(
@@ -32,7 +32,7 @@ export async function mainChainOf(client: WorkflowClient): Promise<WorkflowClien
   );
 }
 
-export async function channelClientOf(client: WorkflowClient, id: Id<"chan">): Promise<WorkflowClient> {
+export async function channelClientOf(client: TaskClient, id: Id<"chan">): Promise<TaskClient> {
   const channel = await client.options.clientOn?.(id);
   if (channel !== undefined) return channel;
   throw new InputError(
@@ -45,12 +45,12 @@ export async function channelClientOf(client: WorkflowClient, id: Id<"chan">): P
   );
 }
 
-export async function clientsOf(client: WorkflowClient, id: Id<"chan">): Promise<ChannelClients> {
+export async function clientsOf(client: TaskClient, id: Id<"chan">): Promise<ChannelClients> {
   return { main: await mainChainOf(client), channel: await channelClientOf(client, id) };
 }
 
 /** The code of a channel's currency, if it has exactly one. */
-export async function onlyCurrencyOf(client: WorkflowClient, id: Id<"chan">): Promise<string | undefined> {
+export async function onlyCurrencyOf(client: TaskClient, id: Id<"chan">): Promise<string | undefined> {
   const { currencies } = await (await mainChainOf(client)).require(channels, id);
   return currencies.length === 1 ? currencies[0]?.code : undefined;
 }
@@ -77,7 +77,7 @@ export function channelField(
 export function memberField(
   label: string,
   hint: string,
-  clientOf: (context: FieldContext) => Promise<WorkflowClient>,
+  clientOf: (context: FieldContext) => Promise<TaskClient>,
 ) {
   return field.parsed<Id<"acct">>(label, hint, {
     argument: "member",

@@ -7,7 +7,7 @@ import { trustPoint } from "@touchmark/client/light";
 import { isValidatorKey } from "@touchmark/consensus";
 import { Duration, equalBytes, type Id, list, text, tuple, type ValueOf } from "@touchmark/core";
 import { chainName, channelAnchors, channelId, channelLink, channels, SINGLETON_KEY } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 const URL_BYTES_MAX = 512;
 const CHANNELS_MAX = 1_024;
@@ -27,7 +27,7 @@ export const channelNodes = list(channelNode, 0, CHANNELS_MAX);
  * chain, which catches a wrong address early. An impostor can do that too, but cannot pass `requireChannelId`.
  */
 export async function trustChannelNode(
-  main: WorkflowClient,
+  main: TaskClient,
   id: Id<"chan">,
   node: LightApi,
 ): Promise<ChannelNode> {
@@ -51,7 +51,7 @@ export async function trustChannelNode(
 }
 
 /** H-2: the id in a channel's state commits to its genesis digest, first validators and terms. */
-export async function requireChannelId(channel: WorkflowClient, id: Id<"chan">): Promise<void> {
+export async function requireChannelId(channel: TaskClient, id: Id<"chan">): Promise<void> {
   const link = await channel.get(channelLink, SINGLETON_KEY);
   if (link === undefined || !equalBytes(link.id, id))
     throw new InputError(

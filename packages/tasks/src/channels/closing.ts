@@ -7,7 +7,7 @@ import { anchorExpiry, type Channel, channelAnchors, channels, type Op } from "@
 import { field } from "../fields/field.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { channelField, mainChainOf } from "./channel-field.ts";
@@ -22,7 +22,7 @@ export function requireChannelStatus(
 }
 
 async function poolLines(
-  main: WorkflowClient,
+  main: TaskClient,
   id: Id<"chan">,
   record: Channel,
 ): Promise<readonly SummaryLine[]> {
@@ -30,7 +30,7 @@ async function poolLines(
   return await Promise.all(pools.map((it) => moneyLine(main, "In the pool", it.amount, it.currency.code)));
 }
 
-async function closingVote(main: WorkflowClient, channel: Id<"chan">, approves: boolean): Promise<Op> {
+async function closingVote(main: TaskClient, channel: Id<"chan">, approves: boolean): Promise<Op> {
   const record = await main.require(channels, channel);
   requireChannelStatus(record, "OPEN", "CLOSING");
   const members = record.members.map((it) => it.account);
@@ -56,7 +56,7 @@ async function closingVote(main: WorkflowClient, channel: Id<"chan">, approves: 
 }
 
 /** H-11: starts the grace period of a channel that has stopped anchoring. */
-async function closureRequest(main: WorkflowClient, channel: Id<"chan">): Promise<Op> {
+async function closureRequest(main: TaskClient, channel: Id<"chan">): Promise<Op> {
   const record = await main.require(channels, channel);
   requireChannelStatus(record, "OPEN");
   await requireActingAs(main, record.accounts, `request the closure of channel ${record.name}`);
@@ -78,7 +78,7 @@ async function closureRequest(main: WorkflowClient, channel: Id<"chan">): Promis
 }
 
 /** A closed channel accepts payments until it has a proof of its closure. A failure here is only a warning. */
-export async function relayClosure(main: WorkflowClient, id: Id<"chan">): Promise<void> {
+export async function relayClosure(main: TaskClient, id: Id<"chan">): Promise<void> {
   const relay = async () => {
     const channel = await main.options.clientOn?.(id);
     if (channel === undefined) return true;
@@ -99,7 +99,7 @@ export async function relayClosure(main: WorkflowClient, id: Id<"chan">): Promis
     );
 }
 
-async function describeVote(client: WorkflowClient, record: Channel, approves: boolean): Promise<string> {
+async function describeVote(client: TaskClient, record: Channel, approves: boolean): Promise<string> {
   const { name, status, members, closeVotes } = record;
   if (status === "SETTLED") return `Closed channel ${name}. Its pool was empty.`;
   if (status === "CLOSED") return `Closed channel ${name}. The members must now divide its pool.`;

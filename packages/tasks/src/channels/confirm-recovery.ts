@@ -6,7 +6,7 @@ import { finalDigest } from "@touchmark/consensus";
 import { bytesToHex, type Id, utf8ToBytes } from "@touchmark/core";
 import { channelAnchors } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { AnchoredSet } from "./anchored-set.ts";
@@ -15,7 +15,7 @@ import { NodeChain } from "./node-chain.ts";
 import { proveHead } from "./relay-chain.ts";
 import type { ChannelClients } from "./relayer.ts";
 
-async function readAnchor(channel: WorkflowClient, id: Id<"chan">) {
+async function readAnchor(channel: TaskClient, id: Id<"chan">) {
   const anchor = await channel.get(channelAnchors, id);
   if (anchor === undefined) throw channel.light.unproven("the channel has no anchor");
   return anchor;

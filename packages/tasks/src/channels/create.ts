@@ -28,7 +28,7 @@ import {
   SINGLETON_KEY,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { sealInvitation } from "./invitation.ts";
 import type { ChannelRequest } from "./request.ts";
@@ -51,7 +51,7 @@ export interface ChannelPlan {
 }
 
 /** Returns the contents of the founders' invitation file. Each call makes a different channel. Nothing is sent. */
-export async function planChannel(main: WorkflowClient, plan: ChannelPlan): Promise<Json> {
+export async function planChannel(main: TaskClient, plan: ChannelPlan): Promise<Json> {
   const { name, requests } = plan;
   requireDistinct(requests);
   const secret = newLedgerSecret();
@@ -109,7 +109,7 @@ function requireDistinct(requests: readonly ChannelRequest[]): void {
     );
 }
 
-async function termsOf(main: WorkflowClient, plan: ChannelPlan): Promise<GenesisChannel> {
+async function termsOf(main: TaskClient, plan: ChannelPlan): Promise<GenesisChannel> {
   const { arbiter, modules = [] } = plan;
   const members = plan.requests.filter((it) => it.node !== undefined);
   await requireArbiter(main, arbiter, members);
@@ -129,7 +129,7 @@ async function termsOf(main: WorkflowClient, plan: ChannelPlan): Promise<Genesis
 
 /** H-2, H-3: the ledger would refuse only when that member joins, which would leave the channel unusable. */
 async function requireArbiter(
-  main: WorkflowClient,
+  main: TaskClient,
   arbiter: Id<"acct">,
   members: readonly ChannelRequest[],
 ): Promise<void> {
@@ -151,7 +151,7 @@ async function requireArbiter(
   throw new InputError(message, "Choose another arbiter.", "NOT_INDEPENDENT");
 }
 
-async function anchorTimeoutOf(main: WorkflowClient, { anchorTimeout }: ChannelPlan): Promise<Duration> {
+async function anchorTimeoutOf(main: TaskClient, { anchorTimeout }: ChannelPlan): Promise<Duration> {
   const min = await main.parameter("anchorTimeoutMin");
   if (anchorTimeout === undefined) return min > DEFAULT_ANCHOR_TIMEOUT ? min : DEFAULT_ANCHOR_TIMEOUT;
   if (anchorTimeout >= min && anchorTimeout <= ANCHOR_TIMEOUT_MAX) return anchorTimeout;
@@ -162,7 +162,7 @@ async function anchorTimeoutOf(main: WorkflowClient, { anchorTimeout }: ChannelP
 }
 
 /** A channel has no use for a community fund. A test chain's channel gets that chain's waiting periods (L-39). */
-async function parametersOf(main: WorkflowClient, plan: ChannelPlan): Promise<GenesisBody["parameters"]> {
+async function parametersOf(main: TaskClient, plan: ChannelPlan): Promise<GenesisBody["parameters"]> {
   const texts: Record<string, string> = { fundBps: "0" };
   const isFast = (await main.parameter("fastPeriods")) === 1;
   const periods = PARAMETER_NAMES.filter((it) => parameterMin(it, isFast) !== parameterMin(it, false));

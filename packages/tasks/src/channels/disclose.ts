@@ -32,7 +32,7 @@ import { field } from "../fields/field.ts";
 import { storeFile } from "../files/store-file.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot, resolveUnit, type UnitPreference } from "../records/production-names.ts";
-import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -48,7 +48,7 @@ export interface PublishedDisclosure {
 
 /** Finds a lot or a certificate by its id or an id prefix, and a unit also by its serial number. */
 async function resolveDisclosureSubject(
-  channel: WorkflowClient,
+  channel: TaskClient,
   text: string,
   preference?: UnitPreference,
 ): Promise<DisclosureSubject> {
@@ -109,7 +109,7 @@ export function disclosureSummary({ evidence, verified }: PreparedDisclosure, au
   };
 }
 
-async function requirePublishable(main: WorkflowClient, { channel, id, height }: VerifiedDisclosure) {
+async function requirePublishable(main: TaskClient, { channel, id, height }: VerifiedDisclosure) {
   const { members, closure } = await main.require(channels, channel.id);
   const me = await main.me();
   if (closure !== undefined)
@@ -129,7 +129,7 @@ async function requirePublishable(main: WorkflowClient, { channel, id, height }:
 }
 
 /** Publishes the evidence as a file, and returns the operation that names it. */
-async function publication(main: WorkflowClient, run: Run, prepared: PreparedDisclosure): Promise<Op> {
+async function publication(main: TaskClient, run: Run, prepared: PreparedDisclosure): Promise<Op> {
   const { evidence, verified } = prepared;
   const { channel, subject } = verified;
   const bytes = new TextEncoder().encode(JSON.stringify(evidenceToJson(evidence)));

@@ -20,7 +20,7 @@ import {
   SINGLETON_KEY,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { ChannelGenesis, ChannelPeers } from "./invitation.ts";
 import { requireChannelHost, requireMainChainIdentity } from "./request.ts";
 
@@ -50,7 +50,7 @@ function invalid(problem: string): InputError {
 }
 
 /** Does nothing if the caller has joined with this key already. Returns the main chain's record of the channel. */
-export async function joinChannel(main: WorkflowClient, input: JoinChannelInput): Promise<Channel> {
+export async function joinChannel(main: TaskClient, input: JoinChannelInput): Promise<Channel> {
   const { genesis, validator, registers = false } = input;
   const { id, registration } = genesis;
   await requireChannelHost(main);
@@ -78,7 +78,7 @@ export async function joinChannel(main: WorkflowClient, input: JoinChannelInput)
 
 /** H-3: claims a new validator key of a member, unless it is claimed already. */
 export function claimChannelValidator(
-  main: WorkflowClient,
+  main: TaskClient,
   id: Id<"chan">,
   validator: AsyncSigner,
 ): Promise<void> {
@@ -86,7 +86,7 @@ export function claimChannelValidator(
 }
 
 async function claim(
-  main: WorkflowClient,
+  main: TaskClient,
   channel: Id<"chan">,
   signer: AsyncSigner,
   firstOps: () => Promise<readonly Op[]>,
@@ -108,7 +108,7 @@ async function claim(
 }
 
 /** H-1: the channel mints deposits on the word of the pinned validators, so a false set could mint without limit. */
-async function requirePinnedMainChain(main: WorkflowClient, genesis: ChannelGenesis): Promise<void> {
+async function requirePinnedMainChain(main: TaskClient, genesis: ChannelGenesis): Promise<void> {
   const pinned = genesis.terms.main;
   const chain = await main.get(chainSpace, SINGLETON_KEY);
   if (
@@ -135,7 +135,7 @@ async function requirePinnedMainChain(main: WorkflowClient, genesis: ChannelGene
 
 /** The participants in the genesis, with their proven accounts. */
 async function verifyFounders(
-  main: WorkflowClient,
+  main: TaskClient,
   { id, body, terms }: ChannelGenesis,
   isOpen: boolean,
 ): Promise<readonly Founder[]> {
@@ -171,7 +171,7 @@ function requireArbiterList(genesis: ChannelGenesis, founders: readonly Founder[
 }
 
 async function requireOwnEntry(
-  main: WorkflowClient,
+  main: TaskClient,
   founders: readonly Founder[],
   validator: Uint8Array | undefined,
   isOpen: boolean,
@@ -189,7 +189,7 @@ async function requireOwnEntry(
 }
 
 async function summaryOf(
-  main: WorkflowClient,
+  main: TaskClient,
   { genesis, validator, registers }: JoinChannelInput,
   founders: readonly Founder[],
   record: Channel | undefined,
@@ -233,7 +233,7 @@ function parameterNotes({ body }: ChannelGenesis): readonly string[] {
 }
 
 /** Not a refusal, because the set can change between `channel create` and the last founder's join. */
-function formerValidatorWarnings({ light }: WorkflowClient, { terms }: ChannelGenesis): readonly string[] {
+function formerValidatorWarnings({ light }: TaskClient, { terms }: ChannelGenesis): readonly string[] {
   const { epoch, validators } = terms.main;
   const former = validators.filter((key) => !light.trusted.validators.some((it) => equalBytes(it, key)));
   if (former.length === 0) return [];
@@ -243,7 +243,7 @@ function formerValidatorWarnings({ light }: WorkflowClient, { terms }: ChannelGe
 }
 
 /** A warning rather than a note in the summary, because a script that confirms in advance gets no summary. */
-function warnOfSmallSet(main: WorkflowClient, { body }: ChannelGenesis): void {
+function warnOfSmallSet(main: TaskClient, { body }: ChannelGenesis): void {
   const count = body.validators.length;
   if (count >= FAULT_TOLERANT_MEMBERS_MIN) return;
   main.warn(
@@ -263,7 +263,7 @@ function arbiterWarnings({ body }: ChannelGenesis): readonly string[] {
  * `channel.join` is not enough, because a removed member can claim any key and can write an invitation.
  */
 export async function provenPeers(
-  main: WorkflowClient,
+  main: TaskClient,
   { id }: ChannelGenesis,
   peers: ChannelPeers,
 ): Promise<ChannelPeers> {
@@ -273,7 +273,7 @@ export async function provenPeers(
 
 /** Whether the main chain shows that the member with this key was removed. It then needs a new key (G-4). */
 export async function isRetiredChannelKey(
-  main: WorkflowClient,
+  main: TaskClient,
   id: Id<"chan">,
   validator: Uint8Array,
 ): Promise<boolean> {

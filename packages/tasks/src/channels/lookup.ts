@@ -5,7 +5,7 @@ import { InputError } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Channel, channels } from "@touchmark/state";
 import { type Found, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** Stops a malicious node from serving pages forever. */
@@ -24,7 +24,7 @@ export function channelRole(
 
 /** The matching channels. Each record is proven, but the node could leave some out. */
 export async function listChannels(
-  main: WorkflowClient,
+  main: TaskClient,
   matches: (record: Channel) => boolean,
 ): Promise<readonly Found<"chan", Channel>[]> {
   const found: Found<"chan", Channel>[] = [];
@@ -46,7 +46,7 @@ export async function listChannels(
 }
 
 /** Finds a channel by its id, an id prefix, or a name that only one channel has. */
-export async function resolveChannel(main: WorkflowClient, text: string): Promise<Id<"chan">> {
+export async function resolveChannel(main: TaskClient, text: string): Promise<Id<"chan">> {
   if (text.startsWith("chan1")) return (await resolve(main, channels, text)).id;
   const named = await listChannels(main, (it) => it.name === text);
   const [only] = named;

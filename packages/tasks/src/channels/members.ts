@@ -19,7 +19,7 @@ import {
 import { openProposal, type Tally, tallyProposal, waitForProposal } from "../governance/proposals.ts";
 import { voteOnProposal } from "../governance/votes.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { channelClientOf, channelField, memberField } from "./channel-field.ts";
 import { FAULT_TOLERANT_MEMBERS_MIN } from "./join.ts";
@@ -35,7 +35,7 @@ export interface NodeReplacement {
   readonly replaces: Uint8Array;
 }
 
-async function membersOf(channel: WorkflowClient): Promise<ChannelLink["members"]> {
+async function membersOf(channel: TaskClient): Promise<ChannelLink["members"]> {
   const link = await channel.get(channelLink, SINGLETON_KEY);
   if (link !== undefined) return link.members;
   throw new InputError(`${channel.chainId} is not a channel`, "", "CHANNEL_ONLY", {
@@ -45,7 +45,7 @@ async function membersOf(channel: WorkflowClient): Promise<ChannelLink["members"
 
 /** `request` is from `verifyChannelRequest`. Invite the organisation only if the result is not `voting`. */
 export async function addChannelMember(
-  channel: WorkflowClient,
+  channel: TaskClient,
   request: ChannelRequest,
 ): Promise<MembershipChange | NodeReplacement> {
   const { node, account } = request;
@@ -79,7 +79,7 @@ export async function addChannelMember(
 
 /** No vote follows, so control of the main-chain account alone must not give access to the ledger. */
 async function requireChannelKey(
-  channel: WorkflowClient,
+  channel: TaskClient,
   participant: Id<"acct">,
   request: ChannelRequest,
 ): Promise<void> {
@@ -100,7 +100,7 @@ async function requireChannelKey(
 }
 
 async function confirmReplacement(
-  channel: WorkflowClient,
+  channel: TaskClient,
   participant: Id<"acct">,
   newKey: Uint8Array,
 ): Promise<NodeReplacement> {
@@ -124,7 +124,7 @@ async function confirmReplacement(
 
 /** Tells a member how many more must vote. */
 export async function reportVotes(
-  channel: WorkflowClient,
+  channel: TaskClient,
   { proposal, tally }: Extract<MembershipChange, { kind: "voting" }>,
 ): Promise<TaskReport> {
   const missing = tally.needed - tally.inFavour.length;
@@ -180,7 +180,7 @@ export const removeChannelMember = task({
 });
 
 /** Opens the proposal, or votes for it if it is open. Waits for its execution if it has passed. */
-async function support(channel: WorkflowClient, action: Action): Promise<MembershipChange> {
+async function support(channel: TaskClient, action: Action): Promise<MembershipChange> {
   const pending = await channel.get(openProposals, openProposalKey(action));
   if (pending !== undefined) await voteFor(channel, pending, action);
   const proposal = pending ?? (await openProposal(channel, { action })).proposal;
@@ -192,7 +192,7 @@ async function support(channel: WorkflowClient, action: Action): Promise<Members
   throw new InputError(message, "Repeat the command to open a new proposal.", "WRONG_STATUS");
 }
 
-async function voteFor(channel: WorkflowClient, proposal: Id<"prop">, action: Action): Promise<void> {
+async function voteFor(channel: TaskClient, proposal: Id<"prop">, action: Action): Promise<void> {
   const record = await channel.require(proposals, proposal);
   // Proposals are keyed by account, so another member could have opened one with other keys for that account.
   if (!equalBytes(encode(actionSchema, record.action), encode(actionSchema, action)))

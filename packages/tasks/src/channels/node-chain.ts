@@ -4,7 +4,7 @@ import { type Api, ApiError, BusyRetries, buildTransaction, Submitter, systemTim
 import { LightClient } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { DryRunStop } from "../runtime/dry-run.ts";
 import { preview } from "../runtime/preview.ts";
 import type { ReadableChain, RelayChain, RelaySource } from "./relay-chain.ts";
@@ -27,13 +27,13 @@ function sourceOf(api: Api, signal: AbortSignal): RelaySource {
 }
 
 export class NodeChain implements RelayChain {
-  private readonly client: WorkflowClient;
+  private readonly client: TaskClient;
   private readonly submitter: Submitter;
   /** Each node has its own light client, because one that is behind must not fail for the others' heights. */
   private readonly nodes: readonly ReadableChain[];
   private index = 0;
 
-  constructor(client: WorkflowClient) {
+  constructor(client: TaskClient) {
     const { apis, trusted, crypto } = client.options;
     this.client = client;
     this.submitter = new Submitter({ apis, trusted, light: crypto ?? {} });

@@ -11,18 +11,18 @@ import {
   SINGLETON_KEY,
   sentTransfers,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { NodeChain } from "./node-chain.ts";
 import { proveEntry, proveHead } from "./relay-chain.ts";
 
 interface Clients {
-  readonly main: Pick<WorkflowClient, "get">;
-  readonly channel: Pick<WorkflowClient, "get">;
+  readonly main: Pick<TaskClient, "get">;
+  readonly channel: Pick<TaskClient, "get">;
 }
 
 /** Reads the channel's last state, however old, because a closed channel has often halted. */
 export async function lastStateOf(
-  client: WorkflowClient,
+  client: TaskClient,
 ): Promise<Clients["channel"] & { readonly time: Nanos }> {
   const chain = new NodeChain(client);
   const head = await proveHead(chain);

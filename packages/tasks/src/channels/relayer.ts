@@ -3,7 +3,7 @@
 import { refusalTitle } from "@touchmark/client";
 import type { LightCrypto } from "@touchmark/client/light";
 import { type Id, type Nanos, SECOND } from "@touchmark/core";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { NodeChain } from "./node-chain.ts";
 import { CHAIN_NAMES, type ChainName, type RelayChain } from "./relay-chain.ts";
 import {
@@ -18,8 +18,8 @@ import {
 
 /** One participant's clients for the main chain and for a channel. */
 export interface ChannelClients {
-  readonly main: WorkflowClient;
-  readonly channel: WorkflowClient;
+  readonly main: TaskClient;
+  readonly channel: TaskClient;
 }
 
 export interface RelayerOptions {

@@ -42,7 +42,7 @@ import {
   type Role,
   SINGLETON_KEY,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 const KEY_BYTES = 32;
 const ADDRESS_CHARS_MAX = 256;
@@ -133,7 +133,7 @@ function nodeDigests(
 }
 
 /** Throws unless the client's chain is a main chain. */
-export async function requireChannelHost(main: WorkflowClient): Promise<void> {
+export async function requireChannelHost(main: TaskClient): Promise<void> {
   if ((await main.get(channelLink, SINGLETON_KEY)) !== undefined)
     throw new InputError(
       `${main.chainId} is a channel, and cannot have channels of its own`,
@@ -144,7 +144,7 @@ export async function requireChannelHost(main: WorkflowClient): Promise<void> {
 
 /** Signs a request with the organisation's main-chain key. Nothing is sent. */
 export async function requestChannelMembership(
-  main: WorkflowClient,
+  main: TaskClient,
   { channel, roles: extra = [], node }: ChannelRequestInput,
 ): Promise<{ readonly request: ChannelRequest; readonly json: Json }> {
   requireChannelName(channel);
@@ -209,7 +209,7 @@ function isSigned(request: ChannelRequest, fileSignature: Uint8Array): boolean {
 
 /** Parses a request file, and checks it against the proven main chain. */
 export async function verifyChannelRequest(
-  main: WorkflowClient,
+  main: TaskClient,
   channel: string,
   json: unknown,
 ): Promise<ChannelRequest> {
@@ -235,7 +235,7 @@ export async function verifyChannelRequest(
 
 /** Throws unless the entry has the current key, name, country and legal digest of a verified account. */
 export async function requireMainChainIdentity(
-  main: WorkflowClient,
+  main: TaskClient,
   account: Id<"acct">,
   entry: GenesisParticipant,
 ): Promise<void> {

@@ -14,7 +14,7 @@ import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { splitAmount } from "../runtime/input.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
@@ -32,10 +32,10 @@ type PoolDivision =
   /** In proportion to net deposits. */
   | { readonly by: "deposits" }
   /** In proportion to the money that each member has in the channel. */
-  | { readonly by: "balances"; readonly client: WorkflowClient };
+  | { readonly by: "balances"; readonly client: TaskClient };
 
 interface Subject {
-  readonly main: WorkflowClient;
+  readonly main: TaskClient;
   readonly id: Id<"chan">;
   readonly record: Channel;
   readonly pools: readonly ChannelPoolSummary[];
@@ -75,7 +75,7 @@ const SETTLEMENT_FIELDS = {
 };
 
 async function divisionOf(
-  main: WorkflowClient,
+  main: TaskClient,
   { channel, pay, accept, byDeposits, byBalances }: Values<typeof SETTLEMENT_FIELDS>,
 ): Promise<PoolDivision> {
   if ([pay, accept, byDeposits, byBalances].filter(Boolean).length !== 1)
@@ -140,7 +140,7 @@ export const settleChannel = task({
 });
 
 /** Throws unless the caller may divide the pool now. */
-async function isArbiter(main: WorkflowClient, record: Channel): Promise<boolean> {
+async function isArbiter(main: TaskClient, record: Channel): Promise<boolean> {
   const parties = [...record.members.map((it) => it.account), record.arbiter];
   await requireActingAs(main, parties, `divide the pool of channel ${record.name}`);
   if (channelRole(record, await main.me()) === "member") return false;
@@ -168,7 +168,7 @@ async function payoutsOf(subject: Subject, division: PoolDivision): Promise<Chan
   );
 }
 
-async function payoutsByBalances({ main, id, record, pools }: Subject, client: WorkflowClient) {
+async function payoutsByBalances({ main, id, record, pools }: Subject, client: TaskClient) {
   const channel = await lastStateOf(client);
   if (!client.light.isFresh(channel.time))
     main.warn(

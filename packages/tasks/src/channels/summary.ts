@@ -23,7 +23,7 @@ import {
   sentTransfers,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { transientMessage } from "./relay-plan.ts";
 
 export interface PendingTransfer extends SentTransfer {
@@ -84,7 +84,7 @@ export interface ChannelPoolSummary {
 }
 
 export async function readChannelSummary(
-  { main, channel }: { readonly main: WorkflowClient; readonly channel?: WorkflowClient | undefined },
+  { main, channel }: { readonly main: TaskClient; readonly channel?: TaskClient | undefined },
   id: Id<"chan">,
 ): Promise<ChannelSummary> {
   const record = await main.require(channels, id);
@@ -109,7 +109,7 @@ export async function readChannelSummary(
 }
 
 export function readChannelPools(
-  main: WorkflowClient,
+  main: TaskClient,
   channel: Id<"chan">,
   { currencies }: Channel,
 ): Promise<readonly ChannelPoolSummary[]> {
@@ -121,13 +121,13 @@ export function readChannelPools(
   );
 }
 
-async function callerOf(client: WorkflowClient): Promise<Id<"acct"> | undefined> {
+async function callerOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
   if (client.options.key === undefined) return undefined;
   return client.options.for ?? (await client.holderOf(await client.publicKey()));
 }
 
 function readAccounts(
-  main: WorkflowClient,
+  main: TaskClient,
   id: Id<"chan">,
   record: Channel,
 ): Promise<readonly ChannelAccount[]> {
@@ -147,14 +147,14 @@ function readAccounts(
   );
 }
 
-async function readChannelPart(client: WorkflowClient, id: Id<"chan">, record: Channel) {
+async function readChannelPart(client: TaskClient, id: Id<"chan">, record: Channel) {
   const link = await client.get(channelLink, SINGLETON_KEY);
   if (link === undefined) throw client.light.unproven("the chain is not a channel");
   return { ...(await readChainSummary(client, id, record)), link };
 }
 
 async function readChainSummary(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"chan">,
   record: Channel,
 ): Promise<ChainSummary> {
@@ -166,7 +166,7 @@ async function readChainSummary(
   return { anchor, pending, balances: found ?? [] };
 }
 
-function readOwnBalances(client: WorkflowClient, account: Id<"acct">, { currencies }: Channel) {
+function readOwnBalances(client: TaskClient, account: Id<"acct">, { currencies }: Channel) {
   return Promise.all(
     currencies.map(async (currency) => {
       const { free = 0, held = 0 } = (await client.get(balances, { account, currency: currency.code })) ?? {};
@@ -177,7 +177,7 @@ function readOwnBalances(client: WorkflowClient, account: Id<"acct">, { currenci
 
 /** The unfinished transfers that this client's chain has sent, oldest first. */
 export async function readPendingTransfers(
-  client: WorkflowClient,
+  client: TaskClient,
   channel: Id<"chan">,
 ): Promise<readonly PendingTransfer[]> {
   const transfers: PendingTransfer[] = [];

@@ -14,7 +14,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { MONEY_FIELDS, requireFunds } from "../payments/payments.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { Field, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
@@ -120,7 +120,7 @@ function reportTransfer(
 }
 
 /** The id of the channel that this client is connected to. */
-export async function ownChannelId(channel: WorkflowClient): Promise<Id<"chan">> {
+export async function ownChannelId(channel: TaskClient): Promise<Id<"chan">> {
   const link = await channel.get(channelLink, SINGLETON_KEY).catch((error: unknown) => {
     if (!(error instanceof ApiError) || error.code !== "SIGN_IN_DENIED") throw error;
     throw new InputError("your key cannot sign in to the channel", MEMBER_ADVICE, "NOT_A_MEMBER");
@@ -135,7 +135,7 @@ export async function ownChannelId(channel: WorkflowClient): Promise<Id<"chan">>
 
 /** The run lasts until the outcome is known. */
 async function sendTransfer(
-  source: WorkflowClient,
+  source: TaskClient,
   from: ChainName,
   input: TransferInput,
   run: Run,
@@ -161,7 +161,7 @@ async function sendTransfer(
 }
 
 /** Like `clientsOf`, but also proves that the channel's node belongs to this channel. */
-export async function verifiedClientsOf(client: WorkflowClient, id: Id<"chan">): Promise<ChannelClients> {
+export async function verifiedClientsOf(client: TaskClient, id: Id<"chan">): Promise<ChannelClients> {
   const clients = await clientsOf(client, id);
   if (equalBytes(await ownChannelId(clients.channel), id)) return clients;
   throw new InputError(

@@ -13,7 +13,7 @@ import {
   seals,
 } from "@touchmark/state";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
@@ -43,7 +43,7 @@ export interface UnitSeal {
 
 /** The seals that are attached to these units. */
 export async function sealsOnUnits(
-  client: Pick<WorkflowClient, "get">,
+  client: Pick<TaskClient, "get">,
   units: readonly Id<"unit">[],
 ): Promise<readonly UnitSeal[]> {
   const found: UnitSeal[] = [];
@@ -78,7 +78,7 @@ interface Scan {
 }
 
 async function submitScans(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   step: string,
   scans: readonly Scan[],
@@ -115,7 +115,7 @@ function requireSound(found: readonly UnitSeal[]): void {
 }
 
 async function isScanDue(
-  client: WorkflowClient,
+  client: TaskClient,
   { seal, record }: Omit<UnitSeal, "serial">,
   purpose: ProofPurpose,
 ) {
@@ -128,7 +128,7 @@ async function isScanDue(
 
 /** An earlier attempt's transaction does not cover the seals that have become due since. */
 async function scanRemaining(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   scans: readonly Scan[],
   purpose: ProofPurpose,
@@ -155,7 +155,7 @@ export interface ScanSealsInput {
  * tampered with, because the ledger records such a response as a successful transaction.
  */
 export async function scanSeals(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   { units, purpose, chips }: ScanSealsInput,
 ): Promise<readonly Id<"seal">[]> {
@@ -186,7 +186,7 @@ export async function scanSeals(
   return scanned;
 }
 
-async function challengeSeal(client: WorkflowClient, scan: Scan): Promise<ChipChallenge> {
+async function challengeSeal(client: TaskClient, scan: Scan): Promise<ChipChallenge> {
   // N-162: a scan is never resumed, because the earlier attempt may have scanned another item.
   const nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
   try {
@@ -201,7 +201,7 @@ async function challengeSeal(client: WorkflowClient, scan: Scan): Promise<ChipCh
 }
 
 /** N-162: challenges one chip and checks its unit. Accept the item only if the result has `isPresent`. */
-export async function checkSeal(client: WorkflowClient, scan: Scan): Promise<Authenticity> {
+export async function checkSeal(client: TaskClient, scan: Scan): Promise<Authenticity> {
   // Only an active seal can be challenged. The result then gives the seal's status as its reason.
   if ((await client.get(publicSeals, scan.seal))?.status !== "ACTIVE") {
     const authenticity = await verifyAuthenticity(client.light, { seal: scan.seal });

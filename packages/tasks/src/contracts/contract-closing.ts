@@ -8,7 +8,7 @@ import { field } from "../fields/field.ts";
 import { storeDocuments, textFile } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
 import { unitSerial } from "../records/unit-usage.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { BuildStep, Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
@@ -63,7 +63,7 @@ export const returnContractUnit = task({
 });
 
 /** SC-11: what closing the contract pays to each party from the customer's escrow. */
-async function closingLines(client: WorkflowClient, contract: Contract, award: number, fee: number) {
+async function closingLines(client: TaskClient, contract: Contract, award: number, fee: number) {
   const { currency, deposit, arbiterFee, provider, customer } = contract.terms;
   const { funds, arrears, overpaid } = acceptedAccount(contract);
   const held = funds + deposit + arbiterFee - fee;
@@ -108,7 +108,7 @@ const REASON = field.text("Reason", "Stored encrypted, for the provider, the cus
 
 /** Records the digest before the upload, so that a slow upload cannot miss the deadline. */
 async function submitWithReason(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   input: { readonly contract: Id<"ctrt">; readonly reason: string },
   build: (digest: Digest) => ReturnType<BuildStep>,

@@ -23,7 +23,7 @@ import {
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import { readUnitUsage } from "../records/unit-usage.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
@@ -42,7 +42,7 @@ export const CLOSING_TEXTS: Readonly<Record<ContractOutcome["reason"], string>> 
 
 /** One sentence for each term that affects who gets the money. */
 export async function describeContractTerms(
-  client: WorkflowClient,
+  client: TaskClient,
   terms: ContractTerms,
 ): Promise<readonly string[]> {
   const { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit, periods } = terms;
@@ -64,7 +64,7 @@ export async function describeContractTerms(
 }
 
 /** The proven faults and open recalls of a unit and its parts. The ledger allows a contract despite them. */
-export async function unitWarnings(client: WorkflowClient, id: Id<"unit">): Promise<readonly string[]> {
+export async function unitWarnings(client: TaskClient, id: Id<"unit">): Promise<readonly string[]> {
   const [{ unit, faults }, { recalls, reasons }] = await Promise.all([
     readUnitUsage(client, id),
     verifyAuthenticity(client.light, { unit: id }),
@@ -113,7 +113,7 @@ export interface ContractPage {
   readonly next: ContractStep | undefined;
 }
 
-async function documentsOf(client: WorkflowClient, { terms, dispute, outcome }: Contract) {
+async function documentsOf(client: TaskClient, { terms, dispute, outcome }: Contract) {
   const documents: ListedDocument[] = [];
   for (const [purpose, by, digest] of [
     ["contract", terms.provider, terms.termsDigest],
@@ -129,7 +129,7 @@ async function documentsOf(client: WorkflowClient, { terms, dispute, outcome }: 
   return documents;
 }
 
-export async function readContractPage(client: WorkflowClient, id: Id<"ctrt">): Promise<ContractPage> {
+export async function readContractPage(client: TaskClient, id: Id<"ctrt">): Promise<ContractPage> {
   const contract = await client.require(contracts, id);
   const { terms, status, account, until } = contract;
   const [unit, termNotes, right, reading, documents, warnings] = await Promise.all([
@@ -165,7 +165,7 @@ export interface NumberedStatement extends ContractStatement {
 
 /** The newest `count` statements, oldest first. The contract proves how many there are, so none can be hidden. */
 export async function readContractStatements(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ctrt">,
   { account }: Contract,
   count = STATEMENTS_PAGE,

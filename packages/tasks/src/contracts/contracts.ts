@@ -31,7 +31,7 @@ import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { type Found, participantName, resolvePreferred } from "../records/names.ts";
 import { unitSerial } from "../records/unit-usage.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -47,7 +47,7 @@ const PREFUNDED_PERIODS_DEFAULT = 3;
 export type ContractParty = "provider" | "customer" | "arbiter";
 
 /** Finds a contract by its id, an id prefix or its unit's serial number. An open contract comes first. */
-export function resolveContract(client: WorkflowClient, text: string): Promise<Found<"ctrt", Contract>> {
+export function resolveContract(client: TaskClient, text: string): Promise<Found<"ctrt", Contract>> {
   return resolvePreferred(client, contracts, text, (it) => it.until !== undefined);
 }
 
@@ -73,7 +73,7 @@ export function contractField(
 }
 
 export async function requireContractFor(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ctrt">,
   { action, by, statuses }: StepRule,
 ): Promise<Contract> {
@@ -90,7 +90,7 @@ export async function requireContractFor(
 
 /** Reports a message with the contract's new status, the right of use and the payouts. */
 export async function contractReport(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ctrt">,
   message: string,
 ): Promise<TaskReport> {
@@ -114,7 +114,7 @@ export async function contractReport(
 }
 
 export function withContractStatus(message: string) {
-  return ({ client, input }: { client: WorkflowClient; input: { contract: Id<"ctrt"> } }) =>
+  return ({ client, input }: { client: TaskClient; input: { contract: Id<"ctrt"> } }) =>
     contractReport(client, input.contract, message);
 }
 
@@ -125,7 +125,7 @@ export function acceptedAccount({ account }: Contract): ContractAccount {
 
 /** SC-1, SC-9: the meter's proven total, if the reading is recent enough for the ledger. */
 export async function requireRecentTotal(
-  client: WorkflowClient,
+  client: TaskClient,
   terms: ContractTerms,
   notBefore?: Nanos,
 ): Promise<number | undefined> {
@@ -187,7 +187,7 @@ function pricesOf(input: Values<typeof PRICE_FIELDS>) {
   );
 }
 
-async function chooseArbiter(client: WorkflowClient, sides: readonly Id<"acct">[]): Promise<Id<"acct">> {
+async function chooseArbiter(client: TaskClient, sides: readonly Id<"acct">[]): Promise<Id<"acct">> {
   const now = client.now();
   const roster = await predictableOrder(client, (await client.get(arbiterRoster, SINGLETON_KEY)) ?? []);
   const arbiter = await withProvenState(
@@ -208,7 +208,7 @@ async function chooseArbiter(client: WorkflowClient, sides: readonly Id<"acct">[
   );
 }
 
-async function checkOffer(client: WorkflowClient, terms: ContractTerms): Promise<void> {
+async function checkOffer(client: TaskClient, terms: ContractTerms): Promise<void> {
   const { owner, serial, status } = await client.require(units, terms.unit);
   requireStatus(`unit ${serial}`, status, ["LIVE"], "Offer a paid unit that is not installed in another.");
   await requireActingAs(client, [owner], `offer a contract for ${serial}`);
@@ -229,7 +229,7 @@ async function checkOffer(client: WorkflowClient, terms: ContractTerms): Promise
   await requireFunds(client, terms.arbiterFee, terms.currency);
 }
 
-async function warningNotes(client: WorkflowClient, unit: Id<"unit">): Promise<readonly string[]> {
+async function warningNotes(client: TaskClient, unit: Id<"unit">): Promise<readonly string[]> {
   return (await unitWarnings(client, unit)).map((it) => `WARNING: ${it}`);
 }
 
@@ -289,7 +289,7 @@ export function isFreeForContract({ status, contract, lien }: Unit): boolean {
 const CANCEL: StepRule = { action: "cancel this offer", by: ["provider"], statuses: ["OFFERED"] };
 const REJECT: StepRule = { action: "reject this offer", by: ["customer"], statuses: ["OFFERED"] };
 
-function endOffer(client: WorkflowClient, contract: Id<"ctrt">, rule: StepRule, run: Run) {
+function endOffer(client: TaskClient, contract: Id<"ctrt">, rule: StepRule, run: Run) {
   return run.submitOnly(async () => {
     await requireContractFor(client, contract, rule);
     return op("contract.cancel", { contract });
@@ -495,7 +495,7 @@ export const terminateContract = task({
 
 /** N-330: a file that `verifyRightOfUse` accepts. With the lock's challenge, it is signed by the customer's key. */
 export async function exportRightOfUse(
-  client: WorkflowClient,
+  client: TaskClient,
   { contract: id, challenge }: { readonly contract: Id<"ctrt">; readonly challenge?: string | undefined },
 ): Promise<{ readonly file: Json; readonly right: VerifiedRight }> {
   const { terms, status } = await client.require(contracts, id);

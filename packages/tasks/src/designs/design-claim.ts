@@ -7,7 +7,7 @@ import { checkStorable, type StoreFileInput } from "../files/store-file.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 
@@ -23,7 +23,7 @@ const CLAIM_AGE_MARGIN_MS = 100;
  * waits until the claim is old enough, and then returns its salt.
  */
 export async function claimFile(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   file: ClaimedFile,
   check: () => Promise<unknown>,
@@ -49,7 +49,7 @@ export async function claimFile(
   };
 }
 
-async function requireUnpublished(client: WorkflowClient, { name, digest }: ClaimedFile): Promise<void> {
+async function requireUnpublished(client: TaskClient, { name, digest }: ClaimedFile): Promise<void> {
   const id = await client.get(contentDigests, digest);
   if (id === undefined) return;
   const me = await client.me();

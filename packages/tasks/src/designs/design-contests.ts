@@ -16,7 +16,7 @@ import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -48,7 +48,7 @@ export const createContest = task({
   }),
 });
 
-async function confirmContest(client: WorkflowClient, id: Id<"vers">, owner: Id<"acct">) {
+async function confirmContest(client: TaskClient, id: Id<"vers">, owner: Id<"acct">) {
   const contester = await client.me();
   const { status, dismissals, currency } = await client.require(designVersions, id);
   const title = await quotedTitle(client, id);
@@ -124,11 +124,11 @@ export const ruleOnContest = task({
   }),
 });
 
-async function payeesOf(client: WorkflowClient, id: Id<"vers">): Promise<readonly Id<"acct">[]> {
+async function payeesOf(client: TaskClient, id: Id<"vers">): Promise<readonly Id<"acct">[]> {
   return (await client.require(designVersions, id)).authors.map((it) => it.payee);
 }
 
-async function requireContest(client: WorkflowClient, id: Id<"vers">): Promise<Contest> {
+async function requireContest(client: TaskClient, id: Id<"vers">): Promise<Contest> {
   const contest = await client.get(contests, id);
   if (contest !== undefined) return contest;
   throw new InputError(`${await quotedTitle(client, id)} is not contested`, "", "WRONG_STATUS", {
@@ -137,7 +137,7 @@ async function requireContest(client: WorkflowClient, id: Id<"vers">): Promise<C
 }
 
 /** The state of a contest, as the end of a sentence that starts with "Contested". */
-export async function describeContest(client: WorkflowClient, contest: Contest): Promise<string> {
+export async function describeContest(client: TaskClient, contest: Contest): Promise<string> {
   const { arbiter, ruling, appeal } = contest;
   const name = (id: Id<"acct">) => participantName(client, id);
   const time = timeToText(contest.until);
@@ -151,7 +151,7 @@ export async function describeContest(client: WorkflowClient, contest: Contest):
   return parts.join(", ");
 }
 
-async function requireOwnContest(client: WorkflowClient, id: Id<"vers">): Promise<Contest> {
+async function requireOwnContest(client: TaskClient, id: Id<"vers">): Promise<Contest> {
   const contest = await requireContest(client, id);
   if (contest.arbiter !== undefined && equalBytes(contest.arbiter, await client.me())) return contest;
   throw new InputError(
@@ -161,7 +161,7 @@ async function requireOwnContest(client: WorkflowClient, id: Id<"vers">): Promis
   );
 }
 
-async function confirmDecision(client: WorkflowClient, id: Id<"vers">, contest: Contest, upheld: boolean) {
+async function confirmDecision(client: TaskClient, id: Id<"vers">, contest: Contest, upheld: boolean) {
   const contester = await participantName(client, contest.contester);
   const term = durationInWords(await client.parameter("appealTerm"));
   await client.confirm({
@@ -182,7 +182,7 @@ async function confirmDecision(client: WorkflowClient, id: Id<"vers">, contest: 
 }
 
 /** The participants that lost the first ruling. */
-async function losersOf(client: WorkflowClient, id: Id<"vers">, { ruling, contester }: Contest) {
+async function losersOf(client: TaskClient, id: Id<"vers">, { ruling, contester }: Contest) {
   if (ruling === undefined) return [];
   return ruling.upheld ? [await ownerOf(client, id), ...(await payeesOf(client, id))] : [contester];
 }

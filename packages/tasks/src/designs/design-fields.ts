@@ -4,7 +4,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { designs, designVersions, type Version } from "@touchmark/state";
 import type { RecordOptions } from "../fields/records.ts";
 import { versionField } from "../fields/version.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Field, Viewer } from "../runtime/field.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 
@@ -28,6 +28,6 @@ export function versionReport(version: Id<"vers">, message: string): TaskReport 
   return { message, next: [suggest("design.show", idToText("vers", version))] };
 }
 
-export async function ownerOf(client: WorkflowClient, id: Id<"vers">): Promise<Id<"acct">> {
+export async function ownerOf(client: TaskClient, id: Id<"vers">): Promise<Id<"acct">> {
   return (await client.require(designs, (await client.require(designVersions, id)).design)).owner;
 }

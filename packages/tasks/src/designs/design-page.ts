@@ -18,7 +18,7 @@ import {
 import { pendingDesignOffer } from "../records/design-lookup.ts";
 import { metadataAmong, versionFiles, versionTitle } from "../records/design-metadata.ts";
 import { linkedRecords } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { type BillOfMaterials, readBill } from "../trade/bills.ts";
 import { type Royalty, royaltySplit } from "./design-royalties.ts";
 
@@ -51,7 +51,7 @@ interface ContestDocuments {
   readonly appealFile: Id<"file"> | undefined;
 }
 
-async function documentsOf(client: WorkflowClient, contest: Contest): Promise<ContestDocuments> {
+async function documentsOf(client: TaskClient, contest: Contest): Promise<ContestDocuments> {
   const [evidence, rulingFile, appealFile] = await Promise.all(
     [{ by: contest.contester, reason: contest.reason }, contest.ruling, contest.appeal].map(
       (it) => it && client.get(fileDigests, { registrant: it.by, digest: it.reason }).catch(ignoreDenial),
@@ -60,7 +60,7 @@ async function documentsOf(client: WorkflowClient, contest: Contest): Promise<Co
   return { evidence, rulingFile, appealFile };
 }
 
-export async function readDesignPage(client: WorkflowClient, id: Id<"vers">): Promise<DesignPage> {
+export async function readDesignPage(client: TaskClient, id: Id<"vers">): Promise<DesignPage> {
   const [version, attached] = await Promise.all([
     client.require(designVersions, id),
     versionFiles(client, id),
@@ -85,7 +85,7 @@ export async function readDesignPage(client: WorkflowClient, id: Id<"vers">): Pr
   };
 }
 
-async function ancestorsOf(client: WorkflowClient, { parents }: Version): Promise<readonly DesignAncestor[]> {
+async function ancestorsOf(client: TaskClient, { parents }: Version): Promise<readonly DesignAncestor[]> {
   const queue = new Map(parents.map(({ version }) => [bytesToKey(version), { version, generation: 1 }]));
   const ancestors: DesignAncestor[] = [];
   for (const { version, generation } of queue.values()) {
@@ -101,7 +101,7 @@ async function ancestorsOf(client: WorkflowClient, { parents }: Version): Promis
 
 /** Up to `limit` remixes of a version that are not retired. Each is proven, but a node can omit some. */
 export async function findRemixes(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"vers">,
   limit: number,
 ): Promise<readonly Id<"vers">[]> {

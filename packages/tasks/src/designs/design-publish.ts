@@ -29,7 +29,7 @@ import { storeFile } from "../files/store-file.ts";
 import { requireOwnDesign, requireOwnVersion } from "../records/design-lookup.ts";
 import { readMetadata, versionFiles } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { type TaskReport, task } from "../runtime/task.ts";
@@ -84,7 +84,7 @@ export const createDesign = task({
 
 /** Publishing takes several transactions, and a review of the first one shows only a digest. This covers all of them. */
 async function confirmTerms(
-  client: WorkflowClient,
+  client: TaskClient,
   { metadata, fields }: Draft,
   accessFee: Amount | undefined,
 ) {
@@ -141,7 +141,7 @@ export const reviseDesign = task({
 });
 
 async function publishVersion(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   input: DraftInput,
   { content, publicFiles, metadata, fields }: Draft,
@@ -195,7 +195,7 @@ function protect(
 }
 
 function warnOfTolerances(
-  client: WorkflowClient,
+  client: TaskClient,
   all: Version["characteristics"],
   { geometry }: DesignMetadata,
 ) {
@@ -207,7 +207,7 @@ function warnOfTolerances(
 }
 
 /** Titles are not unique, but a command that gets a shared title has to ask for an id. */
-async function warnOfSameTitle(client: WorkflowClient, title: string): Promise<void> {
+async function warnOfSameTitle(client: TaskClient, title: string): Promise<void> {
   // A node without an index cannot answer, and the warning is not worth failing for.
   const found = await client.api.call(searchNames, { kind: "vers", q: title }).catch(() => undefined);
   if (found === undefined || found.items.length === 0) return;
@@ -216,13 +216,13 @@ async function warnOfSameTitle(client: WorkflowClient, title: string): Promise<v
   );
 }
 
-async function contentRecord(client: WorkflowClient, version: Id<"vers">): Promise<FileRecord | undefined> {
+async function contentRecord(client: TaskClient, version: Id<"vers">): Promise<FileRecord | undefined> {
   const attached = (await versionFiles(client, version)).find((it) => it.role === "content");
   return attached && (await client.require(files, attached.file));
 }
 
 /** A file can be attached to only one version, so a revision stores its own records of the public files. */
-async function copiesOf(client: WorkflowClient, version: Id<"vers">, role: "image" | "terms") {
+async function copiesOf(client: TaskClient, version: Id<"vers">, role: "image" | "terms") {
   const copies: FileInput[] = [];
   for (const attached of (await versionFiles(client, version)).filter((it) => it.role === role)) {
     const { mediaType, plainDigest } = await client.require(files, attached.file);
@@ -235,7 +235,7 @@ async function copiesOf(client: WorkflowClient, version: Id<"vers">, role: "imag
   return copies;
 }
 
-async function inherit(client: WorkflowClient, id: Id<"vers">, input: DraftInput): Promise<DraftInput> {
+async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): Promise<DraftInput> {
   const previous = await client.require(designVersions, id);
   const metadata = await readMetadata(client, id);
   const content = await contentRecord(client, id);
@@ -307,7 +307,7 @@ export const addDesignFile = task({
   }),
 });
 
-async function requireCapacity(client: WorkflowClient, id: Id<"vers">): Promise<void> {
+async function requireCapacity(client: TaskClient, id: Id<"vers">): Promise<void> {
   if ((await requireOwnVersion(client, id)).representations.length < REPRESENTATIONS_MAX) return;
   throw new InputError(
     `the version already has ${REPRESENTATIONS_MAX} other formats`,

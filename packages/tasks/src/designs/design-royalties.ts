@@ -28,7 +28,7 @@ import {
 } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
 
@@ -49,7 +49,7 @@ export interface Royalty {
 
 /** Checks that the caller may derive a version in this currency from the parents (D-3). */
 export async function deriveFrom(
-  client: WorkflowClient,
+  client: TaskClient,
   wanted: readonly RemixParent[],
   currency: string,
 ): Promise<Derivation> {
@@ -86,7 +86,7 @@ export async function deriveFrom(
 }
 
 /** Whether a version's remix rule admits the caller. */
-export async function mayRemix(client: WorkflowClient, id: Id<"vers">, parent: Version): Promise<boolean> {
+export async function mayRemix(client: TaskClient, id: Id<"vers">, parent: Version): Promise<boolean> {
   const me = await client.me();
   if (parent.remix === "open" || equalBytes((await client.require(designs, parent.design)).owner, me))
     return true;
@@ -96,7 +96,7 @@ export async function mayRemix(client: WorkflowClient, id: Id<"vers">, parent: V
   );
 }
 
-async function requireRemixable(client: WorkflowClient, id: Id<"vers">, parent: Version, title: string) {
+async function requireRemixable(client: TaskClient, id: Id<"vers">, parent: Version, title: string) {
   if (parent.status !== "LIVE")
     throw new InputError(
       `${title} is ${parent.status}, so it cannot be remixed`,
@@ -134,7 +134,7 @@ function lineageTooLarge(): InputError {
 }
 
 /** A state in which all ancestors have been read with proofs. */
-function ancestorsOf(client: WorkflowClient, { parents }: Derivation): Promise<StateView> {
+function ancestorsOf(client: TaskClient, { parents }: Derivation): Promise<StateView> {
   return withProvenState(client, (state) => {
     const ids = new Map(parents.map((it) => [bytesToKey(it.version), it.version]));
     for (const id of ids.values())
@@ -146,7 +146,7 @@ function ancestorsOf(client: WorkflowClient, { parents }: Derivation): Promise<S
 }
 
 /** Throws unless the price covers what the ancestors charge. The error states the lowest price that does. */
-export async function requirePriceCovers(client: WorkflowClient, derivation: Derivation, price: Amount) {
+export async function requirePriceCovers(client: TaskClient, derivation: Derivation, price: Amount) {
   const state = await ancestorsOf(client, derivation);
   const unregistered = toId("vers", new Uint8Array(ID_BYTES));
   const refusalAt = (amount: number) =>
@@ -175,7 +175,7 @@ export async function requirePriceCovers(client: WorkflowClient, derivation: Der
 }
 
 /** Who receives the price of one unit: the version's own authors first, and then its ancestors'. */
-export async function royaltySplit(client: WorkflowClient, { table }: Version): Promise<readonly Royalty[]> {
+export async function royaltySplit(client: TaskClient, { table }: Version): Promise<readonly Royalty[]> {
   const royalties: Royalty[] = [];
   for (const { version, amount } of table) {
     const shares = splitAmongAuthors(await client.require(designVersions, version), amount);

@@ -11,7 +11,7 @@ import type { HashedFile } from "../files/order-documents.ts";
 import { checkStorable, storeFile } from "../files/store-file.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 const SETTINGS = field.file("Settings", "The settings file that the test job was started with");
@@ -92,7 +92,7 @@ export const createKit = task({
 });
 
 async function requirePublishable(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"job">,
   settings: { readonly name: string; readonly digest: Digest },
 ): Promise<void> {
@@ -123,7 +123,7 @@ export const OWN_KIT = field
   .record(kits, { where: (it, { isMe }) => it.status === "LIVE" && isMe(it.author) })
   .positional();
 
-export async function requireOwnKit(client: WorkflowClient, id: Id<"kit">) {
+export async function requireOwnKit(client: TaskClient, id: Id<"kit">) {
   const kit = await client.require(kits, id);
   if (!equalBytes(kit.author, await client.me()))
     throw new InputError(

@@ -18,7 +18,7 @@ import { field } from "../fields/field.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import type { BuildStep, Run } from "../runtime/run.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
@@ -196,7 +196,7 @@ export const takeLicence = task({
 });
 
 async function requireLicensedPolicy(
-  client: WorkflowClient,
+  client: TaskClient,
   version: Id<"vers">,
   quota: number,
 ): Promise<void> {

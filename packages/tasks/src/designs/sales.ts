@@ -8,7 +8,7 @@ import { prepareKeysForSale, rekeyBoughtFiles, requireReadableFiles, versionsOf 
 import { requireActingAs } from "../records/checks.ts";
 import { pendingDesignOffer, quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { designField, isOwner, versionReport } from "./design-fields.ts";
@@ -16,7 +16,7 @@ import { designField, isOwner, versionReport } from "./design-fields.ts";
 const SHARES_STAY =
   "The new owner controls prices, licences and files. The authors keep their royalty shares.";
 
-function formatPrice(client: WorkflowClient, price: Price): Promise<string> {
+function formatPrice(client: TaskClient, price: Price): Promise<string> {
   return price === undefined ? Promise.resolve("nothing") : client.money(price.amount, price.currency);
 }
 
@@ -74,7 +74,7 @@ function offeredField(party: Party) {
   });
 }
 
-async function requireOffer(client: WorkflowClient, id: Id<"dsgn">) {
+async function requireOffer(client: TaskClient, id: Id<"dsgn">) {
   const design = await client.require(designs, id);
   const title = await quotedTitle(client, design.head);
   const offer = await pendingDesignOffer(client, id);
@@ -133,7 +133,7 @@ export const acceptDesignSale = task({
 });
 
 function endOffer(party: Party) {
-  return (client: WorkflowClient, { version }: { readonly version: Id<"vers"> }, run: Run) =>
+  return (client: TaskClient, { version }: { readonly version: Id<"vers"> }, run: Run) =>
     run.submitOnly(async () => {
       const { design } = await client.require(designVersions, version);
       await requireActingAs(client, [(await requireOffer(client, design))[party]], "do this");

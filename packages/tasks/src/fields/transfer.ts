@@ -1,6 +1,6 @@
 /** The terms of an offer to transfer a lot or a unit. */
 import type { Price } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { field, parseAmount } from "./field.ts";
 
@@ -28,7 +28,7 @@ export const TRANSFER_FIELDS = {
 
 /** The fields of the operation that makes the offer. A price of zero is no price. */
 export function transferTerms(
-  client: WorkflowClient,
+  client: TaskClient,
   { to, price, expires }: Values<typeof TRANSFER_FIELDS>,
 ) {
   return { to, price: price?.amount === 0 ? undefined : price, until: client.after(expires) };

@@ -5,7 +5,7 @@ import { assert, type Id, idFromText, idToText, isRejection, utf8ToBytes } from 
 import { type Order, orders, type PublicUnit, type Unit, units } from "@touchmark/state";
 import { resolve } from "../records/names.ts";
 import { namedUnits, resolveUnit } from "../records/production-names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
@@ -100,7 +100,7 @@ interface UnitSelection {
 
 /** The units without duplicates. A resumed run gets the same units, even if their order has changed since. */
 export async function selectedUnits(
-  client: WorkflowClient,
+  client: TaskClient,
   { units: named, order }: UnitSelection,
   run: Run,
 ): Promise<readonly Id<"unit">[]> {

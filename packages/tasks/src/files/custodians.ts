@@ -19,7 +19,7 @@ import {
   validatorSet,
   validators,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 export interface Custodians {
   readonly threshold: number;
@@ -27,7 +27,7 @@ export interface Custodians {
 }
 
 /** N-192: the operators of the current validators, with their keys. A node cannot substitute either, because both are proven. */
-export async function currentCustodians(client: WorkflowClient): Promise<Custodians> {
+export async function currentCustodians(client: TaskClient): Promise<Custodians> {
   const { current } = must(await client.get(validatorSet, SINGLETON_KEY), "L-19: the validator set");
   const found = await Promise.all(
     current.map(async (validator) => {
@@ -49,7 +49,7 @@ export async function currentCustodians(client: WorkflowClient): Promise<Custodi
 
 /** The fields of `file.register` and `file.rekey`: a share for each custodian, and a copy for each of `owners`. */
 export async function shareKey(
-  client: WorkflowClient,
+  client: TaskClient,
   key: EncryptionKeyPair,
   binding: ShareBinding,
   { threshold, members, owners }: Custodians & { readonly owners: readonly Id<"acct">[] },
@@ -66,7 +66,7 @@ export async function shareKey(
 
 /** F-8: how a pending proposal that removes a validator would affect encrypted files. It is the node's word. */
 export async function describeCustodyImpact(
-  client: WorkflowClient,
+  client: TaskClient,
   record: Proposal,
 ): Promise<string | undefined> {
   const { action, status } = record;

@@ -4,7 +4,7 @@ import { requireValidOps } from "@touchmark/client";
 import { bytesSource, digestOfSource, type FileInput } from "@touchmark/client/files";
 import { type Digest, type Id, portableHasher, toId } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
 import { storeFile } from "./store-file.ts";
@@ -34,7 +34,7 @@ export interface DocumentPlan {
 
 /** Stores a run's document once. Later calls return the same file. */
 export async function storeDocument(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   document: FileInput | undefined,
   readers: DocumentPlan["readers"],
@@ -50,7 +50,7 @@ export async function storeDocument(
 
 /** Runs `plan`, which checks the request, then stores the document, and then submits the operations. */
 export async function submitWithDocument(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   document: FileInput | undefined,
   plan: (digest: Digest) => Promise<DocumentPlan>,

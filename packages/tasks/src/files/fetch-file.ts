@@ -12,7 +12,7 @@ import {
 import { shortId } from "@touchmark/client/text";
 import { assert, bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { contentDigestOf, type FileRecord, files } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import type { FileRef } from "./file-access.ts";
 import {
@@ -45,7 +45,7 @@ export interface FetchFileResult {
 /** A node's copy can be corrupt. The node repairs it once it has been read from the start. */
 const DOWNLOAD_ATTEMPTS = 3;
 
-export async function liveFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef> {
+export async function liveFile(client: TaskClient, id: Id<"file">): Promise<FileRef> {
   const record = await client.require(files, id);
   if (record.status !== "LIVE") throw removedError(id);
   return { id, record };
@@ -53,7 +53,7 @@ export async function liveFile(client: WorkflowClient, id: Id<"file">): Promise<
 
 /** With `run`, the request for the key becomes a step of that workflow, which can fetch only one file. */
 export async function fetchFile(
-  client: WorkflowClient,
+  client: TaskClient,
   input: FetchFileInput,
   run?: Run,
 ): Promise<FetchFileResult> {
@@ -84,7 +84,7 @@ export async function fetchFile(
 
 /** Throws unless the key decrypts the stored file to the plaintext on record. */
 export async function verifyKey(
-  client: WorkflowClient,
+  client: TaskClient,
   file: FileRef,
   key: EncryptionKeyPair,
 ): Promise<void> {
@@ -93,7 +93,7 @@ export async function verifyKey(
 
 /** Downloads the file, and passes on its plaintext, which can be read several times. Its `size` is an upper bound. */
 export function withPlaintext(
-  client: WorkflowClient,
+  client: TaskClient,
   file: FileRef,
   key: EncryptionKeyPair,
   use: (plaintext: FileSource) => Promise<void>,
@@ -120,7 +120,7 @@ export async function discardBytes(bytes: AsyncIterable<Uint8Array>): Promise<vo
 
 /** Downloads to the spool, from which an interrupted download resumes, and then passes on the verified bytes. */
 async function withStoredBytes(
-  client: WorkflowClient,
+  client: TaskClient,
   { id, record: { digest, size } }: FileRef,
   use: (stored: FileSource) => Promise<void>,
 ): Promise<void> {
@@ -150,7 +150,7 @@ async function withStoredBytes(
 
 /** Checks the spooled bytes again, because another process that fetches the same file shares the entry. */
 async function* checked(
-  client: WorkflowClient,
+  client: TaskClient,
   bytes: AsyncIterable<Uint8Array>,
   { id, record }: FileRef,
 ): AsyncGenerator<Uint8Array> {
@@ -165,7 +165,7 @@ async function* checked(
 
 /** The ledger cannot check that the ciphertext holds the plaintext that the owner claims. */
 async function* verifiedPlaintext(
-  client: WorkflowClient,
+  client: TaskClient,
   file: FileRef,
   stored: FileSource,
   key: EncryptionKeyPair,

@@ -25,7 +25,7 @@ import {
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import { linkedRecords } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
 
@@ -40,7 +40,7 @@ export type Entitlement =
   | { readonly kind: "licence"; readonly licence: Id<"licn">; readonly machine: Id<"mach"> | undefined }
   | { readonly kind: "takeLicence"; readonly version: Id<"vers"> };
 
-export function fileOwnerOf(client: WorkflowClient, record: FileRecord): Promise<Id<"acct">> {
+export function fileOwnerOf(client: TaskClient, record: FileRecord): Promise<Id<"acct">> {
   return withProvenState(client, (state) => fileOwner(state, record));
 }
 
@@ -58,7 +58,7 @@ export function isUsableLicence(
 
 /** Prefers reasons that cost nothing. `signingKey` may be a machine's, which can only use a licence. */
 export async function findEntitlement(
-  client: WorkflowClient,
+  client: TaskClient,
   file: FileRef,
   signingKey: Uint8Array,
 ): Promise<Entitlement> {
@@ -105,7 +105,7 @@ export async function findEntitlement(
 }
 
 /** Whether the acting participant has a reason to read an encrypted file, or may take a licence for it. */
-export async function mayReadFile(client: WorkflowClient, file: FileRef): Promise<boolean> {
+export async function mayReadFile(client: TaskClient, file: FileRef): Promise<boolean> {
   try {
     await findEntitlement(client, file, await client.publicKey());
     return true;
@@ -119,7 +119,7 @@ export async function mayReadFile(client: WorkflowClient, file: FileRef): Promis
  * An open challenge, contest or dispute about the file that the acting participant arbitrates. Only the ledger can
  * tell whether the parties of a contest or dispute can read the file, because their licences are private.
  */
-async function findCase(client: WorkflowClient, { id, record }: FileRef): Promise<Entitlement | undefined> {
+async function findCase(client: TaskClient, { id, record }: FileRef): Promise<Entitlement | undefined> {
   const me = await client.me();
   const of = idToText("acct", me);
   const subject = record.attachedTo;
@@ -147,7 +147,7 @@ export interface RestrictionProof {
 
 /** Finds a certificate that meets the file's restriction. `only` is the one machine that a licence allows. */
 export async function meetRestriction(
-  client: WorkflowClient,
+  client: TaskClient,
   { restriction }: FileRecord,
   only: Id<"mach"> | undefined,
   machineKeys: readonly EncryptionKeyPair[],

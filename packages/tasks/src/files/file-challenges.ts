@@ -7,7 +7,7 @@ import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { type FileRecord, type FileRequest, fileRequests, firstRequests } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -60,7 +60,7 @@ export const challengeFile = task({
   }),
 });
 
-async function challengeableRequest(client: WorkflowClient, file: Id<"file">): Promise<Id<"freq">> {
+async function challengeableRequest(client: TaskClient, file: Id<"file">): Promise<Id<"freq">> {
   const name = shortId("file", file);
   const id = await client.get(firstRequests, { file, requester: await client.me() });
   if (id === undefined)
@@ -141,7 +141,7 @@ export const ruleOnFile = task({
   }),
 });
 
-async function requireArbiter(client: WorkflowClient, id: Id<"freq">, { status, challenge }: FileRequest) {
+async function requireArbiter(client: TaskClient, id: Id<"freq">, { status, challenge }: FileRequest) {
   const advice = "Your inbox lists the challenges that wait for you.";
   if (status !== "CHALLENGED" || challenge === undefined)
     throw new InputError(`${shortId("freq", id)} is ${status}, not CHALLENGED`, advice, "WRONG_STATUS");
@@ -157,7 +157,7 @@ async function requireArbiter(client: WorkflowClient, id: Id<"freq">, { status, 
 }
 
 /** Returns what is wrong with the file, if anything. The plaintext is discarded. */
-async function examine(client: WorkflowClient, run: Run, request: Id<"freq">, record: FileRequest) {
+async function examine(client: TaskClient, run: Run, request: Id<"freq">, record: FileRequest) {
   const { file, isMachineOnly } = record;
   if (isMachineOnly && !(await mayReadFile(client, await liveFile(client, file))))
     return "it is restricted to certified machines, and its owner has not granted you access";

@@ -12,7 +12,7 @@ import {
   kits,
   standards,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { type FileRef, fileOwnerOf } from "./file-access.ts";
 import { fileGrantsOf } from "./manage-file.ts";
 
@@ -34,13 +34,13 @@ export interface FileDetails extends FileRef {
   readonly stored: CopiesResponse | undefined;
 }
 
-async function restrictionText(client: WorkflowClient, { restriction }: FileRecord) {
+async function restrictionText(client: TaskClient, { restriction }: FileRecord) {
   if (restriction === undefined) return undefined;
   const { code } = await client.require(standards, restriction.standard);
   return `${restriction.kind === "machine" ? "machines" : "makers with a machine"} certified to ${code}`;
 }
 
-export async function readFileDetails(client: WorkflowClient, id: Id<"file">): Promise<FileDetails> {
+export async function readFileDetails(client: TaskClient, id: Id<"file">): Promise<FileDetails> {
   const record = await client.require(files, id);
   const [owner, custody, grantees, restriction, stored] = await Promise.all([
     fileOwnerOf(client, record),
@@ -63,7 +63,7 @@ export interface FileUse {
 
 /** Undefined if the file belongs to no design or kit. */
 export async function fileUseOf(
-  client: WorkflowClient,
+  client: TaskClient,
   { id, record }: FileRef,
 ): Promise<FileUse | undefined> {
   const subject = record.attachedTo;
@@ -77,7 +77,7 @@ export async function fileUseOf(
 
 /** The live files that a participant has stored, been granted or requested. Newest first, and the node's word. */
 export async function listFilesOf(
-  client: WorkflowClient,
+  client: TaskClient,
   participant: Id<"acct">,
 ): Promise<readonly FileRef[]> {
   const query = { of: idToText("acct", participant), status: "LIVE", limit: PAGE_MAX, signal: client.signal };

@@ -26,7 +26,7 @@ import {
 } from "@touchmark/state";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import {
@@ -56,7 +56,7 @@ const READING_LICENCE_TERM = 30n * DAY;
 
 /** Makes one request, or resumes the one that `run` has made unless it has expired. */
 export async function requestKey(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   file: FileRef,
   options: KeyRequestOptions,
@@ -87,7 +87,7 @@ interface Access {
 
 /** Checks everything that the request needs before it asks for confirmation and takes a licence. */
 async function prepareAccess(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   file: FileRef,
   { reason, machineKeys = [], machineSigner }: KeyRequestOptions,
@@ -106,7 +106,7 @@ async function prepareAccess(
 }
 
 async function confirmAccess(
-  client: WorkflowClient,
+  client: TaskClient,
   { id, record }: FileRef,
   fee: FileRecord["fee"],
   takesLicence: boolean,
@@ -131,7 +131,7 @@ async function confirmAccess(
   await client.confirm({ title, lines: [{ label: `You pay ${owner} (access fee)`, value }], notes });
 }
 
-async function takeLicence(client: WorkflowClient, run: Run, version: Id<"vers">): Promise<Id<"licn">> {
+async function takeLicence(client: TaskClient, run: Run, version: Id<"vers">): Promise<Id<"licn">> {
   const build = async () => {
     // Half of the maximum leaves a margin for a clock that is ahead of the validators' clocks.
     const longest = (await client.parameter("deadlineMax")) / 2n;
@@ -154,7 +154,7 @@ const OUTCOME_TEXTS = {
   missing: "did not respond",
 } as const;
 
-async function describe(client: WorkflowClient, { custodian, outcome }: CustodianOutcome): Promise<string> {
+async function describe(client: TaskClient, { custodian, outcome }: CustodianOutcome): Promise<string> {
   return `custodian ${await participantName(client, custodian)} ${OUTCOME_TEXTS[outcome.kind]}`;
 }
 
@@ -169,7 +169,7 @@ export function faultError({ id, record }: FileRef, message: string, code: strin
 
 /** N-196: skips wrong shares and names their custodians in a warning. */
 export async function recoverKey(
-  client: WorkflowClient,
+  client: TaskClient,
   file: FileRef,
   { id: request, recipient }: KeyRequest,
 ): Promise<EncryptionKeyPair> {
@@ -198,13 +198,13 @@ export async function recoverKey(
   throw faultError(file, `the shares of ${name} do not form a key`, "FILE_MISMATCH");
 }
 
-export function bindingOf({ chainId }: WorkflowClient, { record }: FileRef): ShareBinding {
+export function bindingOf({ chainId }: TaskClient, { record }: FileRef): ShareBinding {
   return { chainId, registrant: record.registrant, digest: record.digest };
 }
 
 /** N-199: the key from the acting participant's own copy. Undefined if it has none, or no key that opens it. */
 export async function keyFromOwnCopy(
-  client: WorkflowClient,
+  client: TaskClient,
   file: FileRef,
 ): Promise<EncryptionKeyPair | undefined> {
   const me = await client.me();
@@ -218,7 +218,7 @@ export async function keyFromOwnCopy(
   return undefined;
 }
 
-async function unlockKey(client: WorkflowClient, publicKey: Uint8Array): Promise<AsyncSigner | undefined> {
+async function unlockKey(client: TaskClient, publicKey: Uint8Array): Promise<AsyncSigner | undefined> {
   const { review, localKey } = client.options;
   const signer = await client.signer();
   if (equalBytes(signer.publicKey, publicKey)) return signer;

@@ -15,7 +15,7 @@ import {
 } from "@touchmark/state";
 import { readMetadata } from "../records/design-metadata.ts";
 import { candidates, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { isUsableLicence } from "./file-access.ts";
 
 export interface FileName {
@@ -32,7 +32,7 @@ function isIdOf(kind: IdKind, text: string): boolean {
 }
 
 /** Other records, such as a job's steps, name a file by the digest of its contents. */
-async function ownFileWith(client: WorkflowClient, digest: Uint8Array): Promise<Id<"file">> {
+async function ownFileWith(client: TaskClient, digest: Uint8Array): Promise<Id<"file">> {
   const file = await client.get(fileDigests, { registrant: await client.me(), digest: toDigest(digest) });
   if (file !== undefined) return file;
   throw new InputError(
@@ -43,7 +43,7 @@ async function ownFileWith(client: WorkflowClient, digest: Uint8Array): Promise<
 }
 
 /** Returns a version's design file or a kit's settings file, unless `text` names a file. */
-export async function resolveFile(client: WorkflowClient, name: FileName): Promise<Id<"file">> {
+export async function resolveFile(client: TaskClient, name: FileName): Promise<Id<"file">> {
   if (isIdOf("file", name.text)) return (await resolve(client, files, name.text)).id;
   const digest = /^[0-9a-f]{64}$/.test(name.text) ? hexToBytes(name.text) : undefined;
   if (digest !== undefined) return await ownFileWith(client, digest);
@@ -59,7 +59,7 @@ export async function resolveFile(client: WorkflowClient, name: FileName): Promi
 }
 
 async function resolveSubject(
-  client: WorkflowClient,
+  client: TaskClient,
   { text, isKit, licensee }: FileName,
 ): Promise<FileSubject> {
   if (isKit === true || isIdOf("kit", text))
@@ -72,7 +72,7 @@ async function resolveSubject(
 }
 
 /** The version with this title that the participant holds licences for. Several such versions are an error. */
-async function licensedVersion(client: WorkflowClient, title: string, licensee: Id<"acct">) {
+async function licensedVersion(client: TaskClient, title: string, licensee: Id<"acct">) {
   const versions = new Map<string, Id<"vers">>();
   for (const { record } of await candidates(client, licences, title))
     if (record.subject.kind === "version" && isUsableLicence(record, licensee, client.now()))
@@ -86,7 +86,7 @@ async function licensedVersion(client: WorkflowClient, title: string, licensee: 
 }
 
 /** A name under which to save a file in the current directory. */
-export async function defaultFileName(client: WorkflowClient, id: Id<"file">): Promise<string> {
+export async function defaultFileName(client: TaskClient, id: Id<"file">): Promise<string> {
   const record = await client.require(files, id);
   const { attachedTo } = record;
   const attached = attachedTo && (await client.get(attachments, attachedTo));

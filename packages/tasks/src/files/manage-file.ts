@@ -16,7 +16,7 @@ import {
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import { linkedRecords } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
@@ -29,7 +29,7 @@ interface AboutFile {
   readonly file: Id<"file">;
 }
 
-async function ownFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef> {
+async function ownFile(client: TaskClient, id: Id<"file">): Promise<FileRef> {
   const file = await liveFile(client, id);
   const owner = await fileOwnerOf(client, file.record);
   if (equalBytes(owner, await client.me())) return file;
@@ -37,7 +37,7 @@ async function ownFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef>
   throw new InputError(message, "Only a file's owner can do this.", "NOT_YOURS");
 }
 
-export async function ownEncryptedFile(client: WorkflowClient, id: Id<"file">): Promise<FileRef> {
+export async function ownEncryptedFile(client: TaskClient, id: Id<"file">): Promise<FileRef> {
   const file = await ownFile(client, id);
   if (file.record.plainDigest !== undefined) return file;
   throw new InputError(
@@ -49,7 +49,7 @@ export async function ownEncryptedFile(client: WorkflowClient, id: Id<"file">): 
 }
 
 /** A fee and a restriction apply only to licence holders, and only an attached file has any. */
-async function requireLicensable(client: WorkflowClient, id: Id<"file">): Promise<void> {
+async function requireLicensable(client: TaskClient, id: Id<"file">): Promise<void> {
   if ((await ownEncryptedFile(client, id)).record.attachedTo !== undefined) return;
   throw new InputError(
     `${shortId("file", id)} does not belong to a design or kit, so nobody reads it under a licence`,
@@ -188,7 +188,7 @@ export const setFileFee = task({
 });
 
 async function isPublished(
-  client: WorkflowClient,
+  client: TaskClient,
   { id, record: { attachedTo } }: FileRef,
 ): Promise<boolean> {
   const attached = attachedTo && (await client.get(attachments, attachedTo));
@@ -234,7 +234,7 @@ export interface LoggedRequest {
 
 /** F-5: the requests for a file that the caller may see, oldest first. Each is proven, but a node can omit some. */
 export async function fileAccessLog(
-  client: WorkflowClient,
+  client: TaskClient,
   { file }: AboutFile,
 ): Promise<readonly LoggedRequest[]> {
   const log: LoggedRequest[] = [];
@@ -247,7 +247,7 @@ export async function fileAccessLog(
 
 /** The participants with a valid grant. Undefined if the node shows them only to the owner. */
 export async function fileGrantsOf(
-  client: WorkflowClient,
+  client: TaskClient,
   { file }: AboutFile,
 ): Promise<readonly Id<"acct">[] | undefined> {
   try {

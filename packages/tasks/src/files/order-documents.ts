@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { bytesSource, digestOfSource, type FileInput } from "@touchmark/client/files";
 import { bytesToHex, type Digest, type Id } from "@touchmark/core";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { storeFile } from "./store-file.ts";
 
@@ -35,7 +35,7 @@ export function messageOf(text: string): string {
 
 /** Call it after the step that records the digests, so that a declined confirmation stores nothing. */
 export async function storeDocuments(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   documents: readonly (HashedFile | undefined)[],
   readers: "public" | readonly Id<"acct">[],

@@ -18,7 +18,7 @@ import { field } from "../fields/field.ts";
 import { pendingDesignOffer } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
 import { findMine, linkedRecords } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { type Custodians, currentCustodians, shareKey } from "./custodians.ts";
@@ -35,7 +35,7 @@ function runName(action: string, file: Id<"file">): string {
 }
 
 /** The key from the caller's own copy, if that copy decrypts the stored file. */
-async function verifiedOwnKey(client: WorkflowClient, file: FileRef): Promise<EncryptionKeyPair | undefined> {
+async function verifiedOwnKey(client: TaskClient, file: FileRef): Promise<EncryptionKeyPair | undefined> {
   const key = await keyFromOwnCopy(client, file);
   try {
     if (key !== undefined) await verifyKey(client, file, key);
@@ -47,7 +47,7 @@ async function verifiedOwnKey(client: WorkflowClient, file: FileRef): Promise<En
 }
 
 /** New shares and copies replace the only record of the key, so a wrong key would lose the file. */
-async function verifiedKey(client: WorkflowClient, run: Run, file: FileRef): Promise<EncryptionKeyPair> {
+async function verifiedKey(client: TaskClient, run: Run, file: FileRef): Promise<EncryptionKeyPair> {
   const own = await verifiedOwnKey(client, file);
   if (own !== undefined) return own;
   const key = await recoverKey(client, file, await requestKey(client, run, file, {}));
@@ -66,7 +66,7 @@ interface RekeyResult {
  * `buyer` also gets a copy of the key, and can read the file from then on.
  */
 export async function shareKeyAgain(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"file">,
   buyer?: Id<"acct">,
 ): Promise<RekeyResult> {
@@ -86,7 +86,7 @@ export async function shareKeyAgain(
 
 /** Whether the file's shares are not those of the current custodians, or the caller's current key has no copy. */
 export async function needsRekey(
-  client: WorkflowClient,
+  client: TaskClient,
   file: Id<"file">,
   current?: Custodians,
 ): Promise<boolean> {
@@ -108,7 +108,7 @@ export async function needsRekey(
 
 /** All versions of a design, newest first. The list is proven to be complete. */
 export async function versionsOf(
-  client: WorkflowClient,
+  client: TaskClient,
   design: Id<"dsgn">,
 ): Promise<readonly Found<"vers", Version>[]> {
   const found: Found<"vers", Version>[] = [];
@@ -121,7 +121,7 @@ export async function versionsOf(
   return found;
 }
 
-async function encryptedFilesOf(client: WorkflowClient, design: Id<"dsgn">): Promise<readonly FileRef[]> {
+async function encryptedFilesOf(client: TaskClient, design: Id<"dsgn">): Promise<readonly FileRef[]> {
   const found: FileRef[] = [];
   for (const version of await versionsOf(client, design))
     for (const { file: id } of (await client.get(attachments, { kind: "version", id: version.id })) ?? []) {
@@ -132,7 +132,7 @@ async function encryptedFilesOf(client: WorkflowClient, design: Id<"dsgn">): Pro
 }
 
 /** Oldest first. Includes the files of designs that the caller bought. A node can omit some. */
-async function ownEncryptedFiles(client: WorkflowClient): Promise<readonly FileRef[]> {
+async function ownEncryptedFiles(client: TaskClient): Promise<readonly FileRef[]> {
   const me = await client.me();
   const own = new Map<string, FileRef>();
   const linked = linkedRecords(client, files, idToText("acct", me), (it) => {
@@ -150,7 +150,7 @@ const FILE_REFUSALS: readonly string[] = ["WRONG_STATUS", "STORAGE_QUOTA"];
 
 /** One file that cannot be changed must not stop the others. Returns a line for each such file. */
 async function changeEach(
-  client: WorkflowClient,
+  client: TaskClient,
   all: readonly FileRef[],
   change: (file: Id<"file">) => Promise<unknown>,
 ): Promise<readonly string[]> {
@@ -181,7 +181,7 @@ function requireNoFailures(failures: readonly string[], total: number, taskName:
 }
 
 /** Rekeys every file of the caller that needs it. Throws at the end if some of them failed. */
-async function rekeyAllFiles(client: WorkflowClient) {
+async function rekeyAllFiles(client: TaskClient) {
   const [own, custodians] = await Promise.all([ownEncryptedFiles(client), currentCustodians(client)]);
   const stale: FileRef[] = [];
   for (const it of own) if (await needsRekey(client, it.id, custodians)) stale.push(it);
@@ -194,7 +194,7 @@ async function rekeyAllFiles(client: WorkflowClient) {
 }
 
 /** Gives every encrypted file of the caller a new key. Throws at the end if some of them failed. */
-async function reencryptAllFiles(client: WorkflowClient): Promise<{ readonly files: number }> {
+async function reencryptAllFiles(client: TaskClient): Promise<{ readonly files: number }> {
   const own = await ownEncryptedFiles(client);
   const failures = await changeEach(client, own, async (file) => {
     // The list can include the temporary copy of an interrupted run, which resuming that run has removed.
@@ -206,7 +206,7 @@ async function reencryptAllFiles(client: WorkflowClient): Promise<{ readonly fil
 
 /** Gives `buyer` a copy of each key. Without one, renews stale shares, because a buyer then needs the custodians. */
 export async function prepareKeysForSale(
-  client: WorkflowClient,
+  client: TaskClient,
   design: Id<"dsgn">,
   buyer: Id<"acct"> | undefined,
 ): Promise<void> {
@@ -217,7 +217,7 @@ export async function prepareKeysForSale(
 }
 
 /** Rekeys even the files that look current, because the seller may have made useless shares or copies. */
-export async function rekeyBoughtFiles(client: WorkflowClient, design: Id<"dsgn">): Promise<void> {
+export async function rekeyBoughtFiles(client: TaskClient, design: Id<"dsgn">): Promise<void> {
   const bought = await encryptedFilesOf(client, design);
   for (const it of await changeEach(client, bought, (file) => shareKeyAgain(client, file)))
     client.warn(
@@ -226,7 +226,7 @@ export async function rekeyBoughtFiles(client: WorkflowClient, design: Id<"dsgn"
 }
 
 /** The ledger cannot check a seller's copies, so the buyer decrypts each file before it pays. */
-export async function requireReadableFiles(client: WorkflowClient, design: Id<"dsgn">): Promise<void> {
+export async function requireReadableFiles(client: TaskClient, design: Id<"dsgn">): Promise<void> {
   const problems: string[] = [];
   for (const { id, record } of await versionsOf(client, design)) {
     const attached = (await client.get(attachments, { kind: "version", id })) ?? [];
@@ -249,7 +249,7 @@ export async function requireReadableFiles(client: WorkflowClient, design: Id<"d
 }
 
 /** Encrypts the file again under a new key. Its id, grants, fee and access log stay, and nodes delete the old bytes. */
-async function replaceKey(client: WorkflowClient, id: Id<"file">): Promise<void> {
+async function replaceKey(client: TaskClient, id: Id<"file">): Promise<void> {
   await client.run(runName("file.reencrypt", id), {}, (run) =>
     run.submit("replace", async () => {
       const file = await ownEncryptedFile(client, id);
@@ -265,11 +265,11 @@ async function replaceKey(client: WorkflowClient, id: Id<"file">): Promise<void>
   );
 }
 
-async function versionOfFile(client: WorkflowClient, { record: { attachedTo } }: FileRef) {
+async function versionOfFile(client: TaskClient, { record: { attachedTo } }: FileRef) {
   return attachedTo?.kind === "version" ? await client.require(designVersions, attachedTo.id) : undefined;
 }
 
-async function requireNotOnOffer(client: WorkflowClient, file: FileRef): Promise<void> {
+async function requireNotOnOffer(client: TaskClient, file: FileRef): Promise<void> {
   const version = await versionOfFile(client, file);
   if (version === undefined || (await pendingDesignOffer(client, version.design)) === undefined) return;
   throw new InputError(
@@ -280,7 +280,7 @@ async function requireNotOnOffer(client: WorkflowClient, file: FileRef): Promise
   );
 }
 
-async function requireReplaceable(client: WorkflowClient, file: FileRef): Promise<void> {
+async function requireReplaceable(client: TaskClient, file: FileRef): Promise<void> {
   await requireNotOnOffer(client, file);
   const { attachedTo, challenged } = file.record;
   const isContested = (await versionOfFile(client, file))?.status === "CONTESTED";

@@ -22,7 +22,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { currentCustodians, shareKey } from "./custodians.ts";
@@ -98,7 +98,7 @@ export const createFile = task({
 
 /** Resolves once f + 1 validators hold the file. With `run`, the steps become part of that workflow. */
 export async function storeFile(
-  client: WorkflowClient,
+  client: TaskClient,
   input: StoreFileInput,
   run?: Run,
 ): Promise<StoreFileResult> {
@@ -118,7 +118,7 @@ export async function storeFile(
 }
 
 /** Lets a workflow find out before its first step whether `storeFile` would reject the file. */
-export async function checkStorable(client: WorkflowClient, file: StoreFileInput): Promise<void> {
+export async function checkStorable(client: TaskClient, file: StoreFileInput): Promise<void> {
   const size = file.isPublic === true ? file.source.size : Math.ceil(file.source.size * ENCRYPTED_SIZE_RATIO);
   checkSize(file.name, size);
   await checkQuota(client, file.name, size);
@@ -134,7 +134,7 @@ function checkSize(name: string, size: number): void {
     );
 }
 
-async function checkQuota(client: WorkflowClient, name: string, size: number): Promise<void> {
+async function checkQuota(client: TaskClient, name: string, size: number): Promise<void> {
   const used = (await client.get(storageUsage, await client.me())) ?? 0;
   const left = (await client.parameter("storageQuotaMiB")) * MIB - used;
   const needed = Math.max(size, FILE_CHARGE_BYTES_MIN);
@@ -151,7 +151,7 @@ function spoolName(ciphertext: Digest): string {
 }
 
 /** Registers the file again only if the user has removed the record of an earlier attempt. */
-async function registerOnce(client: WorkflowClient, run: Run, step: string, upload: Upload) {
+async function registerOnce(client: TaskClient, run: Run, step: string, upload: Upload) {
   for (let attempt = 0; ; attempt++) {
     const receipt = await register(client, run, `${step} ${attempt}`, upload);
     const id = receipt.id("file", "file.registered", "file");
@@ -161,7 +161,7 @@ async function registerOnce(client: WorkflowClient, run: Run, step: string, uplo
 }
 
 /** A later attempt encrypts the file again, so the ciphertext of a failed registration would only fill the spool. */
-async function register(client: WorkflowClient, run: Run, step: string, upload: Upload) {
+async function register(client: TaskClient, run: Run, step: string, upload: Upload) {
   let digest: Digest | undefined;
   try {
     return await run.submit(step, async () => {
@@ -177,7 +177,7 @@ async function register(client: WorkflowClient, run: Run, step: string, upload: 
 }
 
 /** The file's key is not saved: once this operation is signed, the shares in it hold the key. */
-async function registration(client: WorkflowClient, upload: Upload) {
+async function registration(client: TaskClient, upload: Upload) {
   const { name, source, mediaType, digest: plainDigest } = upload;
   // F-9: a machine key has its own operation and limits.
   const isMachine = (await client.get(keys, await client.publicKey()))?.kind === "machine";
@@ -195,7 +195,7 @@ async function registration(client: WorkflowClient, upload: Upload) {
 }
 
 /** Encryption is randomised, so an upload can only resume from a saved copy of the ciphertext. */
-async function encryptToSpool(client: WorkflowClient, upload: Upload, publicKey: Uint8Array) {
+async function encryptToSpool(client: TaskClient, upload: Upload, publicKey: Uint8Array) {
   const { name, source } = upload;
   const [plain, encrypted] = [client.hasher.createSha256(), client.hasher.createSha256()];
   let size = 0;
@@ -229,7 +229,7 @@ async function encryptToSpool(client: WorkflowClient, upload: Upload, publicKey:
   }
 }
 
-async function transfer(client: WorkflowClient, id: Id<"file">, record: FileRecord, upload: Upload) {
+async function transfer(client: TaskClient, id: Id<"file">, record: FileRecord, upload: Upload) {
   const { api, chainId, hasher, signal, spool } = client;
   const { digest, size } = record;
   const { name } = upload;
@@ -263,7 +263,7 @@ function lostSource(id: Id<"file">, size: number, name: string): FileSource {
 
 /** F-6: lets participants read an encrypted file, as steps of `run`. The owner and duplicates are skipped. */
 export async function grantAccess(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   file: Id<"file">,
   readers: readonly Id<"acct">[],

@@ -17,7 +17,7 @@ import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
@@ -120,7 +120,7 @@ function advanceField(party: Party, status: Advance["status"]) {
 }
 
 async function requireAdvance(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"advn">,
   party: Party,
   status: Advance["status"],
@@ -164,7 +164,7 @@ export const acceptAdvance = task({
 });
 
 function endRequest(party: Party) {
-  return (client: WorkflowClient, input: { readonly advance: Id<"advn"> }, run: Run) =>
+  return (client: TaskClient, input: { readonly advance: Id<"advn"> }, run: Run) =>
     run.submitOnly(async () => {
       await requireAdvance(client, input.advance, party, "REQUESTED");
       return op("advance.cancel", input);

@@ -5,16 +5,16 @@ import type { Id } from "@touchmark/core";
 import { creditRecords, hasRole, type Invoice, participants } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** For example "the invoice to cy for Wheel hub". */
-export async function describeInvoice(client: WorkflowClient, { debtor, version }: Invoice): Promise<string> {
+export async function describeInvoice(client: TaskClient, { debtor, version }: Invoice): Promise<string> {
   return `the invoice to ${await participantName(client, debtor)} for ${await versionTitle(client, version)}`;
 }
 
 /** FI-3: throws if the caller is in default, and so cannot take on a debt. */
-export async function requireNoDefault(client: WorkflowClient): Promise<void> {
+export async function requireNoDefault(client: TaskClient): Promise<void> {
   if (((await client.get(creditRecords, await client.me()))?.overdue ?? 0) === 0) return;
   throw new InputError(
     "you have an invoice in default, so you cannot take on new debt",
@@ -24,7 +24,7 @@ export async function requireNoDefault(client: WorkflowClient): Promise<void> {
   );
 }
 
-export async function requireFinancier(client: WorkflowClient, id: Id<"acct">): Promise<void> {
+export async function requireFinancier(client: TaskClient, id: Id<"acct">): Promise<void> {
   if (hasRole(await client.require(participants, id), "financier", client.now())) return;
   throw new InputError(
     `${await participantName(client, id)} does not have the role financier`,

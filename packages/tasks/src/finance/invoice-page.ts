@@ -17,7 +17,7 @@ import {
 } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline } from "../runtime/summary.ts";
@@ -46,7 +46,7 @@ const ORIGINS: Readonly<Record<Invoice["origin"], string>> = {
   recourse: "The invoice is a claim of recourse against the seller of an invoice in default.",
 };
 
-async function describePart(client: WorkflowClient, part: Receivable, isTradable: (until: Nanos) => boolean) {
+async function describePart(client: TaskClient, part: Receivable, isTradable: (until: Nanos) => boolean) {
   const { offer, pledge, recourse, currency } = part;
   const name = (id: Id<"acct">) => participantName(client, id);
   const withRecourse = (it: { readonly hasRecourse: boolean }) => (it.hasRecourse ? ", with recourse" : "");
@@ -69,7 +69,7 @@ async function describePart(client: WorkflowClient, part: Receivable, isTradable
   return notes;
 }
 
-export async function readInvoicePage(client: WorkflowClient, id: Id<"inv">): Promise<InvoicePage> {
+export async function readInvoicePage(client: TaskClient, id: Id<"inv">): Promise<InvoicePage> {
   const invoice = await client.require(invoices, id);
   const { status, debtor, recourseUntil } = invoice;
   const now = client.now();
@@ -102,14 +102,14 @@ export async function readInvoicePage(client: WorkflowClient, id: Id<"inv">): Pr
 
 /** Only the maker and the financier can read an advance. The order's other parties learn that there is one. */
 export async function readAdvanceOf(
-  client: WorkflowClient,
+  client: TaskClient,
   { advance: id }: Order,
 ): Promise<Found<"advn", Advance> | undefined> {
   const record = id && (await getIfReadable(client, advances, id));
   return id && record && { id, record };
 }
 
-export async function describeAdvance(client: WorkflowClient, advance: Advance): Promise<string> {
+export async function describeAdvance(client: TaskClient, advance: Advance): Promise<string> {
   const { status, currency, shortfall } = advance;
   const financier = await participantName(client, advance.financier);
   const amount = await client.money(advance.amount, currency);
@@ -124,7 +124,7 @@ export async function describeAdvance(client: WorkflowClient, advance: Advance):
 
 /** FI-13: says so if the pending proposal waits for the financier, or may do so as far as the caller can tell. */
 export async function consentNotes(
-  client: WorkflowClient,
+  client: TaskClient,
   order: Order,
   proposal: OrderProposal,
 ): Promise<readonly string[]> {

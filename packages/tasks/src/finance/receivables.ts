@@ -9,7 +9,7 @@ import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
@@ -23,7 +23,7 @@ function isUnencumbered({ status, offer, pledge }: Receivable, now: Nanos): bool
   return status === "OPEN" && pledge === undefined && (offer === undefined || now > offer.until);
 }
 
-async function readTradable(client: WorkflowClient, id: Id<"rcv">) {
+async function readTradable(client: TaskClient, id: Id<"rcv">) {
   const receivable = await client.require(receivables, id);
   const invoice = await client.require(invoices, receivable.invoice);
   const advice = "Only an invoice that has not matured can be sold or pledged.";
@@ -49,7 +49,7 @@ function isOfferedToMe({ offer }: Receivable, { isMe, now }: Viewer): boolean {
 
 /** Reports a message with the receivable's invoice, unless the task has ended the user's access to the receivable. */
 function withInvoice(message: string) {
-  return async ({ client, input }: { client: WorkflowClient; input: { receivable: Id<"rcv"> } }) => {
+  return async ({ client, input }: { client: TaskClient; input: { receivable: Id<"rcv"> } }) => {
     const record = await getIfReadable(client, receivables, input.receivable);
     if (record === undefined) return message;
     const invoice = idToText("inv", record.invoice);
@@ -60,7 +60,7 @@ function withInvoice(message: string) {
 type Deal = Pick<NonNullable<Receivable["offer"]>, "price" | "repayment" | "hasRecourse"> &
   Pick<Receivable, "amount" | "currency">;
 
-async function dealLines(client: WorkflowClient, deal: Deal, priceLabel: string): Promise<SummaryLine[]> {
+async function dealLines(client: TaskClient, deal: Deal, priceLabel: string): Promise<SummaryLine[]> {
   const { amount, price, repayment, currency } = deal;
   return [
     await moneyLine(client, "Face value", amount, currency),
@@ -69,7 +69,7 @@ async function dealLines(client: WorkflowClient, deal: Deal, priceLabel: string)
   ];
 }
 
-async function checkOffer(client: WorkflowClient, id: Id<"rcv">, receivable: Receivable, deal: Deal) {
+async function checkOffer(client: TaskClient, id: Id<"rcv">, receivable: Receivable, deal: Deal) {
   const { amount, price, repayment, currency } = deal;
   const short = shortId("rcv", id);
   if (receivable.pledge !== undefined)
@@ -119,7 +119,7 @@ interface Offer extends Values<typeof OFFER_FIELDS & typeof OFFER_OPTIONS> {
 }
 
 /** Returns the receivable that is on offer, which is a new one if only a part is offered. */
-async function makeOffer(client: WorkflowClient, offer: Offer, run: Run) {
+async function makeOffer(client: TaskClient, offer: Offer, run: Run) {
   const { receivable: id, to, price = Amount.of(0), repayment, recourse: hasRecourse } = offer;
   const receipt = await run.submitOnly(async () => {
     const { receivable, invoice } = await readTradable(client, id);
@@ -260,7 +260,7 @@ export const acceptReceivable = task({
   report: withInvoice("Accepted the offer."),
 });
 
-function endOffer(client: WorkflowClient, input: { readonly receivable: Id<"rcv"> }, run: Run) {
+function endOffer(client: TaskClient, input: { readonly receivable: Id<"rcv"> }, run: Run) {
   return run.submitOnly(async () => {
     const { holder, offer } = await client.require(receivables, input.receivable);
     if (offer === undefined) throw new InputError("the receivable is not on offer", "", "WRONG_STATUS");
@@ -315,7 +315,7 @@ export const redeemReceivable = task({
   report: withInvoice("Repaid the loan. The receivable is no longer pledged."),
 });
 
-async function readDefaulted(client: WorkflowClient, id: Id<"rcv">, action: string) {
+async function readDefaulted(client: TaskClient, id: Id<"rcv">, action: string) {
   const receivable = await client.require(receivables, id);
   const invoice = await client.require(invoices, receivable.invoice);
   const claim = firstClaim(receivable);

@@ -6,7 +6,7 @@ import { timeToText } from "@touchmark/client/text";
 import { Duration, Height, SECOND } from "@touchmark/core";
 import { type Action, validators } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 export type ActivationAction = Extract<Action, { kind: "version.activate" }>;
 
@@ -19,7 +19,7 @@ const RECENT_BLOCKS = 1_000;
 const PROPOSAL_BLOCKS = 4;
 
 /** The average time between blocks, as the node reports it. */
-async function blockInterval({ api }: WorkflowClient): Promise<bigint> {
+async function blockInterval({ api }: TaskClient): Promise<bigint> {
   const { items } = await api.call(listBlocks, { limit: RECENT_BLOCKS });
   const [latest] = items;
   if (latest === undefined) return IDLE_INTERVAL;
@@ -38,7 +38,7 @@ async function blockInterval({ api }: WorkflowClient): Promise<bigint> {
  * The height that the chain will reach after `notice` at its average block rate. The default is twice the
  * delay between a proposal's passing and its execution, which leaves as long again for the vote.
  */
-export async function activationHeight(client: WorkflowClient, notice?: Duration): Promise<Height> {
+export async function activationHeight(client: TaskClient, notice?: Duration): Promise<Height> {
   const wait = notice ?? 2n * (await client.parameter("versionDelay"));
   const [{ height }, status] = await Promise.all([client.ledgerVersions(), client.api.status()]);
   const blocks = Number(wait / (await blockInterval(client)));
@@ -46,7 +46,7 @@ export async function activationHeight(client: WorkflowClient, notice?: Duration
 }
 
 /** Throws if the ledger would refuse to open the proposal. */
-export async function checkActivation(client: WorkflowClient, action: ActivationAction): Promise<void> {
+export async function checkActivation(client: TaskClient, action: ActivationAction): Promise<void> {
   const { active, scheduled, height } = await client.ledgerVersions();
   const latest = scheduled.at(-1);
   if (action.version <= (latest?.version ?? active))
@@ -75,7 +75,7 @@ export interface ActivationOutlook {
 
 /** N-373: uses the reports of the node and the validators, which are not proven. */
 export async function activationOutlook(
-  client: WorkflowClient,
+  client: TaskClient,
   { version, height }: Pick<ActivationAction, "version" | "height">,
   hasPassed: boolean,
 ): Promise<ActivationOutlook> {

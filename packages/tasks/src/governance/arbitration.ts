@@ -15,7 +15,7 @@ import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { task } from "../runtime/task.ts";
@@ -39,11 +39,11 @@ export async function resolveCase(context: FieldContext, text: string): Promise<
 }
 
 /** Undefined if the case is not waiting for an arbiter, or if the caller may not see its draw. */
-export function readDraw(client: WorkflowClient, key: ArbitrationCase): Promise<ArbiterDraw | undefined> {
+export function readDraw(client: TaskClient, key: ArbitrationCase): Promise<ArbiterDraw | undefined> {
   return getIfReadable(client, arbiterDraws, key);
 }
 
-export async function requireDraw(client: WorkflowClient, key: ArbitrationCase): Promise<ArbiterDraw> {
+export async function requireDraw(client: TaskClient, key: ArbitrationCase): Promise<ArbiterDraw> {
   const draw = await readDraw(client, key);
   if (draw !== undefined) return draw;
   throw new InputError(
@@ -53,7 +53,7 @@ export async function requireDraw(client: WorkflowClient, key: ArbitrationCase):
   );
 }
 
-export async function describeDraw(client: WorkflowClient, draw: ArbiterDraw): Promise<string> {
+export async function describeDraw(client: TaskClient, draw: ArbiterDraw): Promise<string> {
   const { candidate, respondent, isRejected } = draw;
   const time = timeToText(draw.until);
   if (candidate === undefined) return `An arbiter is drawn at ${time}.`;

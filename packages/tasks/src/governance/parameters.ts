@@ -9,7 +9,7 @@ import {
   parameterMin,
   parameterOf,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 export interface ParameterRow {
   readonly name: ParameterName;
@@ -19,17 +19,17 @@ export interface ParameterRow {
   readonly max: string;
 }
 
-export async function listParameters(client: WorkflowClient): Promise<readonly ParameterRow[]> {
+export async function listParameters(client: TaskClient): Promise<readonly ParameterRow[]> {
   const isFast = (await client.parameter("fastPeriods")) === 1;
   return await Promise.all(PARAMETER_NAMES.map((name) => parameterRow(client, name, isFast)));
 }
 
-export async function readParameter(client: WorkflowClient, name: ParameterName): Promise<ParameterRow> {
+export async function readParameter(client: TaskClient, name: ParameterName): Promise<ParameterRow> {
   return await parameterRow(client, name, (await client.parameter("fastPeriods")) === 1);
 }
 
 async function parameterRow(
-  client: WorkflowClient,
+  client: TaskClient,
   name: ParameterName,
   isFast: boolean,
 ): Promise<ParameterRow> {
@@ -45,7 +45,7 @@ async function parameterRow(
 
 /** The action that sets a parameter to a value such as `72h` or `150`. */
 export async function parameterAction(
-  client: WorkflowClient,
+  client: TaskClient,
   text: { readonly name: string; readonly value: string },
 ): Promise<Action> {
   const parsed = parseParameter(text.name, text.value, (await client.parameter("fastPeriods")) === 1);

@@ -1,7 +1,7 @@
 /** L-52: the timers that a bug in the ledger has parked. Governance can retry them or refund their money. */
 import { idToText, toId } from "@touchmark/core";
 import { type ParkedTimer, parkedTimers, parking, SINGLETON_KEY } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 /** Each number takes one proven read, and a bug can park very many timers. */
 const PARKED_NUMBERS_MAX = 200;
@@ -15,7 +15,7 @@ export interface ParkedTimerPage {
 }
 
 /** Oldest first. */
-export async function listParkedTimers(client: WorkflowClient, after = 0): Promise<ParkedTimerPage> {
+export async function listParkedTimers(client: TaskClient, after = 0): Promise<ParkedTimerPage> {
   const { count = 0, retried = 0, last = 0 } = (await client.get(parking, SINGLETON_KEY)) ?? {};
   const first = Math.max(after, retried) + 1;
   const end = count === 0 ? 0 : Math.min(last, first + PARKED_NUMBERS_MAX - 1);

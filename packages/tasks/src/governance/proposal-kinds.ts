@@ -19,7 +19,7 @@ import { roleField } from "../fields/roles.ts";
 import { storeFile } from "../files/store-file.ts";
 import { keyRequestField, verifyKeyRequest } from "../identity/key-requests.ts";
 import { disableableOperations, operationNamed } from "../identity/scopes.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { task } from "../runtime/task.ts";
 import { activationHeight } from "./activation.ts";
@@ -325,7 +325,7 @@ export const proposeEnabling = proposalTask({
 });
 
 /** Parses "1200", or "+50" for 50 blocks from now. */
-async function parseHeight(client: WorkflowClient, text: string): Promise<Height> {
+async function parseHeight(client: TaskClient, text: string): Promise<Height> {
   const base = text.startsWith("+") ? (await client.ledgerVersions()).height : 0;
   const blocks = /^\+?\d{1,15}$/.test(text) ? Number(text) : 0;
   if (blocks >= 1 && blocks <= Height.max - base) return Height.of(base + blocks);
@@ -381,7 +381,7 @@ export const proposeTimerRetry = proposalTask({
   action: () => ({ kind: "timer.retry" }),
 });
 
-async function parkedTimerOptions(client: WorkflowClient) {
+async function parkedTimerOptions(client: TaskClient) {
   const { timers } = await listParkedTimers(client);
   return timers.map((it) => ({
     value: `${it.number}`,

@@ -6,13 +6,13 @@ import { type Proposal, proposals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describeCustodyImpact } from "../files/custodians.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { activationOutlook } from "./activation.ts";
 import { describeAction } from "./proposal-text.ts";
 import { isPendingProposal, tallyProposal, waitForProposal } from "./proposals.ts";
 
-export async function proposalDetails(client: WorkflowClient, id: Id<"prop">, record: Proposal) {
+export async function proposalDetails(client: TaskClient, id: Id<"prop">, record: Proposal) {
   const { needed, inFavour, against, notVoted, isVetoable } = await tallyProposal(client, record);
   const names = async (ids: readonly Id<"acct">[]) =>
     (await Promise.all(ids.map((it) => participantName(client, it)))).sort().join(", ") || undefined;
@@ -35,7 +35,7 @@ export async function proposalDetails(client: WorkflowClient, id: Id<"prop">, re
 }
 
 /** N-375: shown until the version is active. */
-async function describeActivation(client: WorkflowClient, record: Proposal) {
+async function describeActivation(client: TaskClient, record: Proposal) {
   const { action, status } = record;
   const isAhead = isPendingProposal(record) || status === "EXECUTED";
   if (action.kind !== "version.activate" || !isAhead) return {};
@@ -53,7 +53,7 @@ export const WAIT_FIELD = field
   })
   .default("false");
 
-export async function reportProposal(client: WorkflowClient, id: Id<"prop">, shouldWait: boolean) {
+export async function reportProposal(client: TaskClient, id: Id<"prop">, shouldWait: boolean) {
   const record = await (shouldWait ? waitForProposal(client, id) : client.require(proposals, id));
   const text = idToText("prop", id);
   const next =

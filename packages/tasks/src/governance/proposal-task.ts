@@ -3,7 +3,7 @@
 import type { Id } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Field, Fields, Values } from "../runtime/field.ts";
 import { type AnyTask, type Task, task } from "../runtime/task.ts";
 import { reportProposal, WAIT_FIELD } from "./proposal-report.ts";
@@ -27,7 +27,7 @@ interface ProposalKind<F extends Fields> extends Pick<AnyTask, "title" | "summar
   readonly example: string;
   readonly input: F;
   /** Runs just before signing, so it may depend on the time and on the ledger. */
-  action(input: Values<F>, client: WorkflowClient): Action | Promise<Action>;
+  action(input: Values<F>, client: TaskClient): Action | Promise<Action>;
 }
 
 export function proposalTask<const F extends Fields>(

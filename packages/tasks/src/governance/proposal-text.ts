@@ -11,7 +11,7 @@ import {
 } from "@touchmark/state";
 import { operationName } from "../identity/scopes.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { parkedSubjects } from "./parked-timers.ts";
 
 /** Undefined unless the action sets a known parameter. */
@@ -25,7 +25,7 @@ export function parameterChangeOf(
 }
 
 /** The name of the participant, parameter, currency, operation or version that the action affects. */
-export async function subjectOf(client: WorkflowClient, action: Action): Promise<string> {
+export async function subjectOf(client: TaskClient, action: Action): Promise<string> {
   if ("participant" in action) return await participantName(client, action.participant);
   if ("operation" in action) return operationName(action.operation);
   switch (action.kind) {
@@ -57,7 +57,7 @@ function limitText(name: string, mebibytes: number): string {
 }
 
 /** Includes every field that changes the effect, because voters decide on this text. */
-export async function describeAction(client: WorkflowClient, action: Action): Promise<string> {
+export async function describeAction(client: TaskClient, action: Action): Promise<string> {
   const subject = await subjectOf(client, action);
   switch (action.kind) {
     case "validator.add":

@@ -19,7 +19,7 @@ import {
 } from "@touchmark/state";
 import type { KeyRequestOf } from "../identity/key-requests.ts";
 import { type Found, participantName, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { activationOutlook, checkActivation } from "./activation.ts";
@@ -33,7 +33,7 @@ const POLL_INTERVAL_MS = 250;
 type ProposalId = Id<"prop">;
 
 /** G-2: suspended validators count towards the size of the set, but cannot vote. */
-async function electorate(client: WorkflowClient) {
+async function electorate(client: TaskClient) {
   const { current = [] } = (await client.get(validatorSet, SINGLETON_KEY)) ?? {};
   const records = await Promise.all(current.map((key) => client.get(validators, key)));
   const voters = records.flatMap((it) =>
@@ -43,12 +43,12 @@ async function electorate(client: WorkflowClient) {
 }
 
 /** Whether the caller operates a validator, and can therefore open proposals. */
-export async function isVoter(client: WorkflowClient): Promise<boolean> {
+export async function isVoter(client: TaskClient): Promise<boolean> {
   const me = await client.me();
   return (await electorate(client)).voters.some((it) => equalBytes(it, me));
 }
 
-export async function requireVoter(client: WorkflowClient): Promise<void> {
+export async function requireVoter(client: TaskClient): Promise<void> {
   if (await isVoter(client)) return;
   const names = await Promise.all((await electorate(client)).voters.map((it) => participantName(client, it)));
   throw new InputError(
@@ -68,7 +68,7 @@ export interface Tally {
 }
 
 /** Counts against the current validator set, as the ledger does. */
-export async function tallyProposal(client: WorkflowClient, { action, votes }: Proposal): Promise<Tally> {
+export async function tallyProposal(client: TaskClient, { action, votes }: Proposal): Promise<Tally> {
   const { size, voters } = await electorate(client);
   const { threshold, veto } = ACTION_RULES[action.kind];
   const withVote = (approves: boolean | undefined) =>
@@ -88,7 +88,7 @@ export function isPendingProposal({ status }: Proposal): boolean {
 }
 
 /** All proposals, newest first, as the node reports them. */
-export async function listProposals(client: WorkflowClient): Promise<readonly Found<"prop", Proposal>[]> {
+export async function listProposals(client: TaskClient): Promise<readonly Found<"prop", Proposal>[]> {
   const all: Found<"prop", Proposal>[] = [];
   let after: string | undefined;
   for (let pages = 0; pages < PAGES_MAX; pages++) {
@@ -104,7 +104,7 @@ export async function listProposals(client: WorkflowClient): Promise<readonly Fo
 }
 
 /** Finds a proposal by id, id prefix or subject. A subject means its pending proposal, or else its newest. */
-export async function findProposal(client: WorkflowClient, text: string): Promise<Found<"prop", Proposal>> {
+export async function findProposal(client: TaskClient, text: string): Promise<Found<"prop", Proposal>> {
   if (text.startsWith("prop1")) return await resolve(client, proposals, text);
   const isAbout = async ({ action }: Proposal) =>
     (await subjectOf(client, action)).toLowerCase() === text.toLowerCase();
@@ -140,7 +140,7 @@ export interface ProposalInput {
 
 /** Opens a proposal for any action, such as a change of a channel's members. */
 export function openProposal(
-  client: WorkflowClient,
+  client: TaskClient,
   input: ProposalInput,
 ): Promise<{ readonly proposal: ProposalId }> {
   return client.run("proposal.open", input, (run) =>
@@ -150,7 +150,7 @@ export function openProposal(
 
 /** The proposal counts as the proposer's vote in favour. `actionOf` may depend on the time and on the ledger. */
 export async function submitProposal(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   actionOf: () => Action | Promise<Action>,
   votingPeriod: Duration | undefined,
@@ -178,7 +178,7 @@ export async function submitProposal(
 }
 
 /** N-375: what a validator should know before it supports an activation. */
-export async function outlookOf(client: WorkflowClient, action: Action, isPassed = false) {
+export async function outlookOf(client: TaskClient, action: Action, isPassed = false) {
   if (action.kind !== "version.activate") return { lines: [], notes: [] };
   const { expected, support, warnings } = await activationOutlook(client, action, isPassed);
   const lines = [
@@ -189,7 +189,7 @@ export async function outlookOf(client: WorkflowClient, action: Action, isPassed
 }
 
 /** Waits until a proposal that has passed is executed, vetoed or fails. Returns at once if it has not passed. */
-export async function waitForProposal(client: WorkflowClient, id: ProposalId): Promise<Proposal> {
+export async function waitForProposal(client: TaskClient, id: ProposalId): Promise<Proposal> {
   for (;;) {
     const record = await client.require(proposals, id);
     if (record.status !== "PASSED") return record;
@@ -200,7 +200,7 @@ export async function waitForProposal(client: WorkflowClient, id: ProposalId): P
 
 /** N-66: signs a request with a node's key, for an operator to propose. Nothing is sent. */
 export async function requestValidator(
-  client: WorkflowClient,
+  client: TaskClient,
   { signer }: { readonly signer: AsyncSigner },
 ): Promise<KeyRequestOf<"validator">> {
   const participant = await client.me();

@@ -4,7 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { ACTION_RULES, memberVotes, type Proposal, participants, proposals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import { reportProposal, WAIT_FIELD } from "./proposal-report.ts";
 import { describeAction } from "./proposal-text.ts";
@@ -21,7 +21,7 @@ export interface Ballots {
 }
 
 async function memberBallot(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"prop">,
   { openedAt }: Proposal,
 ): Promise<MemberBallot> {
@@ -33,7 +33,7 @@ async function memberBallot(
 }
 
 export async function ballotsOf(
-  client: WorkflowClient,
+  client: TaskClient,
   { id, record }: { readonly id: Id<"prop">; readonly record: Proposal },
   tally: Tally,
 ): Promise<Ballots> {

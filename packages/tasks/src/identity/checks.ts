@@ -4,10 +4,10 @@ import { InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { hasRole, keys, participants, type Role, TRADING_ROLES } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
-export async function requireRegistrar(client: WorkflowClient, id: Id<"acct">): Promise<void> {
+export async function requireRegistrar(client: TaskClient, id: Id<"acct">): Promise<void> {
   if (hasRole(await client.require(participants, id), "registrar", client.now())) return;
   const message = `${await participantName(client, id)} is not a registrar`;
   throw new InputError(message, "", "ROLE_MISSING", {
@@ -15,7 +15,7 @@ export async function requireRegistrar(client: WorkflowClient, id: Id<"acct">): 
   });
 }
 
-export async function requireUnusedKey(client: WorkflowClient, key: Uint8Array): Promise<void> {
+export async function requireUnusedKey(client: TaskClient, key: Uint8Array): Promise<void> {
   if ((await client.get(keys, key)) === undefined) return;
   const holder = await client.holderOf(key);
   const owner = holder === undefined ? "" : ` to ${await participantName(client, holder)}`;

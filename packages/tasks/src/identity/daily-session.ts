@@ -2,7 +2,7 @@
 import { equalBytes, type Id, idToText, MINUTE } from "@touchmark/core";
 import { keys, type Op, participants, type Session, sessions } from "@touchmark/state";
 import { findRelated } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { operationNamed } from "./scopes.ts";
 
 /**
@@ -62,7 +62,7 @@ export interface SessionState {
 }
 
 /** I-8: a key rotation or a suspension revokes a session without changing its record. */
-async function sessionState(client: WorkflowClient, id: Id<"sess">, record: Session): Promise<SessionState> {
+async function sessionState(client: TaskClient, id: Id<"sess">, record: Session): Promise<SessionState> {
   const { sessionGeneration } = await client.require(participants, record.grantor);
   const left = record.until - client.now();
   if (record.revoked || record.generation !== sessionGeneration || left < 0n)
@@ -72,7 +72,7 @@ async function sessionState(client: WorkflowClient, id: Id<"sess">, record: Sess
 
 /** The proven state of the session that has this key. */
 export async function sessionOfKey(
-  client: WorkflowClient,
+  client: TaskClient,
   key: Uint8Array,
 ): Promise<SessionState | undefined> {
   const holder = await client.get(keys, key);
@@ -81,7 +81,7 @@ export async function sessionOfKey(
 }
 
 /** The caller's sessions that have not ended, each proven. A node can still omit some. */
-export async function activeSessions(client: WorkflowClient): Promise<readonly SessionState[]> {
+export async function activeSessions(client: TaskClient): Promise<readonly SessionState[]> {
   const me = await client.me();
   const isOpen = (it: Session) => equalBytes(it.grantor, me) && !it.revoked;
   const found = await findRelated(client, sessions, idToText("acct", me), isOpen);

@@ -5,7 +5,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { delegations } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { buildScope, describeScope, scopeFields } from "./scopes.ts";
 
@@ -69,7 +69,7 @@ export const acceptDelegation = task({
 });
 
 /** The delegations between the caller and another participant, in both directions. */
-export async function delegationsWith(client: WorkflowClient, other: Id<"acct">) {
+export async function delegationsWith(client: TaskClient, other: Id<"acct">) {
   const me = await client.me();
   const pairs = [
     { from: me, to: other },

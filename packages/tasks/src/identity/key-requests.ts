@@ -21,7 +21,7 @@ import {
 } from "@touchmark/core";
 import { firstKeyBinding, possessionDigest } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 const KEY_BYTES = 32;
 
@@ -76,7 +76,7 @@ export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, lab
 }
 
 /** Checks the chain and the signature, so that nobody confirms altered fields. */
-export function verifyKeyRequest(client: WorkflowClient, request: KeyRequest): void {
+export function verifyKeyRequest(client: TaskClient, request: KeyRequest): void {
   const { kind, chainId, key, proof } = request;
   if (chainId !== client.chainId)
     throw new InputError(

@@ -11,7 +11,7 @@ import {
   stateUsage,
   storageLimits,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 const MIB = 1_048_576;
 const PERCENT = 100;
@@ -26,7 +26,7 @@ export interface LedgerStorage {
 }
 
 /** Only the participant itself and a node's operator can read this. */
-export async function readLedgerStorage(client: WorkflowClient, account: Id<"acct">): Promise<LedgerStorage> {
+export async function readLedgerStorage(client: TaskClient, account: Id<"acct">): Promise<LedgerStorage> {
   const usedPercentOf = async (by: "key" | "session" | "machine"): Promise<number> => {
     const emptyAt = await client.get(budgetUsage, {
       payer: { account, by },

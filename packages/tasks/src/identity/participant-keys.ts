@@ -7,7 +7,7 @@ import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireUnusedKey } from "./checks.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
@@ -79,7 +79,7 @@ export const setRecoveryKey = task({
 
 /** Signs a request for a registrar with the key that is to replace a lost one. Nothing is sent. */
 export async function requestRecovery(
-  client: WorkflowClient,
+  client: TaskClient,
   { participant, signer }: { readonly participant: Id<"acct">; readonly signer: AsyncSigner },
 ): Promise<KeyRequestOf<"recovery">> {
   await requireUnusedKey(client, signer.publicKey);

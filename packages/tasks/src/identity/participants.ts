@@ -7,7 +7,7 @@ import { hasRole, type Participant, participants, type Role, TRADING_ROLES } fro
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -38,7 +38,7 @@ const rolesField = roleField(
   .positional();
 
 async function confirmRoles(
-  client: WorkflowClient,
+  client: TaskClient,
   participant: Id<"acct">,
   roles: readonly Role[],
   verb: "grant" | "revoke",
@@ -110,7 +110,7 @@ export const revokeRoles = task({
 });
 
 /** I-5: only a participant's own registrar decides on its suspension. */
-async function requireOwnRegistrar(client: WorkflowClient, id: Id<"acct">, verb: "suspend" | "reinstate") {
+async function requireOwnRegistrar(client: TaskClient, id: Id<"acct">, verb: "suspend" | "reinstate") {
   const { registrar } = await client.require(participants, id);
   if ((await viewerOf(client)).isMe(registrar)) return;
   throw new InputError(

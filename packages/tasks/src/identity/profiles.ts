@@ -16,7 +16,7 @@ import {
 } from "@touchmark/state";
 import type { Found } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 
 /** A certificate, a certified programme or an accreditation that is valid now. */
@@ -41,7 +41,7 @@ export interface Profile {
 }
 
 /** In members mode, the reader must be signed in. */
-export async function readProfile(client: WorkflowClient, who: Id<"acct">): Promise<Profile> {
+export async function readProfile(client: TaskClient, who: Id<"acct">): Promise<Profile> {
   const of = idToText("acct", who);
   const [owned, asMaker, asBuyer, held] = await Promise.all([
     findRelated(client, machines, of, (it) => equalBytes(it.owner, who) && it.status !== "RETIRED"),
@@ -59,7 +59,7 @@ export async function readProfile(client: WorkflowClient, who: Id<"acct">): Prom
 }
 
 async function heldQualifications(
-  client: WorkflowClient,
+  client: TaskClient,
   who: Id<"acct">,
 ): Promise<readonly Qualification[]> {
   const of = idToText("acct", who);
@@ -86,7 +86,7 @@ async function heldQualifications(
 
 /** The certificates that a subject has passed and that are valid now. `scope` names the subject. */
 export async function validCertificates(
-  client: WorkflowClient,
+  client: TaskClient,
   subject: Extract<CertificateSubject, { readonly kind: "machine" | "version" }>,
   scope: string,
 ): Promise<readonly Qualification[]> {

@@ -8,7 +8,7 @@ import { hasRole, nameKey, participantNames, participants, TRADING_ROLES } from 
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles, requireUnusedKey } from "./checks.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
@@ -40,7 +40,7 @@ export interface RegistrationInput {
 
 /** Signs a request for a registrar. Nothing is sent. */
 export async function requestRegistration(
-  client: WorkflowClient,
+  client: TaskClient,
   input: RegistrationInput,
 ): Promise<KeyRequestOf<"registration">> {
   const [name, country] = [input.name.trim(), input.country.toUpperCase()];
@@ -79,7 +79,7 @@ function requireLength(label: string, value: string, max: number): void {
 }
 
 /** The registrars that a node lists. `requestRegistration` proves the role of the chosen one. */
-export async function listRegistrars(client: WorkflowClient) {
+export async function listRegistrars(client: TaskClient) {
   const { items, next } = await client.api.list(participants, { limit: REGISTRAR_SEARCH_MAX });
   const registrars = items.filter(
     ({ record }) => record.status === "VERIFIED" && hasRole(record, "registrar", client.now()),
@@ -87,7 +87,7 @@ export async function listRegistrars(client: WorkflowClient) {
   return { registrars, isComplete: next === undefined };
 }
 
-async function onlyRegistrar(client: WorkflowClient): Promise<Id<"acct">> {
+async function onlyRegistrar(client: TaskClient): Promise<Id<"acct">> {
   const { registrars, isComplete } = await listRegistrars(client);
   const [only] = registrars;
   if (only !== undefined && registrars.length === 1 && isComplete) return only.id;
@@ -181,12 +181,12 @@ function requireClearName(name: string): void {
 }
 
 /** I-14: whether a verified participant has, or has had, this name. */
-export async function isNameTaken(client: WorkflowClient, name: string): Promise<boolean> {
+export async function isNameTaken(client: TaskClient, name: string): Promise<boolean> {
   return (await client.get(participantNames, nameKey(client.light.chain, name))) !== undefined;
 }
 
 /** Throws the error that `approveRegistration` would throw before it signs. */
-export async function checkApproval(client: WorkflowClient, input: Approval): Promise<void> {
+export async function checkApproval(client: TaskClient, input: Approval): Promise<void> {
   const { request } = input;
   const { name, country, legalId, registrar } = request;
   verifyKeyRequest(client, request);

@@ -5,7 +5,7 @@ import { parseMoney } from "@touchmark/client/text";
 import { closestMatch, durationToText, fromBech32m, isRejection } from "@touchmark/core";
 import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import { splitAmount } from "../runtime/input.ts";
 
@@ -96,7 +96,7 @@ function delegableOperations(name: string, via: "session" | "delegation"): reado
 }
 
 export async function buildScope(
-  client: WorkflowClient,
+  client: TaskClient,
   input: ScopeInput,
   via: "session" | "delegation",
 ): Promise<Scope> {
@@ -118,7 +118,7 @@ export async function buildScope(
 }
 
 export async function describeScope(
-  client: WorkflowClient,
+  client: TaskClient,
   { ops, objects, limits }: Scope,
   operationsText = ops.map(operationName).join(", "),
 ): Promise<readonly SummaryLine[]> {

@@ -4,7 +4,7 @@ import { type HoldPurpose, listHolds, PAGE_MAX } from "@touchmark/api";
 import { bytesToKey, equalBytes, fromBech32m, type Id, isRejection } from "@touchmark/core";
 import { type Balance, balances, currencies, type Hold, holds } from "@touchmark/state";
 import type { Found } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 export interface CurrencyBalance extends Pick<Balance, "frozen"> {
@@ -15,7 +15,7 @@ export interface CurrencyBalance extends Pick<Balance, "frozen"> {
 }
 
 /** The balance in each currency that the node lists, also where it is zero. */
-export async function readBalances(client: WorkflowClient): Promise<readonly CurrencyBalance[]> {
+export async function readBalances(client: TaskClient): Promise<readonly CurrencyBalance[]> {
   const account = await client.me();
   const { items } = await client.api.list(currencies, { limit: PAGE_MAX, signal: client.signal });
   return await Promise.all(
@@ -44,7 +44,7 @@ function isManagedBy(id: Id<"hold">, { owner }: Hold, record: string): boolean {
 }
 
 /** The caller's holds, each proven and listed once. `unexplainedHeld` shows whether the node left any out. */
-export async function readHolds(client: WorkflowClient): Promise<readonly ProvenHold[]> {
+export async function readHolds(client: TaskClient): Promise<readonly ProvenHold[]> {
   const me = await client.me();
   const { items } = await client.api.call(listHolds, { id: me, signal: client.signal });
   const distinct = new Map(items.map((it) => [bytesToKey(it.hold), it]));
@@ -64,7 +64,7 @@ export function unexplainedHeld({ currency, held }: CurrencyBalance, listed: rea
 }
 
 /** The holds of other payers in which the caller is the payee, the releaser or the issuer. The node could leave some out. */
-export async function readHoldsOfOthers(client: WorkflowClient): Promise<readonly Found<"hold", Hold>[]> {
+export async function readHoldsOfOthers(client: TaskClient): Promise<readonly Found<"hold", Hold>[]> {
   const me = await client.me();
   const isMe = (id: Id<"acct">) => equalBytes(id, me);
   const isOthers = ({ payer, owner }: Hold) =>

@@ -6,13 +6,13 @@ import { type Currency, currencies, holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { hashFile, storeDocuments } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { MONEY_FIELDS, requireFunds } from "./payments.ts";
 
 async function requireOffice(
-  client: WorkflowClient,
+  client: TaskClient,
   code: string,
   office: "issuer" | "attestor",
 ): Promise<Currency> {

@@ -5,7 +5,7 @@ import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -49,7 +49,7 @@ export const createHold = task({
   },
 });
 
-async function requirePaymentHold(client: WorkflowClient, id: Id<"hold">) {
+async function requirePaymentHold(client: TaskClient, id: Id<"hold">) {
   const hold: Hold = await client.require(holds, id);
   if (hold.owner.kind === "parties") return { ...hold, ...hold.owner };
   throw new InputError(

@@ -6,7 +6,7 @@ import { balances, currencies } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -18,7 +18,7 @@ export const MONEY_FIELDS = {
 };
 
 /** Throws unless the caller can spend this much. A delegate may be unable to read the balance, and is not stopped. */
-export async function requireFunds(client: WorkflowClient, amount: number, currency: string): Promise<void> {
+export async function requireFunds(client: TaskClient, amount: number, currency: string): Promise<void> {
   if (amount === 0) return;
   const free = await client.get(balances, { account: await client.me(), currency }).then(
     (balance) => balance?.free ?? 0,

@@ -5,11 +5,11 @@ import type { Id } from "@touchmark/core";
 import type { CoreCharge, Job, Price } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 
 /** Asks the recipient of an offer to agree to its price and its core deposit, if it has either. */
 export async function confirmPurchase(
-  client: WorkflowClient,
+  client: TaskClient,
   goods: string,
   seller: Id<"acct">,
   price: Price,
@@ -31,7 +31,7 @@ export async function confirmPurchase(
 
 /** What a maker owes for units that no order pays for. Empty if that is nothing. */
 export async function dueLines(
-  client: WorkflowClient,
+  client: TaskClient,
   { table, fee, currency }: Pick<Job, "table" | "fee" | "currency">,
   qty: number,
 ): Promise<readonly SummaryLine[]> {

@@ -27,7 +27,7 @@ import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -89,7 +89,7 @@ export function isCalibrated({ status, calibratedUntil }: Machine, now: Nanos): 
 }
 
 export async function chooseInstrument(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"mach"> | undefined,
 ): Promise<Id<"mach">> {
   const owned =
@@ -122,7 +122,7 @@ export async function chooseInstrument(
 }
 
 /** The terms of the unit's order. Undefined also for a laboratory that may not read the unit's record. */
-async function termsOf(client: WorkflowClient, unit: Id<"unit">) {
+async function termsOf(client: TaskClient, unit: Id<"unit">) {
   try {
     const { order } = await client.require(units, unit);
     return order && (await client.require(orders, order)).terms;
@@ -145,11 +145,11 @@ async function mayInspect(
 
 type InspectedUnit = PublicUnit & { readonly id: Id<"unit"> };
 
-async function readUnit(client: WorkflowClient, id: Id<"unit">): Promise<InspectedUnit> {
+async function readUnit(client: TaskClient, id: Id<"unit">): Promise<InspectedUnit> {
   return { id, ...((await client.get(publicUnits, id)) ?? (await client.require(units, id))) };
 }
 
-async function readUnits(client: WorkflowClient, ids: readonly Id<"unit">[]) {
+async function readUnits(client: TaskClient, ids: readonly Id<"unit">[]) {
   const found: InspectedUnit[] = [];
   for (const id of ids) found.push(await readUnit(client, id));
   const [first] = found;
@@ -162,7 +162,7 @@ async function readUnits(client: WorkflowClient, ids: readonly Id<"unit">[]) {
 
 /** Checks that the caller may inspect the units. Returns the report's readers, and the standard for a laboratory. */
 async function checkInspector(
-  client: WorkflowClient,
+  client: TaskClient,
   found: readonly InspectedUnit[],
   input: InspectorOptions,
 ) {
@@ -206,7 +206,7 @@ export function formatFailures(results: readonly MeasuredCharacteristic[]): stri
 }
 
 /** A unit's inspections from its verified digital thread, oldest first. */
-export async function readInspections(client: WorkflowClient, unit: Id<"unit">) {
+export async function readInspections(client: TaskClient, unit: Id<"unit">) {
   const { items } = await new NodePassportSource(client.api, client.light).thread(unit);
   return items.flatMap(({ kind, disclosed }) => {
     if (kind !== inspectedEvent.name || disclosed === undefined) return [];
@@ -218,7 +218,7 @@ export async function readInspections(client: WorkflowClient, unit: Id<"unit">) 
 
 /** The measurements and the defect that made a unit fail its latest inspection. Undefined unless it failed. */
 export async function describeFailure(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"unit">,
   { quality, version }: PublicUnit,
 ): Promise<string | undefined> {
@@ -231,7 +231,7 @@ export async function describeFailure(
   return [formatFailures(results), defect].filter(Boolean).join(", ") || undefined;
 }
 
-async function confirmReport(client: WorkflowClient, inspections: readonly UnitInspection[]): Promise<void> {
+async function confirmReport(client: TaskClient, inspections: readonly UnitInspection[]): Promise<void> {
   const lines: SummaryLine[] = [];
   for (const { unit, results, isDisputed } of inspections) {
     const failed = results.filter((it) => !it.isWithin).map((it) => it.code);
@@ -257,7 +257,7 @@ function inspectionBatches(inspections: readonly UnitInspection[]): readonly (re
  * records a FAIL or a disputed verdict.
  */
 export async function recordInspectionReport(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   {
     document,
@@ -277,7 +277,7 @@ export async function recordInspectionReport(
 
 /** The checks and the confirmation cover all units that an earlier attempt has not recorded. */
 async function recordInspections(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   input: InspectorOptions & { readonly document: FileInput | undefined; readonly defect: string | undefined },
   inspections: readonly UnitInspection[],

@@ -10,7 +10,7 @@ import { versionField } from "../fields/version.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { preferring, resolve } from "../records/names.ts";
 import { onlyChoice } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { JOB_OPTIONS, type JobTarget, unplannedUnits } from "./job-plans.ts";
@@ -20,7 +20,7 @@ type Statuses = readonly Job["status"][];
 
 export const UNFINISHED: Statuses = ["OPEN", "RUNNING"];
 
-export async function requireJob(client: WorkflowClient, id: Id<"job">, statuses: Statuses) {
+export async function requireJob(client: TaskClient, id: Id<"job">, statuses: Statuses) {
   const [job, name] = [await client.require(jobs, id), `job ${shortId("job", id)}`];
   await requireActingAs(client, [job.maker], `run ${name}`);
   if (statuses.includes(job.status)) return job;
@@ -31,7 +31,7 @@ export async function requireJob(client: WorkflowClient, id: Id<"job">, statuses
 }
 
 async function jobOfOrder(
-  client: WorkflowClient,
+  client: TaskClient,
   order: Order,
   fits: (job: Job, id: Id<"job">) => boolean | Promise<boolean>,
 ) {
@@ -69,7 +69,7 @@ export function jobField(statuses: Statuses, fits: (job: Job) => boolean = () =>
 
 const isOpen = (job: Job) => job.status === "OPEN";
 
-async function findOrder(client: WorkflowClient, text: string): Promise<Id<"ordr">> {
+async function findOrder(client: TaskClient, text: string): Promise<Id<"ordr">> {
   const me = await client.me();
   const isUnfinished = (it: Order) =>
     equalBytes(it.terms.maker, me) && ["PLACED", "ACCEPTED", "MAKING"].includes(it.status);

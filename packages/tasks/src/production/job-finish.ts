@@ -18,7 +18,7 @@ import { measurementsField } from "../fields/production.ts";
 import { documentDigest } from "../files/documents.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Input, Values } from "../runtime/field.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -37,7 +37,7 @@ const STEP_FIELDS = {
 };
 
 async function stepOp(
-  client: WorkflowClient,
+  client: TaskClient,
   { job, step, took, params, telemetry }: Input<typeof STEP_FIELDS>,
 ): Promise<Op> {
   const [none, to] = [await documentDigest(undefined), client.now()];
@@ -97,7 +97,7 @@ const FINISH_FIELDS = {
 
 type Output = Values<typeof FINISH_FIELDS>;
 
-async function serialsFor(client: WorkflowClient, input: Output, { maker, version, qty, made }: Job) {
+async function serialsFor(client: TaskClient, input: Output, { maker, version, qty, made }: Job) {
   const count = input.qty ?? input.serials?.length ?? qty - made;
   if (count > qty - made)
     throw new InputError(
@@ -126,7 +126,7 @@ async function serialsFor(client: WorkflowClient, input: Output, { maker, versio
   return input.serials;
 }
 
-async function planProduction(client: WorkflowClient, input: Output): Promise<readonly Op[]> {
+async function planProduction(client: TaskClient, input: Output): Promise<readonly Op[]> {
   const { job: id, scrap = 0, used = [], shelfLife } = input;
   const job = await requireJob(client, id, ["RUNNING"]);
   const serials = await serialsFor(client, input, job);
@@ -151,7 +151,7 @@ async function planProduction(client: WorkflowClient, input: Output): Promise<re
 }
 
 /** For example "150g of PLA", for each lot. */
-async function describeConsumption(client: WorkflowClient, receipt: StepReceipt): Promise<readonly string[]> {
+async function describeConsumption(client: TaskClient, receipt: StepReceipt): Promise<readonly string[]> {
   const events = receipt.events.filter((it) => it.kind === "lot.consumed");
   const consumed: string[] = [];
   for (const [at, lot] of receipt.ids("lot", "lot.consumed", "lot").entries()) {
@@ -162,7 +162,7 @@ async function describeConsumption(client: WorkflowClient, receipt: StepReceipt)
 }
 
 async function stepsAfter(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"job">,
   serial: string | undefined,
 ): Promise<readonly Suggestion[]> {

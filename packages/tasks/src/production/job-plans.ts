@@ -40,7 +40,7 @@ import { requireActingAs, requireOwnRole, requireStatus } from "../records/check
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
 import { digestField } from "./digest-field.ts";
@@ -103,7 +103,7 @@ const DEFAULT_DUE = Duration.of(30n * DAY);
 const DIGEST_BYTES = 32;
 
 async function chooseMachine(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"mach"> | undefined,
   { materials }: Version,
   model: string | undefined,
@@ -139,7 +139,7 @@ async function chooseMachine(
 
 /** The caller's lots that a job can draw these materials from. A design without materials can use any. */
 export async function usableLots(
-  client: WorkflowClient,
+  client: TaskClient,
   materials: Version["materials"],
 ): Promise<readonly Found<"lot", Lot>[]> {
   const isUsable = (it: Lot, me: Id<"acct">) =>
@@ -152,7 +152,7 @@ export async function usableLots(
 }
 
 async function reserveMaterial(
-  client: WorkflowClient,
+  client: TaskClient,
   input: JobOptions,
   { materials }: Version,
   qty: number,
@@ -177,7 +177,7 @@ function unpublishedSettings(): Digest {
 
 /** How many of an order's units are neither made nor covered by a job. */
 export async function unplannedUnits(
-  client: WorkflowClient,
+  client: TaskClient,
   { terms, units, jobs: open }: Order,
 ): Promise<number> {
   let missing = terms.qty - units.length;
@@ -190,7 +190,7 @@ export async function unplannedUnits(
 
 /** Only a warning, because a lot can still be certified before the order ships. */
 async function warnOfUncertified(
-  client: WorkflowClient,
+  client: TaskClient,
   reserved: LotQuantities,
   required: readonly Id<"stnd">[],
 ) {
@@ -205,7 +205,7 @@ async function warnOfUncertified(
   }
 }
 
-async function planForOrder(client: WorkflowClient, input: JobOptions, id: Id<"ordr">): Promise<JobPlan> {
+async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr">): Promise<JobPlan> {
   const order = await client.require(orders, id);
   const { terms, status } = order;
   const name = shortId("ordr", id);
@@ -246,7 +246,7 @@ async function planForOrder(client: WorkflowClient, input: JobOptions, id: Id<"o
 
 /** The caller's licence that covers the job and expires first. */
 async function findLicence(
-  client: WorkflowClient,
+  client: TaskClient,
   version: Id<"vers">,
   covers: (licence: Licence) => boolean,
 ) {
@@ -264,7 +264,7 @@ async function findLicence(
 }
 
 async function planWithoutOrder(
-  client: WorkflowClient,
+  client: TaskClient,
   input: JobOptions,
   kind: "stock" | "test",
   id: Id<"vers">,
@@ -304,7 +304,7 @@ async function planWithoutOrder(
 }
 
 /** Checks the request, and asks for confirmation if the job holds money. */
-export function planJob(client: WorkflowClient, target: JobTarget, input: JobOptions): Promise<JobPlan> {
+export function planJob(client: TaskClient, target: JobTarget, input: JobOptions): Promise<JobPlan> {
   const { type, licence } = input;
   if ("version" in target && type !== undefined) return planWithoutOrder(client, input, type, target.version);
   if ("order" in target && type === undefined && licence === undefined)

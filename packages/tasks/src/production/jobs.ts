@@ -5,7 +5,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText } from "@touchmark/core";
 import { designVersions, jobs, machines, orders } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { licenseOrder } from "../trade/orders.ts";
@@ -14,7 +14,7 @@ import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from 
 import { JOB_OPTIONS, type JobOptions, type JobTarget, planJob } from "./job-plans.ts";
 import { actingMachine, machineSigner } from "./machines.ts";
 
-async function contentOf(client: WorkflowClient, version: Id<"vers">, content: Digest | undefined) {
+async function contentOf(client: TaskClient, version: Id<"vers">, content: Digest | undefined) {
   const { contentDigest, representations } = await client.require(designVersions, version);
   if (content === undefined) return contentDigest;
   if ([contentDigest, ...representations].some((it) => equalBytes(it, content))) return content;
@@ -27,7 +27,7 @@ async function contentOf(client: WorkflowClient, version: Id<"vers">, content: D
 }
 
 async function open(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   { target, ...input }: JobOptions & { readonly target: JobTarget },
   check: (fields: FieldsOf<"job.open">) => Promise<unknown>,
@@ -54,7 +54,7 @@ async function open(
 }
 
 async function reportJob(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"job">,
   past: string,
   next: string,
@@ -79,7 +79,7 @@ export const createJob = task({
   report: ({ client, result }) => reportJob(client, result.job, "Opened", "production.job.start"),
 });
 
-async function start(client: WorkflowClient, run: Run, job: Id<"job">, content: Digest | undefined) {
+async function start(client: TaskClient, run: Run, job: Id<"job">, content: Digest | undefined) {
   const signer = await machineSigner(client, (await client.require(jobs, job)).machine);
   const build = async () => {
     const { version } = await requireJob(client, job, ["OPEN"]);

@@ -22,7 +22,7 @@ import { confirmPurchase } from "../payments/sales.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 
@@ -56,7 +56,7 @@ const LOT_FIELDS = {
     .under("Details"),
 };
 
-async function programmeFor(client: WorkflowClient, { material, programme }: Values<typeof LOT_FIELDS>) {
+async function programmeFor(client: TaskClient, { material, programme }: Values<typeof LOT_FIELDS>) {
   if (programme === "none") return undefined;
   if (programme !== undefined) return { id: programme, record: await client.require(programmes, programme) };
   const active = await findMine(
@@ -72,7 +72,7 @@ async function programmeFor(client: WorkflowClient, { material, programme }: Val
   );
 }
 
-async function productionTime(client: WorkflowClient, text: string | undefined): Promise<Nanos> {
+async function productionTime(client: TaskClient, text: string | undefined): Promise<Nanos> {
   if (text === undefined) return (await client.light.readHead()).header.time;
   const time = timeFromText(text.includes("T") ? text : `${text}T00:00Z`, Date.now());
   if (time !== undefined) return time;
@@ -82,7 +82,7 @@ async function productionTime(client: WorkflowClient, text: string | undefined):
   );
 }
 
-async function describe(client: WorkflowClient, id: Id<"lot">): Promise<string> {
+async function describe(client: TaskClient, id: Id<"lot">): Promise<string> {
   const { left, unit, class: material } = await client.require(lots, id);
   return `${formatMeasurement(left, unit)} of ${material}`;
 }
@@ -141,7 +141,7 @@ const offeredLotField = field
   .record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) })
   .positional();
 
-async function requireOwnLot(client: WorkflowClient, id: Id<"lot">, ...statuses: readonly Lot["status"][]) {
+async function requireOwnLot(client: TaskClient, id: Id<"lot">, ...statuses: readonly Lot["status"][]) {
   const [lot, name] = [await client.require(lots, id), `lot ${shortId("lot", id)}`];
   await requireActingAs(client, [lot.owner], `change ${name}`);
   requireStatus(name, lot.status, statuses, "");

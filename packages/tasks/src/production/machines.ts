@@ -21,7 +21,7 @@ import { machineField } from "../fields/production.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 
@@ -57,7 +57,7 @@ function profileFields(
   return { site: profile.site ?? current.site, region, tags: [...new Set(tags)] };
 }
 
-async function keyFields(client: WorkflowClient, makeKey: NewMachineKey, serial: string) {
+async function keyFields(client: TaskClient, makeKey: NewMachineKey, serial: string) {
   const signer = await makeKey(serial);
   return { key: signer.publicKey, proof: await client.proofs.machineKey(signer, await client.me()) };
 }
@@ -131,7 +131,7 @@ const idleMachineField = ownMachineField((it) => it.openJobs === 0);
 const offeredMachineField = machineField({ where: (it, { isMe }) => isMe(it.offer) }).positional();
 
 /** Requires an owner or a recipient to act on a machine that has no jobs. */
-async function requireIdle(client: WorkflowClient, id: Id<"mach">, party: "owner" | "offer", verb: string) {
+async function requireIdle(client: TaskClient, id: Id<"mach">, party: "owner" | "offer", verb: string) {
   const machine = await client.require(machines, id);
   const { serial, openJobs } = machine;
   await requireActingAs(client, [machine[party]], `${verb} the machine ${serial}`);
@@ -352,13 +352,13 @@ export const certifyMachine = task({
 });
 
 /** The machine whose key the client signs with, if it is a machine's. */
-export async function actingMachine(client: WorkflowClient): Promise<Id<"mach"> | undefined> {
+export async function actingMachine(client: TaskClient): Promise<Id<"mach"> | undefined> {
   const holder = await client.get(keys, await client.publicKey());
   return holder?.kind === "machine" ? holder.id : undefined;
 }
 
 /** The signer for what only a machine can report. */
-export async function machineSigner(client: WorkflowClient, id: Id<"mach">): Promise<AsyncSigner> {
+export async function machineSigner(client: TaskClient, id: Id<"mach">): Promise<AsyncSigner> {
   const { key, serial } = await client.require(machines, id);
   const isOwn = equalBytes(key, await client.publicKey());
   const signer = await (isOwn ? client.signer() : client.options.localKey?.(key));

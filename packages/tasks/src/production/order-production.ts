@@ -14,10 +14,10 @@ import {
 import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
 import type { Found } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { readAssemblies } from "../trade/bills.ts";
 
-type Reader = Pick<WorkflowClient, "get" | "require">;
+type Reader = Pick<TaskClient, "get" | "require">;
 
 export interface SealedUnit extends Found<"unit", PublicUnit> {
   readonly seals: readonly UnitSeal[];

@@ -22,7 +22,7 @@ import { documentDigest } from "../files/documents.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { readOutermost } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -35,7 +35,7 @@ export const acknowledgeRecallField = field.flag(
 
 /** RC-6: the `acknowledged` field for buying or installing a unit. Throws if the caller must acknowledge a recall. */
 export async function acknowledgementFor(
-  client: WorkflowClient,
+  client: TaskClient,
   unit: Id<"unit">,
   acknowledgeRecall: boolean,
   retry: Suggestion,
@@ -63,13 +63,13 @@ export async function acknowledgementFor(
 }
 
 /** For example "a refund of 12.00 EUR". */
-export async function describeRemedy(client: WorkflowClient, remedy: Remedy): Promise<string> {
+export async function describeRemedy(client: TaskClient, remedy: Remedy): Promise<string> {
   if (remedy.kind === "repair") return "a repair";
   if (remedy.kind === "refund") return `a refund of ${await client.money(remedy.amount, remedy.currency)}`;
   return `the replacement ${(await client.get(publicUnits, remedy.unit))?.serial}`;
 }
 
-async function refundOf(client: WorkflowClient, recall: Id<"rcll">): Promise<Remedy | undefined> {
+async function refundOf(client: TaskClient, recall: Id<"rcll">): Promise<Remedy | undefined> {
   const fund = await client.get(recallFunds, recall);
   return fund && { kind: "refund", currency: fund.currency, amount: fund.perUnit };
 }
@@ -125,7 +125,7 @@ export const offerRemedy = task({
 
 /** The remedies that the unit's owner can accept now. An offered one comes first. */
 export async function availableRemedies(
-  client: WorkflowClient,
+  client: TaskClient,
   { id: recall, record, unit, isRecorded, remedy }: UnitRecall,
 ): Promise<readonly Remedy[]> {
   if (!isRecorded || remedy !== undefined) return [];
@@ -154,7 +154,7 @@ const CHOICE_FIELDS = {
 type RemedyChoice = Values<typeof CHOICE_FIELDS>;
 
 async function noRemedyError(
-  client: WorkflowClient,
+  client: TaskClient,
   serial: string,
   own: readonly UnitRecall[],
   kind: RemedyChoice["remedy"],
@@ -201,7 +201,7 @@ async function noRemedyError(
 }
 
 async function chooseRemedy(
-  client: WorkflowClient,
+  client: TaskClient,
   { unit, recall, remedy: kind }: RemedyChoice,
   serial: string,
 ) {

@@ -31,17 +31,17 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 
-export async function resolveRecall(client: WorkflowClient, text: string): Promise<Id<"rcll">> {
+export async function resolveRecall(client: TaskClient, text: string): Promise<Id<"rcll">> {
   return (await resolve(client, recalls, text)).id;
 }
 
 /** For example "lot lot1k3v9x2mq (PLA)". */
-export async function describeRecallSource(client: WorkflowClient, source: RecallSource): Promise<string> {
+export async function describeRecallSource(client: TaskClient, source: RecallSource): Promise<string> {
   switch (source.kind) {
     case "version":
       return `every unit of ${await versionTitle(client, source.id)}`;
@@ -69,7 +69,7 @@ export interface Extension {
 }
 
 /** RC-1: without a certificate, only the design's owner can recall a version. */
-async function requireDesignOwner(client: WorkflowClient, version: Id<"vers">): Promise<void> {
+async function requireDesignOwner(client: TaskClient, version: Id<"vers">): Promise<void> {
   const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
   if (equalBytes(owner, await client.me())) return;
   throw new InputError(
@@ -222,7 +222,7 @@ export const extendRecall = task({
   }),
 });
 
-async function extendInRun(client: WorkflowClient, run: Run, recall: Id<"rcll">): Promise<Extension> {
+async function extendInRun(client: TaskClient, run: Run, recall: Id<"rcll">): Promise<Extension> {
   await client.require(recalls, recall);
   // The ledger records the progress, and ignores a repeated step. A new attempt therefore needs no earlier outcome.
   const attempt = client.now();
@@ -272,7 +272,7 @@ export async function followRecallSteps(
 
 /** The recall, which must be open and the caller's own. `action` completes the sentence "only sue can ...". */
 export async function requireOwnRecall(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"rcll">,
   action: string,
 ): Promise<Recall> {

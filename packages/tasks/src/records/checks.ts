@@ -3,7 +3,7 @@
 import { InputError, type Suggestion } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { hasRole, participants, type Role } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { participantName } from "./names.ts";
 
 /** `subject` names the record, for example "lot lot1k3v9x2mq". */
@@ -22,7 +22,7 @@ export function requireStatus<Status extends string>(
 
 /** Requires the caller to be one of `parties`. `action` completes the sentence "only mia can ...". */
 export async function requireActingAs(
-  client: WorkflowClient,
+  client: TaskClient,
   parties: readonly (Id<"acct"> | undefined)[],
   action: string,
 ): Promise<void> {
@@ -37,7 +37,7 @@ export async function requireActingAs(
   );
 }
 
-export async function requireOwnRole(client: WorkflowClient, role: Role): Promise<void> {
+export async function requireOwnRole(client: TaskClient, role: Role): Promise<void> {
   const me = await client.me();
   if (hasRole(await client.require(participants, me), role, client.now())) return;
   throw new InputError(

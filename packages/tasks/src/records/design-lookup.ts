@@ -3,7 +3,7 @@
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Design, designOffers, designs, designVersions, type Version } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
@@ -11,7 +11,7 @@ import { findMine, findRelated } from "./related.ts";
 
 /** Finds a version by its title or id. A design's id, or the title of a retired design, gives its newest version. */
 export async function resolveVersion(
-  client: WorkflowClient,
+  client: TaskClient,
   text: string,
   preference: Preference<"vers", Version> = {},
 ): Promise<Found<"vers", Version>> {
@@ -31,14 +31,14 @@ export async function resolveVersion(
 }
 
 /** Like `resolveVersion`, among the caller's own designs. */
-export function resolveOwnVersion(client: WorkflowClient, text: string): Promise<Found<"vers", Version>> {
+export function resolveOwnVersion(client: TaskClient, text: string): Promise<Found<"vers", Version>> {
   const where = async ({ design }: Version) =>
     equalBytes((await client.require(designs, design)).owner, await client.me());
   return resolveVersion(client, text, { where, that: "that you own" });
 }
 
 /** The newest version of each of the caller's designs, and the older ones that are not retired. Newest first. */
-export async function findOwnVersions(client: WorkflowClient): Promise<readonly Found<"vers", Version>[]> {
+export async function findOwnVersions(client: TaskClient): Promise<readonly Found<"vers", Version>[]> {
   const own = await findMine(client, designs, (it, me) => equalBytes(it.owner, me));
   const versions = await Promise.all(
     own.map(({ id, record: { seq } }) => {
@@ -50,12 +50,12 @@ export async function findOwnVersions(client: WorkflowClient): Promise<readonly 
   return versions.flat().sort((a, b) => Number(b.record.claimedAt - a.record.claimedAt));
 }
 
-export async function quotedTitle(client: WorkflowClient, id: Id<"vers">): Promise<string> {
+export async function quotedTitle(client: TaskClient, id: Id<"vers">): Promise<string> {
   return JSON.stringify(await versionTitle(client, id));
 }
 
 /** Requires the caller to own the design, and the design not to be on offer (D-5). */
-export async function requireOwnDesign(client: WorkflowClient, id: Id<"dsgn">): Promise<Design> {
+export async function requireOwnDesign(client: TaskClient, id: Id<"dsgn">): Promise<Design> {
   const design = await client.require(designs, id);
   if (!equalBytes(design.owner, await client.me()))
     throw new InputError(
@@ -74,7 +74,7 @@ export async function requireOwnDesign(client: WorkflowClient, id: Id<"dsgn">): 
 }
 
 /** Like `requireOwnDesign`, for a version that must also be LIVE. */
-export async function requireOwnVersion(client: WorkflowClient, id: Id<"vers">): Promise<Version> {
+export async function requireOwnVersion(client: TaskClient, id: Id<"vers">): Promise<Version> {
   const version = await client.require(designVersions, id);
   await requireOwnDesign(client, version.design);
   if (version.status === "LIVE") return version;
@@ -92,7 +92,7 @@ export async function requireOwnVersion(client: WorkflowClient, id: Id<"vers">):
 }
 
 /** The offer of a design that the caller made or received, unless it has expired. */
-export async function pendingDesignOffer(client: WorkflowClient, design: Id<"dsgn">) {
+export async function pendingDesignOffer(client: TaskClient, design: Id<"dsgn">) {
   const offer = await client.get(designOffers, design).catch(ignoreDenial);
   return offer !== undefined && client.now() <= offer.until ? offer : undefined;
 }

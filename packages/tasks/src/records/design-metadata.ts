@@ -12,9 +12,9 @@ import { readAttachment } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, isRejection } from "@touchmark/core";
 import { type Attachment, attachments } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
-type CatalogueReader = Pick<WorkflowClient, "api" | "get" | "signal">;
+type CatalogueReader = Pick<TaskClient, "api" | "get" | "signal">;
 
 /** The files that are attached to a version. */
 export async function versionFiles(client: CatalogueReader, id: Id<"vers">): Promise<readonly Attachment[]> {

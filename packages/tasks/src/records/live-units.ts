@@ -1,11 +1,11 @@
 import { InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** The unit, which must be paid for and not installed in another. */
-export async function requireLive(client: WorkflowClient, id: Id<"unit">): Promise<Unit> {
+export async function requireLive(client: TaskClient, id: Id<"unit">): Promise<Unit> {
   const unit = await client.require(units, id);
   if (unit.status === "LIVE") return unit;
   const fixes: Partial<Record<Unit["status"], readonly [advice: string, task: string]>> = {
@@ -22,7 +22,7 @@ export async function requireLive(client: WorkflowClient, id: Id<"unit">): Promi
 }
 
 /** An installed part has no holders of its own. They are those of its outermost assembly. */
-export async function readOutermost(client: WorkflowClient, unit: Unit): Promise<Unit> {
+export async function readOutermost(client: TaskClient, unit: Unit): Promise<Unit> {
   return unit.parent === undefined
     ? unit
     : await readOutermost(client, await client.require(units, unit.parent));

@@ -22,7 +22,7 @@ import {
   participants,
   receivables,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { isNamedKind, recordName } from "./record-names.ts";
 
 export interface Found<Kind extends IdKind, V> {
@@ -43,7 +43,7 @@ const CHOICES_SHOWN_MAX = 10;
 
 /** Finds the record that a full id, a unique id prefix or a name refers to. */
 export async function resolve<Kind extends IdKind, V>(
-  client: WorkflowClient,
+  client: TaskClient,
   entity: Entity<Id<Kind>, V>,
   text: string,
   { where, that }: Preference<Kind, V> = {},
@@ -84,7 +84,7 @@ export async function resolve<Kind extends IdKind, V>(
 
 /** A GTIN never falls back to a name, because any maker can choose a serial number that looks like one. */
 async function findByGtin<Kind extends IdKind>(
-  client: WorkflowClient,
+  client: TaskClient,
   kind: Kind,
   text: string,
 ): Promise<Id<Kind> | undefined> {
@@ -104,7 +104,7 @@ async function findByGtin<Kind extends IdKind>(
 }
 
 /** Finds a participant. The ledger proves that a name belongs to only one. */
-export async function resolveParticipant(client: WorkflowClient, text: string): Promise<Id<"acct">> {
+export async function resolveParticipant(client: TaskClient, text: string): Promise<Id<"acct">> {
   if (isIdPrefix("acct", text) || !isRejection(fromBech32m(text)))
     return (await resolve(client, participants, text)).id;
   const alias = await client.options.alias?.(text);
@@ -127,7 +127,7 @@ export async function resolveParticipant(client: WorkflowClient, text: string): 
 }
 
 /** A participant's name for display. The short id follows a name that is shared, or that could imitate another. */
-export function participantName(client: WorkflowClient, id: Id<"acct">): Promise<string> {
+export function participantName(client: TaskClient, id: Id<"acct">): Promise<string> {
   return provenName(client.light.chain, (space, key) => client.get(space, key), id);
 }
 
@@ -143,7 +143,7 @@ function isIdPrefix(kind: IdKind, text: string): boolean {
 
 /** The records that match, without those that the caller may not read. */
 export async function candidates<Kind extends IdKind, V>(
-  client: WorkflowClient,
+  client: TaskClient,
   entity: Entity<Id<Kind>, V>,
   text: string,
 ): Promise<readonly Found<Kind, V>[]> {
@@ -164,7 +164,7 @@ export async function candidates<Kind extends IdKind, V>(
   return found;
 }
 
-async function suggestions(client: WorkflowClient, kind: IdKind, text: string): Promise<readonly string[]> {
+async function suggestions(client: TaskClient, kind: IdKind, text: string): Promise<readonly string[]> {
   if (text === "" || text.length > NAME_CHARACTERS_MAX) return [];
   // The node returns the caller's records first. A caller without a registered key has none.
   const party = await client.me().catch(() => undefined);
@@ -176,7 +176,7 @@ async function suggestions(client: WorkflowClient, kind: IdKind, text: string): 
 const PARTY_FIELDS = ["owner", "author", "buyer", "maker", "funder", "claimant", "grantee"] as const;
 
 async function listChoices<Kind extends IdKind, V>(
-  client: WorkflowClient,
+  client: TaskClient,
   entity: Entity<Id<Kind>, V>,
   choices: readonly Found<Kind, V>[],
 ): Promise<string> {
@@ -199,7 +199,7 @@ async function listChoices<Kind extends IdKind, V>(
   return lines.join("\n");
 }
 
-async function describeReceivable(client: WorkflowClient, id: Id<"rcv">): Promise<readonly string[]> {
+async function describeReceivable(client: TaskClient, id: Id<"rcv">): Promise<readonly string[]> {
   const { amount, currency, holder, offer } = await client.require(receivables, id);
   const money = (value: number) => client.money(value, currency);
   const parts = [`face value ${await money(amount)}`, `holder ${await participantName(client, holder)}`];
@@ -208,7 +208,7 @@ async function describeReceivable(client: WorkflowClient, id: Id<"rcv">): Promis
   return [...parts, offer.price === 0 ? "transfer" : `sale for ${await money(offer.price)}`];
 }
 
-async function describeVersion(client: WorkflowClient, id: Id<"vers">): Promise<readonly string[]> {
+async function describeVersion(client: TaskClient, id: Id<"vers">): Promise<readonly string[]> {
   const { design, price, currency, claimedAt } = await client.require(designVersions, id);
   const owner = await participantName(client, (await client.require(designs, design)).owner);
   const published = new Date(Number(claimedAt / MILLISECOND)).toISOString().replace(/\.\d+/, "");
@@ -227,7 +227,7 @@ export async function preferring<T>(first: Promise<T>, fallback: () => Promise<T
 
 /** Like `resolve`. Among records with one name it prefers those that pass `where`, but it accepts any. */
 export function resolvePreferred<Kind extends IdKind, V>(
-  client: WorkflowClient,
+  client: TaskClient,
   entity: Entity<Id<Kind>, V>,
   text: string,
   where: (record: V) => boolean,

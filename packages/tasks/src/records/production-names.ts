@@ -16,14 +16,14 @@ import {
   standards,
   unitSerials,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
 
 const CODE_BYTES_MAX = 32;
 const SERIAL_BYTES_MAX = 64;
 
 /** A code refers to the standard's latest edition. */
-export async function resolveStandard(client: WorkflowClient, text: string) {
+export async function resolveStandard(client: TaskClient, text: string) {
   const isCode = text !== "" && utf8Length(text) <= CODE_BYTES_MAX;
   const id = isCode ? await client.get(standardCodes, text) : undefined;
   return id === undefined
@@ -45,7 +45,7 @@ export const namedUnits: Entity<Id<"unit">, PublicUnit> = {
 };
 
 /** Replaces a scanned GS1 Digital Link with the id of its unit. Any other text is returned unchanged. */
-async function followDigitalLink(client: WorkflowClient, text: string): Promise<string> {
+async function followDigitalLink(client: TaskClient, text: string): Promise<string> {
   const link = /^https?:\/\//.test(text) && serialisedGtinIn(text);
   if (!link) return text;
   const unit = await findUnitByGtin(client, link);
@@ -59,7 +59,7 @@ async function followDigitalLink(client: WorkflowClient, text: string): Promise<
 
 /** Finds a unit by id, id prefix, serial number or GTIN. It reads only public records, so it needs no key. */
 export async function resolveUnit(
-  client: WorkflowClient,
+  client: TaskClient,
   text: string,
   { maker, ...preference }: UnitPreference = {},
 ): Promise<Found<"unit", PublicUnit>> {
@@ -77,7 +77,7 @@ export async function resolveUnit(
 
 /** Finds a lot by its public record, as a certifier must: it may not read who owns the lot. */
 export async function resolveAnyLot(
-  client: WorkflowClient,
+  client: TaskClient,
   text: string,
   preference?: Preference<"lot", PublicLot>,
 ): Promise<Found<"lot", PublicLot>> {
@@ -98,6 +98,6 @@ export const namedSeals: Entity<Id<"seal">, PublicSeal> = {
 };
 
 /** Finds a seal by id or id prefix, without a key. */
-export function resolveSeal(client: WorkflowClient, text: string): Promise<Found<"seal", PublicSeal>> {
+export function resolveSeal(client: TaskClient, text: string): Promise<Found<"seal", PublicSeal>> {
   return resolve(client, namedSeals, text);
 }

@@ -10,7 +10,7 @@ import {
   rewardClaims,
   rfqs,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { readMetadata } from "./design-metadata.ts";
 
 /** The fields that name a record, for the kinds that have a name of their own. */
@@ -52,7 +52,7 @@ export function isNamedKind(kind: string): boolean {
 
 /** A serial number, code, material or design title. Undefined if the record has none. */
 export async function recordName(
-  client: WorkflowClient,
+  client: TaskClient,
   kind: string,
   id: Uint8Array,
   record: unknown,
@@ -70,20 +70,20 @@ export async function recordName(
     : undefined;
 }
 
-async function disclosureName(client: WorkflowClient, id: Id<"dscl">): Promise<string> {
+async function disclosureName(client: TaskClient, id: Id<"dscl">): Promise<string> {
   const { channel, subject } = await client.require(disclosures, id);
   return `Disclosed ${subject.kind} of ${(await client.require(channels, channel)).name}`;
 }
 
 /** A reward claim has the name of its unit or kit. */
-async function claimName(client: WorkflowClient, id: Id<"rwcl">): Promise<string | undefined> {
+async function claimName(client: TaskClient, id: Id<"rwcl">): Promise<string | undefined> {
   const { work } = await client.require(rewardClaims, id);
   if (work.kind !== "kit") return (await client.get(publicUnits, work.id))?.serial;
   return await recordName(client, "kit", work.id, await client.require(kits, work.id));
 }
 
 async function versionOf(
-  client: WorkflowClient,
+  client: TaskClient,
   kind: string,
   id: Uint8Array,
   record: unknown,

@@ -3,14 +3,14 @@
 import { InputError } from "@touchmark/client";
 import { type Id, type IdKind, idToText } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Found } from "./names.ts";
 
 const CHOICES_SHOWN_MAX = 10;
 
 /** The records that a node links to an id and that fit, each proven. A node can still omit some. */
 export async function* linkedRecords<K, V>(
-  client: WorkflowClient,
+  client: TaskClient,
   entity: ListedEntity<K, V>,
   of: string,
   fits: (record: V) => boolean,
@@ -28,7 +28,7 @@ export async function* linkedRecords<K, V>(
 
 /** All of `linkedRecords`. */
 export async function findRelated<Kind extends IdKind, V>(
-  client: WorkflowClient,
+  client: TaskClient,
   entity: ListedEntity<Id<Kind>, V>,
   of: string,
   where: (record: V) => boolean,
@@ -40,7 +40,7 @@ export async function findRelated<Kind extends IdKind, V>(
 
 /** Like `findRelated`, for the records that mention the caller. */
 export async function findMine<Kind extends IdKind, V>(
-  client: WorkflowClient,
+  client: TaskClient,
   entity: ListedEntity<Id<Kind>, V>,
   where: (record: V, me: Id<"acct">) => boolean,
 ): Promise<readonly Found<Kind, V>[]> {

@@ -13,11 +13,11 @@ import {
   secondsUnmetered,
   unitUsage,
 } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 /** The unit's public record, with its proven totals, limits and faults. */
 export async function readUnitUsage(
-  client: Pick<WorkflowClient, "get">,
+  client: Pick<TaskClient, "get">,
   id: Id<"unit">,
 ): Promise<Usage & { readonly unit: PublicUnit }> {
   const unit = await client.get(publicUnits, id);
@@ -28,7 +28,7 @@ export async function readUnitUsage(
 
 /** Asks before a removal that would make a part's life unknown. `reading` is submitted with the removal. */
 export async function confirmRemoval(
-  client: Pick<WorkflowClient, "get" | "now" | "confirm">,
+  client: Pick<TaskClient, "get" | "now" | "confirm">,
   assembly: Id<"unit">,
   parts: readonly Id<"unit">[],
   reading?: { readonly at: Nanos },
@@ -63,6 +63,6 @@ export async function confirmRemoval(
 }
 
 /** The unit's serial number, or its short id if the unit is not public. */
-export async function unitSerial(client: WorkflowClient, unit: Id<"unit">): Promise<string> {
+export async function unitSerial(client: TaskClient, unit: Id<"unit">): Promise<string> {
   return (await client.get(publicUnits, unit))?.serial ?? shortId("unit", unit);
 }

@@ -15,7 +15,7 @@ import {
 import { quotedTitle } from "../records/design-lookup.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
 
 export const REWARD_ACTIVITY_NAMES: Readonly<Record<RewardActivity, string>> = {
@@ -27,7 +27,7 @@ export const REWARD_ACTIVITY_NAMES: Readonly<Record<RewardActivity, string>> = {
 };
 
 /** For example "Repair of HUB-1". */
-export async function describeWork(client: WorkflowClient, work: RewardWork): Promise<string> {
+export async function describeWork(client: TaskClient, work: RewardWork): Promise<string> {
   const activity = REWARD_ACTIVITY_NAMES[work.kind];
   if (work.kind !== "kit")
     return `${activity} of ${(await client.get(publicUnits, work.id))?.serial ?? idToText("unit", work.id)}`;
@@ -36,7 +36,7 @@ export async function describeWork(client: WorkflowClient, work: RewardWork): Pr
 }
 
 export function rewardRateLines(
-  client: WorkflowClient,
+  client: TaskClient,
   { rates, cap, currency }: Pick<Reward, "rates" | "cap" | "currency">,
 ): Promise<readonly SummaryLine[]> {
   return Promise.all([
@@ -49,7 +49,7 @@ export function rewardRateLines(
 
 /** One sentence for each condition. */
 export async function describeRewardTerms(
-  client: WorkflowClient,
+  client: TaskClient,
   terms: Pick<Reward, "attestors" | "designs" | "regions" | "reviewTerm">,
 ): Promise<readonly string[]> {
   const { regions, reviewTerm } = terms;
@@ -77,7 +77,7 @@ export interface RewardPage {
 }
 
 export async function readRewardPage(
-  client: WorkflowClient,
+  client: TaskClient,
   { id, record }: { readonly id: Id<"rwrd">; readonly record: Reward },
 ): Promise<RewardPage> {
   const [rateLines, termNotes, found] = await Promise.all([

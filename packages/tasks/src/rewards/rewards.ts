@@ -25,7 +25,7 @@ import { resolveVersion } from "../records/design-lookup.ts";
 import { type Found, participantName, resolve, resolvePreferred } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
@@ -155,7 +155,7 @@ export const createReward = task({
 });
 
 /** Finds a programme by id, prefix or name. A name means an open programme, if there is one. */
-export function findReward(client: WorkflowClient, text: string): Promise<Found<"rwrd", Reward>> {
+export function findReward(client: TaskClient, text: string): Promise<Found<"rwrd", Reward>> {
   return resolvePreferred(client, rewards, text, (it) => it.status === "OPEN");
 }
 
@@ -206,7 +206,7 @@ function rateOf({ name, rates }: Reward, activity: RewardActivity): Amount {
 }
 
 /** RW-3: the caller's service record of a repair since the programme opened, if it has one. */
-async function serviceFor(client: WorkflowClient, { openedAt }: Reward, work: RewardWork) {
+async function serviceFor(client: TaskClient, { openedAt }: Reward, work: RewardWork) {
   if (work.kind !== "repair") return undefined;
   const me = await client.me();
   const [found] = await findRelated(
@@ -222,7 +222,7 @@ async function serviceFor(client: WorkflowClient, { openedAt }: Reward, work: Re
   return found?.id;
 }
 
-async function requireIndependentOfAttestors(client: WorkflowClient, { attestors }: Reward): Promise<void> {
+async function requireIndependentOfAttestors(client: TaskClient, { attestors }: Reward): Promise<void> {
   const [me, now] = [await client.me(), client.now()];
   const related = await withProvenState(
     client,
@@ -314,7 +314,7 @@ const PENDING_CLAIM = field
   .positional();
 
 /** Requires the claim to wait for the caller, and describes it. */
-async function lineOfClaimToDecide(client: WorkflowClient, id: Id<"rwcl">): Promise<SummaryLine> {
+async function lineOfClaimToDecide(client: TaskClient, id: Id<"rwcl">): Promise<SummaryLine> {
   const { reward, claimant, work, amount, attestors, status } = await client.require(rewardClaims, id);
   await requireActingAs(client, attestors, "decide this claim");
   const fix = suggest("finance.reward.show", idToText("rwrd", reward));

@@ -16,7 +16,7 @@ import {
   submitOnce,
   systemTimer,
   TransactionError,
-  type WorkflowStore,
+  type RunStore,
 } from "@touchmark/client";
 import { memorySpool, type Spool } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
@@ -107,7 +107,7 @@ export interface Progress {
   readonly total?: number;
 }
 
-export interface WorkflowOptions {
+export interface TaskClientOptions {
   /** The nodes in order of preference. The first one serves reads. */
   readonly apis: readonly Api[];
   /** From `trustGenesis`. */
@@ -121,11 +121,11 @@ export interface WorkflowOptions {
   /** The seal chips that the host can scan. The default is none. */
   readonly chips?: (() => Promise<readonly SealChip[]>) | undefined;
   /** The same user's client in a channel or, without an id, on the main chain. Undefined if the host has no node of that chain. */
-  readonly clientOn?: ((channel: Id<"chan"> | undefined) => Promise<WorkflowClient | undefined>) | undefined;
+  readonly clientOn?: ((channel: Id<"chan"> | undefined) => Promise<TaskClient | undefined>) | undefined;
   /** The participant to act for, under a delegation. */
   readonly for?: Id<"acct"> | undefined;
   /** The default is in memory, so an interrupted process cannot resume and loses its bid salts. */
-  readonly store?: WorkflowStore | undefined;
+  readonly store?: RunStore | undefined;
   /** The default is in memory, so it suits only small files. */
   readonly spool?: Spool | undefined;
   /** Resolves to false to cancel. The default accepts everything. */
@@ -169,8 +169,8 @@ const SCOPE_REFUSALS: readonly (string | undefined)[] = [
   "NOT_PERMITTED",
 ];
 
-export class WorkflowClient {
-  readonly options: WorkflowOptions;
+export class TaskClient {
+  readonly options: TaskClientOptions;
   readonly api: Api;
   readonly light: LightClient;
   readonly chainId: string;
@@ -178,7 +178,7 @@ export class WorkflowClient {
   readonly signal: AbortSignal;
   readonly spool: Spool;
   readonly hasher: StreamHasher;
-  readonly store: WorkflowStore;
+  readonly store: RunStore;
   private readonly submitter: Submitter;
   private readonly formats = new Map<string, CurrencyFormat>();
   private account: Id<"acct"> | undefined;
@@ -189,7 +189,7 @@ export class WorkflowClient {
   /** Whether a step had already been signed by an earlier, interrupted call. */
   hasResumed = false;
 
-  constructor(options: WorkflowOptions) {
+  constructor(options: TaskClientOptions) {
     // N-157: every client made from these options renews the trust for the others.
     const trusted = withSharedStore(options.trusted);
     const { apis, store = memoryStore(), signal = new AbortController().signal } = options;

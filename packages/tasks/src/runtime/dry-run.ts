@@ -1,6 +1,6 @@
 /** A dry run stops before its first signature, and changes no stored data. */
 
-import type { WorkflowStore } from "@touchmark/client";
+import type { RunStore } from "@touchmark/client";
 import type { Op, Preview } from "@touchmark/state";
 import { memoryStore } from "./store.ts";
 
@@ -24,7 +24,7 @@ export const ALREADY_SIGNED: Preview = {
 };
 
 /** Reads the entries of `store`, such as the salt of a bid, and keeps all changes in memory. */
-export function dryRunStore(store: WorkflowStore): WorkflowStore {
+export function dryRunStore(store: RunStore): RunStore {
   const changes = memoryStore();
   return {
     open(name) {

@@ -3,14 +3,14 @@ import type { FileInput } from "@touchmark/client/files";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
 import type { Entity, Role } from "@touchmark/state";
-import type { WorkflowClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
 
 /** What a user enters for a field. A checkbox that is set has the text "true". */
 export type Entry = string | FileInput;
 
 /** The participant for whom a record is looked up, or to whom a button is shown. */
 export interface Viewer {
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   readonly now: Nanos;
   isMe(id: Id<"acct"> | undefined): boolean;
 }
@@ -34,7 +34,7 @@ export type Control =
   /** A form lists the values that `load` returns. A command takes text. */
   | {
       readonly kind: "options";
-      load(client: WorkflowClient): readonly ControlOption[] | Promise<readonly ControlOption[]>;
+      load(client: TaskClient): readonly ControlOption[] | Promise<readonly ControlOption[]>;
     }
   | { readonly kind: "participant"; readonly role: Role | undefined }
   /** `presets` are words that the user can enter instead of a file. */
@@ -44,7 +44,7 @@ export type Control =
   | { readonly kind: "provided" };
 
 export interface FieldContext {
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   /** The value of another field of the same task. */
   valueOf<V>(field: Field<V, boolean>): Promise<V>;
   /** The currency of the task's amounts: the one that the user names, the record's, or the network's only one. */

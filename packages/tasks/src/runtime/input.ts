@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import { assert, equalBytes, type Id } from "@touchmark/core";
-import type { WorkflowClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
 import type { AnyField, Entry, Field, FieldContext, Fields, Values, Viewer } from "./field.ts";
 import { getIfReadable } from "./ledger-reads.ts";
 
@@ -17,7 +17,7 @@ export function splitAmount(text: string): { readonly number: string; readonly c
   return { number, code };
 }
 
-export async function viewerOf(client: WorkflowClient): Promise<Viewer> {
+export async function viewerOf(client: TaskClient): Promise<Viewer> {
   const me = await client.me();
   return { client, now: client.now(), isMe: (id: Id<"acct"> | undefined) => !!id && equalBytes(id, me) };
 }
@@ -41,7 +41,7 @@ export function currencyOfRecord(record: unknown): string | undefined {
 }
 
 export class TaskInput implements FieldContext {
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   /** What each name was resolved to. */
   readonly names: Map<string, string>;
   private readonly fields: Fields;
@@ -51,7 +51,7 @@ export class TaskInput implements FieldContext {
   private readonly values = new Map<string, Promise<unknown>>();
 
   constructor(
-    client: WorkflowClient,
+    client: TaskClient,
     fields: Fields,
     source: { readonly given: object; readonly entries?: Entries; readonly names?: Map<string, string> },
   ) {
@@ -173,10 +173,10 @@ export class TaskInput implements FieldContext {
 
 /** The values that a task would receive for these entries, for a preview. */
 export function readEntries<F extends Fields>(
-  client: WorkflowClient,
+  client: TaskClient,
   fields: F,
   entries: Entries,
 ): Promise<Values<F>>;
-export function readEntries(client: WorkflowClient, fields: Fields, entries: Entries): Promise<Untyped> {
+export function readEntries(client: TaskClient, fields: Fields, entries: Entries): Promise<Untyped> {
   return new TaskInput(client, fields, { given: {}, entries }).all();
 }

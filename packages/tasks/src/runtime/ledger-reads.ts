@@ -2,7 +2,7 @@
 
 import { ApiError } from "@touchmark/client";
 import type { Keyspace } from "@touchmark/state";
-import type { WorkflowClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
 
 export function isAccessDenied(error: unknown): boolean {
   return error instanceof ApiError && error.status === 403;
@@ -10,7 +10,7 @@ export function isAccessDenied(error: unknown): boolean {
 
 /** Like `client.get`, but also undefined if the caller may not read the entry. */
 export function getIfReadable<K, V>(
-  client: WorkflowClient,
+  client: TaskClient,
   space: Keyspace<K, V>,
   key: K,
 ): Promise<V | undefined> {

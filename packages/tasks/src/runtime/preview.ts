@@ -20,7 +20,7 @@ import {
   versions,
   withdrawn,
 } from "@touchmark/state";
-import type { WorkflowClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
 import { isAccessDenied } from "./ledger-reads.ts";
 
 export interface PreviewOptions extends Pick<PreviewRequest, "sender" | "for"> {
@@ -45,7 +45,7 @@ const RECHECK_DELAY_MS = 300;
 
 /** Predicts the result of the operations. The result is "unknown" whenever a refusal is in doubt. */
 export async function preview(
-  client: WorkflowClient,
+  client: TaskClient,
   ops: readonly Op[],
   { sender, for: actor, account, likelyKeys = [] }: PreviewOptions,
 ): Promise<Preview> {
@@ -71,7 +71,7 @@ export async function preview(
   }
 }
 
-async function readProven({ api, light, signal }: WorkflowClient, wanted: readonly Uint8Array[]) {
+async function readProven({ api, light, signal }: TaskClient, wanted: readonly Uint8Array[]) {
   const minHeight = light.provenHeight;
   const proofs = await api
     .proofs(wanted, { signal })

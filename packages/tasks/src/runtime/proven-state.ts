@@ -1,6 +1,6 @@
 import { bytesToKey } from "@touchmark/core";
 import { type StateView, viewOf } from "@touchmark/state";
-import type { WorkflowClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
 import { isAccessDenied } from "./ledger-reads.ts";
 
 /**
@@ -9,7 +9,7 @@ import { isAccessDenied } from "./ledger-reads.ts";
  * may not read appears not to exist.
  */
 export async function withProvenState<T>(
-  client: WorkflowClient,
+  client: TaskClient,
   read: (state: StateView) => T,
   { isDenialAbsent = false } = {},
 ): Promise<T> {

@@ -2,7 +2,7 @@
  * Remembers what the names in a request meant. A task changes the ledger, so "Wheel hub" can mean another order when
  * the user repeats an interrupted command. That would be a new request, which could pay a second time.
  */
-import type { WorkflowClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
 import type { Entries, TaskInput } from "./input.ts";
 import { storageName } from "./run.ts";
 
@@ -31,7 +31,7 @@ function textsOf(entries: Entries): unknown {
 }
 
 export async function withSavedNames<T>(
-  client: WorkflowClient,
+  client: TaskClient,
   { task, entries, inputWith }: Request,
   use: (input: TaskInput) => Promise<T>,
 ): Promise<T> {

@@ -1,10 +1,10 @@
 /** Durable storage for workflows. */
 
-import type { Outbox, OutboxEntry, WorkflowStore } from "@touchmark/client";
+import type { Outbox, OutboxEntry, RunStore } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";
 
 /** A store for callers that do not resume after a restart. */
-export function memoryStore(): WorkflowStore {
+export function memoryStore(): RunStore {
   const outboxes = new Map<string, Map<string, OutboxEntry>>();
   return {
     open(name) {

@@ -1,8 +1,8 @@
 import { MILLISECOND, type Nanos } from "@touchmark/core";
-import type { SummaryLine, WorkflowClient } from "./client.ts";
+import type { SummaryLine, TaskClient } from "./client.ts";
 
 export async function moneyLine(
-  client: WorkflowClient,
+  client: TaskClient,
   label: string,
   amount: number,
   currency: string,

@@ -5,7 +5,7 @@
 import type { InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { assert, type Json, toJson } from "@touchmark/core";
-import type { WorkflowClient } from "./client.ts";
+import type { TaskClient } from "./client.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
 import { type Entries, TaskInput } from "./input.ts";
 import type { Run } from "./run.ts";
@@ -37,7 +37,7 @@ interface ReportTable {
 }
 
 interface TaskOutcome<F, Result> {
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   readonly input: Values<F>;
   /** Each input as text, such as a participant's name or "2.50 EUR". */
   readonly shown: Readonly<Record<keyof F, string>>;
@@ -70,16 +70,16 @@ export interface AnyTask {
 interface Declaration<F extends Fields, Result> extends AnyTask {
   readonly input: F;
   /** The client of the chain on which `run` signs, if that need not be the caller's. `execute` receives this client. */
-  signsOn?(client: WorkflowClient, input: Values<F>): Promise<WorkflowClient>;
+  signsOn?(client: TaskClient, input: Values<F>): Promise<TaskClient>;
   /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
-  execute(client: WorkflowClient, input: Values<F>, run: Run): Promise<Result>;
+  execute(client: TaskClient, input: Values<F>, run: Run): Promise<Result>;
   readonly report:
     | string
     | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
 }
 
 export interface Task<F extends Fields, Result> extends Declaration<F, Result> {
-  (client: WorkflowClient, input: Input<F>): Promise<Result>;
+  (client: TaskClient, input: Input<F>): Promise<Result>;
 }
 
 type Untyped = Declaration<Record<string, Field<unknown, boolean>>, unknown>;
@@ -89,7 +89,7 @@ const declarations = new WeakMap<object, Untyped>();
 
 export function task<const F extends Fields, Result>(declaration: Declaration<F, Result>): Task<F, Result>;
 export function task(declaration: Untyped): object {
-  const call = (client: WorkflowClient, given: object) =>
+  const call = (client: TaskClient, given: object) =>
     runTask(declaration, new TaskInput(client, declaration.input, { given }), async (result) => result);
   declarations.set(call, declaration);
   // A function's name is read-only, so it cannot be assigned.
@@ -151,19 +151,19 @@ export interface Performed<Result> {
 
 /** Runs a task on what a user entered. `given` has the values that the caller supplies itself. */
 export function performTask<F extends Fields, Result>(
-  client: WorkflowClient,
+  client: TaskClient,
   task: Task<F, Result>,
   entries: Entries,
   given?: Partial<Input<F>>,
 ): Promise<Performed<Result>>;
 export function performTask(
-  client: WorkflowClient,
+  client: TaskClient,
   task: AnyTask,
   entries: Entries,
   given?: object,
 ): Promise<Performed<unknown>>;
 export async function performTask(
-  client: WorkflowClient,
+  client: TaskClient,
   task: AnyTask,
   entries: Entries,
   given: object = {},

@@ -11,7 +11,7 @@ import { noteDocument, noteFields } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { unitSerial } from "../records/unit-usage.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -24,7 +24,7 @@ interface DepositInput {
 
 /** Finds a deposit by its id, or by the serial number of the unit that was sold or returned. */
 export function resolveCoreDeposit(
-  client: WorkflowClient,
+  client: TaskClient,
   text: string,
   fits?: (deposit: CoreDeposit, id: Id<"core">) => boolean | Promise<boolean>,
 ): Promise<Found<"core", CoreDeposit>> {
@@ -42,7 +42,7 @@ function depositField(where: (deposit: CoreDeposit, viewer: Viewer) => boolean) 
 }
 
 async function requireDeposit(
-  client: WorkflowClient,
+  client: TaskClient,
   { deposit: id }: DepositInput,
   ...allowed: readonly CoreDeposit["status"][]
 ): Promise<CoreDeposit> {

@@ -24,7 +24,7 @@ import { submitWithDocument } from "../files/documents.ts";
 import { noteDocument, noteFields } from "../files/notes.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { storedFile, viewerHasRole } from "./unit-cases.ts";
 
@@ -158,7 +158,7 @@ function bindFix(unit: Id<"unit">) {
   return { fix: suggest("service.meter.bind", idToText("unit", unit)) };
 }
 
-async function requireDevice(client: WorkflowClient, unit: Id<"unit">) {
+async function requireDevice(client: TaskClient, unit: Id<"unit">) {
   const device = (await client.get(unitUsage, unit))?.device;
   if (device !== undefined) return device;
   const message = `${await unitSerial(client, unit)} has no meter device`;
@@ -167,7 +167,7 @@ async function requireDevice(client: WorkflowClient, unit: Id<"unit">) {
 
 /** Signs the values with the unit's device key, which must be a local key. */
 export async function signReadingNow(
-  client: WorkflowClient,
+  client: TaskClient,
   unit: Id<"unit">,
   values: MeterValues,
 ): Promise<SignedReading> {
@@ -184,7 +184,7 @@ export async function signReadingNow(
 }
 
 /** Throws unless the reading is newer and no lower than the last one, with both values in the error. */
-export async function checkedReading(client: WorkflowClient, reading: SignedReading): Promise<Op> {
+export async function checkedReading(client: TaskClient, reading: SignedReading): Promise<Op> {
   const { unit, at, values } = reading;
   const device = await requireDevice(client, unit);
   const isLower = device.meters.some((last) =>

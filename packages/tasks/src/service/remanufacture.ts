@@ -31,14 +31,14 @@ import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { requireLive } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { type AnyTask, suggest, task } from "../runtime/task.ts";
 import { chooseArbiters } from "../trade/order-terms.ts";
 import { storedFile, viewerHasRole } from "./unit-cases.ts";
 
 /** Like the passport's, with participants as names. */
-export async function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Promise<LaterLife<string>> {
+export async function laterLifeOf(client: TaskClient, unit: Id<"unit">): Promise<LaterLife<string>> {
   return await readLaterLife(
     (space, key) => client.get(space, key),
     (id) => participantName(client, id),
@@ -47,7 +47,7 @@ export async function laterLifeOf(client: WorkflowClient, unit: Id<"unit">): Pro
 }
 
 /** The unit, which the caller must own and hold. `verb` says what the caller wants to do with it. */
-export async function requireInHand(client: WorkflowClient, id: Id<"unit">, verb: string): Promise<Unit> {
+export async function requireInHand(client: TaskClient, id: Id<"unit">, verb: string): Promise<Unit> {
   const unit = await requireLive(client, id);
   const { serial, owner, custodian, offer } = unit;
   await requireActingAs(client, [owner], `${verb} ${serial}`);
@@ -102,7 +102,7 @@ function workFields(defaultTerm: string) {
 type Work = "remanufactured" | "reconditioned" | "repaired";
 
 async function warrantyTermsOf(
-  client: WorkflowClient,
+  client: TaskClient,
   { version }: PublicUnit,
   work: Work,
   { warranty: chosen, arbiterFee, arbiter, backupArbiter }: Values<ReturnType<typeof workFields>>,
@@ -127,7 +127,7 @@ async function warrantyTermsOf(
   };
 }
 
-async function warrantyLines(client: WorkflowClient, terms: WarrantyTerms): Promise<readonly SummaryLine[]> {
+async function warrantyLines(client: TaskClient, terms: WarrantyTerms): Promise<readonly SummaryLine[]> {
   const { term, arbiter, backupArbiter, fee } = terms;
   const names = await Promise.all([arbiter, backupArbiter].map((it) => participantName(client, it)));
   return [
@@ -141,7 +141,7 @@ async function warrantyLines(client: WorkflowClient, terms: WarrantyTerms): Prom
 }
 
 /** The caller's licence for the version that has quota left and the lowest royalty. */
-async function chooseLicence(client: WorkflowClient, version: Id<"vers">) {
+async function chooseLicence(client: TaskClient, version: Id<"vers">) {
   const [me, now] = [await client.me(), client.now()];
   const fits = (it: Licence) =>
     it.remanufacture !== undefined && equalBytes(it.version, version) && isUsableLicence(it, me, now);
@@ -269,7 +269,7 @@ export const repairUnit = refurbishment("repaired", "a quarter of the design's t
 
 /** RM-7: the most of each material that recycling the unit can yield. */
 export async function recyclableMaterial(
-  client: WorkflowClient,
+  client: TaskClient,
   unit: Id<"unit">,
 ): Promise<readonly MaterialQuantity[]> {
   await client.require(units, unit);

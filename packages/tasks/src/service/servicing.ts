@@ -31,7 +31,7 @@ import { requireActingAs } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findMine, findRelated } from "../records/related.ts";
 import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import {
@@ -54,7 +54,7 @@ function parseCondition(text: string): ServicePlan["conditions"][number] {
 
 /** One line for each term of a plan. */
 export async function describePlan(
-  client: WorkflowClient,
+  client: TaskClient,
   plan: ServicePlan,
 ): Promise<readonly SummaryLine[]> {
   const standard = plan.standard && (await client.require(standards, plan.standard));
@@ -233,7 +233,7 @@ export const revokeService = task({
 });
 
 /** MT-10: a certificate under the standard for one of the caller's machines. The ledger checks its standing. */
-async function findWorkshopCertificate(client: WorkflowClient, standard: Id<"stnd">): Promise<Id<"cert">> {
+async function findWorkshopCertificate(client: TaskClient, standard: Id<"stnd">): Promise<Id<"cert">> {
   const isValid = (it: Certificate) =>
     equalBytes(it.standard, standard) &&
     it.verdict === "PASS" &&
@@ -266,7 +266,7 @@ async function parseInstallation(text: string, context: FieldContext): Promise<S
 }
 
 /** The certificates that the plan and a pending inspection require of the caller. */
-async function workshopCertificates(client: WorkflowClient, unit: Id<"unit">, work: ServiceWork) {
+async function workshopCertificates(client: TaskClient, unit: Id<"unit">, work: ServiceWork) {
   const { plan, chain } = await readUnitUsage(client, unit);
   const isInspection = work === "inspection" || work === "overhaul";
   const required = [plan?.standard, isInspection ? chain[0].inspection?.standard : undefined];
@@ -366,7 +366,7 @@ export const reportDamage = task({
 
 /** The newest service records, newest first. Each names the previous one, so a node cannot omit any. */
 export async function readServiceHistory(
-  client: WorkflowClient,
+  client: TaskClient,
   unit: Id<"unit">,
   limit: number,
 ): Promise<{ readonly items: readonly Found<"srvc", Service>[]; readonly isComplete: boolean }> {

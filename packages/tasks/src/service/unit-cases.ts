@@ -9,7 +9,7 @@ import { noteFields } from "../files/notes.ts";
 import { type Found, resolve } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { keyText } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -22,7 +22,7 @@ interface UnitCase {
 
 /** Finds one of the caller's cases by its id, or by one of its units. An open case is preferred. */
 export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
-  client: WorkflowClient,
+  client: TaskClient,
   entity: ListedEntity<Id<Kind>, V>,
   text: string,
   unitsOf: (record: V) => readonly (Id<"unit"> | undefined)[],
@@ -49,7 +49,7 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
 
 /** The file that a party stored for a digest. Undefined if there is none, or if the caller may not read it. */
 export function caseDocument(
-  client: WorkflowClient,
+  client: TaskClient,
   registrant: Id<"acct">,
   digest: Digest,
 ): Promise<Id<"file"> | undefined> {

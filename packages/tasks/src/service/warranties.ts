@@ -19,7 +19,7 @@ import { submitWithDocument } from "../files/documents.ts";
 import { noteDocument, noteFields } from "../files/notes.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { resolveByUnit, rulingFields, storedFile } from "./unit-cases.ts";
@@ -30,7 +30,7 @@ interface ClaimInput {
 
 /** Finds a claim by its id, or by its unit's serial number. */
 export function resolveWarrantyClaim(
-  client: WorkflowClient,
+  client: TaskClient,
   text: string,
   fits?: (claim: WarrantyClaim, id: Id<"wclm">) => boolean | Promise<boolean>,
 ): Promise<Found<"wclm", WarrantyClaim>> {
@@ -52,7 +52,7 @@ function showClaim(claim: Id<"wclm">): Suggestion {
 }
 
 async function requireClaim(
-  client: WorkflowClient,
+  client: TaskClient,
   { claim: id }: ClaimInput,
   ...allowed: readonly WarrantyClaim["status"][]
 ): Promise<WarrantyClaim> {
@@ -62,7 +62,7 @@ async function requireClaim(
 }
 
 async function priceLines(
-  client: WorkflowClient,
+  client: TaskClient,
   label: string,
   price: Price,
 ): Promise<readonly SummaryLine[]> {
@@ -71,7 +71,7 @@ async function priceLines(
 
 /** The unit's warranties that the caller can claim under, newest first. */
 export async function claimableWarranties(
-  client: WorkflowClient,
+  client: TaskClient,
   unit: Id<"unit">,
 ): Promise<readonly Warranty[]> {
   const [me, time, record] = await Promise.all([

@@ -1,12 +1,12 @@
 /** RW-7, RW-8: describes the bonus for early bids. */
 import type { Id } from "@touchmark/core";
 import { earlyBidBonus, type Order, orderBonuses, type Rfq } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline } from "../runtime/summary.ts";
 
 /** What a bid would earn if it were placed now. Empty if the RFQ has no bonus. */
 export async function rfqBonusNotes(
-  client: WorkflowClient,
+  client: TaskClient,
   { bonus, agreement, status }: Rfq,
 ): Promise<readonly string[]> {
   if (bonus === undefined) return [];
@@ -18,7 +18,7 @@ export async function rfqBonusNotes(
 }
 
 export async function orderBonusNotes(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   { terms, until }: Order,
 ): Promise<readonly string[]> {

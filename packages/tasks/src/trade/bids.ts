@@ -37,7 +37,7 @@ import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { type Found, preferring, resolve } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
@@ -71,7 +71,7 @@ function secretName(commitment: Digest): string {
   return `bid ${bytesToHex(commitment)}`;
 }
 
-export async function ownBid(client: WorkflowClient, rfq: Rfq): Promise<Found<"bid", Bid> | undefined> {
+export async function ownBid(client: TaskClient, rfq: Rfq): Promise<Found<"bid", Bid> | undefined> {
   const me = await client.me();
   return (await readBids(client, rfq)).find(({ record }) => equalBytes(record.bidder, me));
 }
@@ -175,7 +175,7 @@ function revealWhenClosed(rfq: Id<"rfq">): Suggestion {
 
 /** The ledger cannot check a sealed quote until it is revealed, and then an invalid one forfeits the deposit. */
 async function checkQuote(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"rfq">,
   rfq: Rfq,
   quote: Quote,
@@ -210,7 +210,7 @@ async function checkQuote(
 }
 
 async function confirmBid(
-  client: WorkflowClient,
+  client: TaskClient,
   rfq: Rfq,
   bid: BidResources & Quote,
   isFirst: boolean,
@@ -250,7 +250,7 @@ type Qualification = BidResources["qualifications"][number];
 
 /** R-2: finds a machine, and a programme or certificate for each standard, that meet the RFQ's criteria. */
 async function qualify(
-  client: WorkflowClient,
+  client: TaskClient,
   { eligibility }: Rfq,
   chosen: Id<"mach"> | undefined,
 ): Promise<Pick<BidResources, "machine" | "qualifications">> {
@@ -283,7 +283,7 @@ async function qualify(
 }
 
 async function qualificationFor(
-  client: WorkflowClient,
+  client: TaskClient,
   standard: Id<"stnd">,
   machine: Id<"mach"> | undefined,
 ): Promise<Qualification | undefined> {
@@ -354,7 +354,7 @@ function revealReport(rfq: Id<"rfq">, { bid, status, order }: RevealedBid): Task
 }
 
 async function reveal(
-  client: WorkflowClient,
+  client: TaskClient,
   { rfq: id, shouldWait }: { readonly rfq: Id<"rfq">; readonly shouldWait: boolean },
   run: Run,
 ): Promise<RevealedBid> {
@@ -388,7 +388,7 @@ async function reveal(
  * Returns the RFQ once the ledger has closed bidding. The local clock is not enough: a refused reveal would
  * still show the price to rivals that can bid.
  */
-async function afterBidding(client: WorkflowClient, id: Id<"rfq">, shouldWait: boolean): Promise<Rfq> {
+async function afterBidding(client: TaskClient, id: Id<"rfq">, shouldWait: boolean): Promise<Rfq> {
   for (;;) {
     const rfq = await client.require(rfqs, id);
     if (rfq.status !== "OPEN" || rfq.until === undefined) return rfq;

@@ -26,7 +26,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, showOrder } from "./order-checks.ts";
@@ -45,7 +45,7 @@ export interface BillOfMaterials {
 }
 
 /** Undefined if the version lists no parts of either kind. */
-export async function readBill(client: WorkflowClient, id: Id<"vers">): Promise<BillOfMaterials | undefined> {
+export async function readBill(client: TaskClient, id: Id<"vers">): Promise<BillOfMaterials | undefined> {
   const { materials, hasBill } = await client.require(designVersions, id);
   const bill = hasBill ? await client.get(bills, id) : undefined;
   const boughtIn = materials
@@ -59,7 +59,7 @@ export async function readBill(client: WorkflowClient, id: Id<"vers">): Promise<
 
 /** Up to `limit` versions that have this one as a part. Each is proven, but a node can omit some. */
 export async function findAssemblies(
-  client: WorkflowClient,
+  client: TaskClient,
   part: Id<"vers">,
   limit: number,
 ): Promise<readonly Id<"vers">[]> {
@@ -85,7 +85,7 @@ export interface AssemblyState extends Found<"unit", PublicUnit> {
 
 /** The parts that are installed in each of these units. */
 export async function readAssemblies(
-  client: Pick<WorkflowClient, "require">,
+  client: Pick<TaskClient, "require">,
   lines: BillLines,
   ids: readonly Id<"unit">[],
 ): Promise<readonly AssemblyState[]> {
@@ -113,7 +113,7 @@ export interface SubOrderDetails {
   readonly currency: string;
 }
 
-async function detailsOf(client: WorkflowClient, entry: SubOrder): Promise<SubOrderDetails | undefined> {
+async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderDetails | undefined> {
   if (entry.order !== undefined) {
     const order = await getIfReadable(client, orders, entry.order);
     if (order === undefined) return undefined;
@@ -138,7 +138,7 @@ export interface OrderPart extends BillPart {
 
 /** One entry for each line of the order's bill. Empty if its design has no bill. */
 export async function readOrderParts(
-  client: WorkflowClient,
+  client: TaskClient,
   { id, record: order }: Found<"ordr", Order>,
 ): Promise<readonly OrderPart[]> {
   const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
@@ -173,7 +173,7 @@ export function unorderedParts({ needed, installed, subOrders: entries }: OrderP
 
 /** The ledger checks the same (BM-4), but names neither the parts nor the fix. */
 export async function checkSubOrder(
-  client: WorkflowClient,
+  client: TaskClient,
   { parent, version, qty }: Pick<BillPart, "version" | "qty"> & { readonly parent?: Id<"ordr"> | undefined },
 ): Promise<void> {
   if (parent === undefined) return;
@@ -207,7 +207,7 @@ export function isUsablePart(unit: Unit, owner: Id<"acct">): boolean {
 }
 
 async function availableParts(
-  client: WorkflowClient,
+  client: TaskClient,
   order: Id<"ordr">,
   parts: readonly Id<"unit">[] | undefined,
   lines: BillLines,
@@ -304,7 +304,7 @@ export const assembleOrder = task({
 });
 
 /** BM-2: throws unless every unit of the order has the parts of its bill. */
-export async function requireAssembled(client: WorkflowClient, id: Id<"ordr">, order: Order): Promise<void> {
+export async function requireAssembled(client: TaskClient, id: Id<"ordr">, order: Order): Promise<void> {
   const lines = order.hasBill && (await client.get(bills, order.terms.version))?.lines;
   const incomplete = lines && (await readAssemblies(client, lines, order.units)).find((it) => !it.isComplete);
   if (!incomplete) return;

@@ -1,6 +1,6 @@
 import { equalBytes, type Id, ZERO_DIGEST } from "@touchmark/core";
 import { fileDigests, type Order, type OrderDocument } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 export interface ListedDocument {
@@ -12,7 +12,7 @@ export interface ListedDocument {
 
 /** The contract and the configuration, which one of `authors` stored. */
 export async function termDocuments(
-  client: WorkflowClient,
+  client: TaskClient,
   { termsDigest, configDigest = ZERO_DIGEST }: Pick<Order["terms"], "termsDigest" | "configDigest">,
   authors: readonly [Id<"acct">, ...Id<"acct">[]],
 ): Promise<readonly ListedDocument[]> {

@@ -17,7 +17,7 @@ import { storeDocuments } from "../files/order-documents.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import {
@@ -136,7 +136,7 @@ export const createOffer = task({
 });
 
 /** The caller's active fabricators. */
-export async function ownFabricators(client: WorkflowClient): Promise<readonly Found<"mach", Machine>[]> {
+export async function ownFabricators(client: TaskClient): Promise<readonly Found<"mach", Machine>[]> {
   const me = await client.me();
   const where = (it: Machine) =>
     equalBytes(it.owner, me) && it.kind === "fabricator" && it.status === "ACTIVE";
@@ -144,7 +144,7 @@ export async function ownFabricators(client: WorkflowClient): Promise<readonly F
 }
 
 async function advertisedMachine(
-  client: WorkflowClient,
+  client: TaskClient,
   machine: Id<"mach"> | undefined,
   kit: Id<"kit"> | undefined,
 ): Promise<Machine> {
@@ -192,7 +192,7 @@ export interface OfferQuery {
 
 /** The offers that can be taken now, cheapest first. */
 export async function findOffers(
-  client: WorkflowClient,
+  client: TaskClient,
   { version, maker, qty }: OfferQuery,
 ): Promise<readonly Found<"offr", Offer>[]> {
   const { priceSeq } = await client.require(designVersions, version);
@@ -208,7 +208,7 @@ export async function findOffers(
 
 /** One indented line per offer, for an error's advice. */
 export async function listOffers(
-  client: WorkflowClient,
+  client: TaskClient,
   found: readonly Found<"offr", Offer>[],
 ): Promise<string> {
   const lines = found.map(async ({ id, record: { maker, unitPrice, agreement, leadTime } }) => {

@@ -7,7 +7,7 @@ import { type Order, orderOutcomes, orders, type Terms } from "@touchmark/state"
 import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
 import { participantName, preferring, resolve } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 
@@ -58,7 +58,7 @@ export function partyText(parties: readonly OrderParty[]): string {
 
 /** Reads an order in which the caller is one of these parties. */
 export async function requireOwnOrder(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   parties: readonly OrderParty[],
 ): Promise<Order> {
@@ -75,7 +75,7 @@ export async function requireOwnOrder(
 }
 
 export async function requireOrderFor(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   action: OrderAction,
 ): Promise<Order> {
@@ -101,7 +101,7 @@ export function showOrder(id: Id<"ordr">): Suggestion {
 
 /** Suggests a task on an order, and names the participant that must run it unless that is the caller. */
 export async function suggestForOrder(
-  client: WorkflowClient,
+  client: TaskClient,
   name: string,
   id: Id<"ordr">,
   party: Id<"acct"> | undefined,
@@ -115,7 +115,7 @@ export async function suggestForOrder(
 
 /** Reports an order's id and status, and suggests its next step. */
 export async function orderReport(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   message: string,
   fields: TaskReport["fields"] = {},

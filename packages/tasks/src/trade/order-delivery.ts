@@ -16,7 +16,7 @@ import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -33,7 +33,7 @@ import { describeSettlement } from "./order-disputes.ts";
 import { describeGoods, describePaymentTerms, payoutLines, settlesOnCustody } from "./order-summary.ts";
 import { linePayout } from "./payouts.ts";
 
-async function outcomeOf(client: WorkflowClient, id: Id<"ordr">): Promise<Pick<Order, "status">> {
+async function outcomeOf(client: TaskClient, id: Id<"ordr">): Promise<Pick<Order, "status">> {
   return { status: (await client.require(orders, id)).status };
 }
 
@@ -59,7 +59,7 @@ export const shipOrder = task({
 
 /** The ledger checks the same, and the certificates, but names neither the unit nor the fix. */
 async function checkShippable(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   terms: Terms,
   unit: Id<"unit">,
@@ -87,7 +87,7 @@ async function checkShippable(
 
 /** Asks only if the action pays third parties. */
 async function confirmLines(
-  client: WorkflowClient,
+  client: TaskClient,
   verb: string,
   terms: Terms,
   when: "shipped" | "delivered",
@@ -105,7 +105,7 @@ async function confirmLines(
 }
 
 /** The order's units that the buyer has not accepted. */
-async function unitsInTransit(client: WorkflowClient, order: Order): Promise<readonly Found<"unit", Unit>[]> {
+async function unitsInTransit(client: TaskClient, order: Order): Promise<readonly Found<"unit", Unit>[]> {
   const found: Found<"unit", Unit>[] = [];
   for (const id of order.units)
     if (!order.received.some((it) => equalBytes(it, id)))
@@ -242,7 +242,7 @@ export const receiveOrder = task({
 });
 
 async function arrivingUnits(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   order: Order,
 ): Promise<readonly Id<"unit">[]> {
@@ -270,7 +270,7 @@ function checkCustodyOnly(id: Id<"ordr">, { terms, status }: Order): void {
 }
 
 export async function confirmRelease(
-  client: WorkflowClient,
+  client: TaskClient,
   order: Order,
   ...notes: readonly string[]
 ): Promise<void> {

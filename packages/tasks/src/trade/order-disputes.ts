@@ -26,7 +26,7 @@ import { lookUpId } from "../fields/records.ts";
 import { type HashedFile, hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { participantName } from "../records/names.ts";
-import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
@@ -69,7 +69,7 @@ type FirstOperation = (digest: HashedFile["digest"]) => Promise<Op>;
 
 /** Records the digests in one transaction, so that a deadline is met even if an upload is slow. */
 async function submitStatement(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   { order, text, documents = [] }: Statement,
   buildFirst: FirstOperation,
@@ -160,7 +160,7 @@ export const disputeOrder = task({
 });
 
 /** Matches serial numbers and id prefixes among the order's own units, so it needs no index. */
-async function findOrderedUnit(client: WorkflowClient, order: Id<"ordr">, name: string): Promise<Id<"unit">> {
+async function findOrderedUnit(client: TaskClient, order: Id<"ordr">, name: string): Promise<Id<"unit">> {
   const known: { readonly id: Id<"unit">; readonly serial: string | undefined }[] = [];
   for (const id of (await client.require(orders, order)).units)
     known.push({ id, serial: (await client.get(publicUnits, id))?.serial });
@@ -278,7 +278,7 @@ export const ruleOnOrder = task({
 
 /** Who receives what if the order settles now with this outcome. */
 export async function describeSettlement(
-  client: WorkflowClient,
+  client: TaskClient,
   order: Order,
   ruling: Ruling,
   alsoPaid: readonly OrderPayout[] = [],
@@ -315,7 +315,7 @@ export async function describeSettlement(
 }
 
 export async function describeArbiterFee(
-  client: WorkflowClient,
+  client: TaskClient,
   { arbiterFee, currency }: Order["terms"],
   feeOnBuyerBps: number,
 ): Promise<string> {
@@ -409,7 +409,7 @@ export const proposeOrderChange = task({
 });
 
 /** An absent term of an amendment keeps its value. */
-function proposalOf(client: WorkflowClient, { terms, ruling }: Order, change: OrderChange): OrderProposal {
+function proposalOf(client: TaskClient, { terms, ruling }: Order, change: OrderChange): OrderProposal {
   const kind = kindOfChange(change);
   if (kind === "cancel") return { kind };
   if (kind === "settle")
@@ -425,7 +425,7 @@ function proposalOf(client: WorkflowClient, { terms, ruling }: Order, change: Or
   return { kind: "amend", terms: { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } };
 }
 
-async function confirmProposal(client: WorkflowClient, verb: string, order: Order, proposal: OrderProposal) {
+async function confirmProposal(client: TaskClient, verb: string, order: Order, proposal: OrderProposal) {
   const { terms } = order;
   if (proposal.kind === "amend") {
     const after = { ...terms, ...proposal.terms };
@@ -438,7 +438,7 @@ async function confirmProposal(client: WorkflowClient, verb: string, order: Orde
 }
 
 export async function describeProposal(
-  client: WorkflowClient,
+  client: TaskClient,
   order: Order,
   proposal: OrderProposal,
 ): Promise<Omit<Summary, "title">> {

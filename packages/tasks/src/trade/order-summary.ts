@@ -15,7 +15,7 @@ import {
 } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
-import type { SummaryLine, WorkflowClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { formatPercent } from "./order-terms.ts";
@@ -23,14 +23,14 @@ import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
 
 /** For example "3 × Wheel hub". */
 export async function describeGoods(
-  client: WorkflowClient,
+  client: TaskClient,
   { qty, version }: Pick<Terms, "qty" | "version">,
 ) {
   return `${qty} × ${await versionTitle(client, version)}`;
 }
 
 export function payoutLines(
-  client: WorkflowClient,
+  client: TaskClient,
   payouts: readonly OrderPayout[],
   currency: string,
 ): Promise<readonly SummaryLine[]> {
@@ -45,7 +45,7 @@ export function payoutLines(
 }
 
 /** Who receives what if every unit is delivered on time. Without `isMakerKnown`, the maker is not named. */
-export async function plannedLines(client: WorkflowClient, terms: Terms, { isMakerKnown = true } = {}) {
+export async function plannedLines(client: TaskClient, terms: Terms, { isMakerKnown = true } = {}) {
   const payouts = await withProvenState(client, (state) => plannedPayouts(state, terms));
   const shown = payouts.map((it) =>
     it.purpose === "maker" && !isMakerKnown ? { ...it, payee: undefined } : it,
@@ -54,7 +54,7 @@ export async function plannedLines(client: WorkflowClient, terms: Terms, { isMak
 }
 
 /** What the buyer pays now and later, each with its payees. */
-export async function buyerLines(client: WorkflowClient, terms: Terms): Promise<readonly SummaryLine[]> {
+export async function buyerLines(client: TaskClient, terms: Terms): Promise<readonly SummaryLine[]> {
   const { currency } = terms;
   const payouts = await withProvenState(client, (state) => plannedPayouts(state, terms));
   const [now, later] = [payouts.filter((it) => !it.isInvoiced), payouts.filter((it) => it.isInvoiced)];
@@ -76,7 +76,7 @@ export function describePaymentTerms({ period, lateInterest }: PaymentTerms): st
 }
 
 /** FI-8: a participant's proven record as a debtor, as a sentence. */
-export async function describeCredit(client: WorkflowClient, debtor: Id<"acct">): Promise<string> {
+export async function describeCredit(client: TaskClient, debtor: Id<"acct">): Promise<string> {
   const { defaults, overdue } = (await client.get(creditRecords, debtor)) ?? NO_DEFAULTS;
   const name = await participantName(client, debtor);
   if (defaults === 0) return `${name} has never defaulted on an invoice.`;
@@ -89,7 +89,7 @@ export function describeDueDate(terms: Pick<Terms, "dueAt" | "lateMax">): string
 
 /** One sentence for each term that affects who gets the money. */
 export async function describeTerms(
-  client: WorkflowClient,
+  client: TaskClient,
   terms: Offer["agreement"],
 ): Promise<readonly string[]> {
   const name = (id: Id<"acct">) => participantName(client, id);

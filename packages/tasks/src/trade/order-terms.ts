@@ -30,7 +30,7 @@ import {
   type Terms,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { ORDER_PARTIES, type OrderParty, partyText } from "./order-checks.ts";
 import type { Charge, OrderTerms } from "./term-fields.ts";
@@ -52,7 +52,7 @@ export function formatPercent(bps: number): string {
 }
 
 /** Throws if a term is outside the limits of the network. */
-export async function checkLimits(client: WorkflowClient, terms: OrderTerms) {
+export async function checkLimits(client: TaskClient, terms: OrderTerms) {
   const { window, lateBpsPerDay, lateCapBps, paymentPeriod, lines = [] } = terms;
   if (lines.length > LINES_MAX) throw new InputError("too many payments", `List at most ${LINES_MAX}.`);
   if (typeof paymentPeriod === "bigint") {
@@ -112,7 +112,7 @@ function paymentTermsOf(chosen: OrderTerms, offered: Agreement | undefined): Agr
 
 /** Applies the chosen terms to those of an offer or, without one, to the defaults. */
 export async function completeTerms(
-  client: WorkflowClient,
+  client: TaskClient,
   deal: Deal,
   chosen: OrderTerms,
   offered?: Agreement,
@@ -152,7 +152,7 @@ export async function completeTerms(
   };
 }
 
-async function withDefaults(client: WorkflowClient, chosen: OrderTerms, offered: Agreement | undefined) {
+async function withDefaults(client: TaskClient, chosen: OrderTerms, offered: Agreement | undefined) {
   const usual = { ...(await defaultTerms(client)), ...offered, ...impliedByInspector(chosen) };
   return {
     inspector: unlessNone(chosen.inspector ?? offered?.inspector),
@@ -177,7 +177,7 @@ async function withDefaults(client: WorkflowClient, chosen: OrderTerms, offered:
   };
 }
 
-async function defaultTerms(client: WorkflowClient) {
+async function defaultTerms(client: TaskClient) {
   const [min, max] = [await client.parameter("windowMin"), await client.parameter("windowMax")];
   const lateBpsMax = await client.parameter("lateBpsMax");
   const review = Duration.of(DEFAULT_REVIEW_DAYS * DAY);
@@ -215,7 +215,7 @@ const SORTED_ARBITERS_MAX = 8;
 
 /** The ledger's list is sorted by id, which looks random to a user. Only its start is sorted, to bound the reads. */
 export async function predictableOrder(
-  client: WorkflowClient,
+  client: TaskClient,
   roster: readonly Id<"acct">[],
 ): Promise<readonly Id<"acct">[]> {
   const first = await Promise.all(
@@ -229,7 +229,7 @@ export async function predictableOrder(
 
 /** Keeps the named arbiters, and otherwise takes the first on the ledger's list that the ledger would accept. */
 export async function chooseArbiters(
-  client: WorkflowClient,
+  client: TaskClient,
   parties: Parties,
 ): Promise<Pick<Agreement, "arbiter" | "backupArbiter">> {
   const now = client.now();
@@ -271,7 +271,7 @@ export async function chooseArbiters(
 }
 
 /** A-2: names the parties that the ledger would refuse. */
-async function checkParties(client: WorkflowClient, parties: Parties): Promise<void> {
+async function checkParties(client: TaskClient, parties: Parties): Promise<void> {
   const now = client.now();
   for (const role of ["maker", "carrier"] as const) {
     const id = parties[role];
@@ -307,7 +307,7 @@ type Dues = Pick<Terms, "priceSeq" | "table" | "kit" | "feeSeq" | "fee" | "fundB
 
 /** The royalties, kit fee and fund share that a new order would have. */
 export async function currentDues(
-  client: WorkflowClient,
+  client: TaskClient,
   { version: id, currency, kit }: Pick<Terms, "version" | "currency" | "kit">,
 ): Promise<Dues> {
   const version = await client.require(designVersions, id);
@@ -326,7 +326,7 @@ export async function currentDues(
 
 /** A-2: the unit price must cover the royalties, the kit fee and the fund's share. */
 export async function checkPrice(
-  client: WorkflowClient,
+  client: TaskClient,
   terms: Pick<Terms, "unitPrice" | "currency" | "table" | "fee" | "fundBps">,
 ): Promise<void> {
   if (priceCoversDues(terms)) return;
@@ -341,7 +341,7 @@ export async function checkPrice(
 
 /** Call this after a confirmation: the designer or the kit's author can change a price while the user reads it. */
 export async function requireSameDues(
-  client: WorkflowClient,
+  client: TaskClient,
   {
     version,
     priceSeq,

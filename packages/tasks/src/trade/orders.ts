@@ -28,7 +28,7 @@ import { requireFunds } from "../payments/payments.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { type Entries, readEntries } from "../runtime/input.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -140,7 +140,7 @@ export function documentReaders({ buyer, maker, arbiter, backupArbiter }: Terms)
   return [buyer, maker, arbiter, backupArbiter];
 }
 
-async function draftOrder(client: WorkflowClient, input: OrderInput) {
+async function draftOrder(client: TaskClient, input: OrderInput) {
   const { version, maker, qty, currency, parent } = input;
   await checkSubOrder(client, input);
   const { unitPrice, id, offer } = await priceOf(client, input);
@@ -175,14 +175,14 @@ export interface OrderPreview {
 }
 
 /** The terms and payouts that `createOrder` would ask the buyer to confirm. It signs nothing. */
-export async function previewOrder(client: WorkflowClient, entries: Entries): Promise<OrderPreview> {
+export async function previewOrder(client: TaskClient, entries: Entries): Promise<OrderPreview> {
   const { terms, isFirm } = await draftOrder(client, await readEntries(client, orderFields, entries));
   return { terms, isFirm, payouts: await withProvenState(client, (state) => plannedPayouts(state, terms)) };
 }
 
 /** Whether the maker cannot start until the design's owner grants a licence. Unreadable licences do not count. */
 export async function needsLicenceGrant(
-  client: WorkflowClient,
+  client: TaskClient,
   deal: Pick<Terms, "maker" | "version" | "qty">,
   order?: Id<"ordr">,
 ): Promise<boolean> {
@@ -215,7 +215,7 @@ interface Price {
   readonly offer?: Offer;
 }
 
-async function priceOf(client: WorkflowClient, input: OrderInput): Promise<Price> {
+async function priceOf(client: TaskClient, input: OrderInput): Promise<Price> {
   const { unitPrice, offer: named } = input;
   if (unitPrice !== undefined && named === undefined) return { unitPrice };
   const id = named ?? (await onlyOffer(client, input));
@@ -235,7 +235,7 @@ async function priceOf(client: WorkflowClient, input: OrderInput): Promise<Price
   return { unitPrice: unitPrice ?? offer.unitPrice, id, offer };
 }
 
-async function onlyOffer(client: WorkflowClient, { version, maker, qty }: OrderInput): Promise<Id<"offr">> {
+async function onlyOffer(client: TaskClient, { version, maker, qty }: OrderInput): Promise<Id<"offr">> {
   const all = await findOffers(client, { version, qty });
   const own = all.filter(({ record }) => equalBytes(record.maker, maker));
   const [only] = own;
@@ -256,7 +256,7 @@ async function onlyOffer(client: WorkflowClient, { version, maker, qty }: OrderI
   );
 }
 
-async function confirmPlacement(client: WorkflowClient, terms: Terms, isFirm: boolean): Promise<void> {
+async function confirmPlacement(client: TaskClient, terms: Terms, isFirm: boolean): Promise<void> {
   const { currency, arbiterFee, unitPrice } = terms;
   const escrow = escrowTotal(terms);
   await requireFunds(client, escrow + arbiterFee, currency);
@@ -314,7 +314,7 @@ export const acceptOrder = task({
     }),
 });
 
-async function confirmAcceptance(client: WorkflowClient, terms: Terms, hasLicence: boolean): Promise<void> {
+async function confirmAcceptance(client: TaskClient, terms: Terms, hasLicence: boolean): Promise<void> {
   const { currency, bond } = terms;
   await requireFunds(client, bond, currency);
   await client.confirm({
@@ -334,7 +334,7 @@ async function confirmAcceptance(client: WorkflowClient, terms: Terms, hasLicenc
 }
 
 /** What a maker without a licence should know before it commits. */
-export async function licenceNotes(client: WorkflowClient, id: Id<"vers">): Promise<readonly string[]> {
+export async function licenceNotes(client: TaskClient, id: Id<"vers">): Promise<readonly string[]> {
   const { policy, design } = await client.require(designVersions, id);
   if (policy !== "private") return [];
   const owner = await participantName(client, (await client.require(designs, design)).owner);
@@ -344,7 +344,7 @@ export async function licenceNotes(client: WorkflowClient, id: Id<"vers">): Prom
 }
 
 async function usableLicence(
-  client: WorkflowClient,
+  client: TaskClient,
   order: Id<"ordr"> | undefined,
   { maker, version }: Pick<Terms, "maker" | "version">,
   units: number,
@@ -367,7 +367,7 @@ async function usableLicence(
  * which is undefined if the design is open, or if it is private and its owner has not granted one.
  */
 export async function licenseOrder(
-  client: WorkflowClient,
+  client: TaskClient,
   run: Run,
   id: Id<"ordr">,
   chosen?: Id<"licn">,
@@ -403,7 +403,7 @@ export async function licenseOrder(
 
 /** F-7: the maker's request for a file of the order whose challenge an arbiter upheld after the commitment. */
 async function findUpheldChallenge(
-  client: WorkflowClient,
+  client: TaskClient,
   { terms, placedAt, committedAt = placedAt }: Order,
 ): Promise<Id<"freq"> | undefined> {
   const isUpheld = (it: FileRequest) =>
@@ -460,7 +460,7 @@ export const leaveOrder = task({
 });
 
 function endPlacedOrder(action: OrderAction, operation: "order.decline" | "order.withdraw") {
-  return (client: WorkflowClient, { order: id }: { readonly order: Id<"ordr"> }, run: Run) =>
+  return (client: TaskClient, { order: id }: { readonly order: Id<"ordr"> }, run: Run) =>
     run.submitOnly(async () => {
       const { terms } = await requireOrderFor(client, id, action);
       const label = `Refund to ${await participantName(client, terms.buyer)}`;

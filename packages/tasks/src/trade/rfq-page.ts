@@ -2,7 +2,7 @@
 import type { Id } from "@touchmark/core";
 import { type Bid, BPS, type Eligibility, type Rfq, standards } from "@touchmark/state";
 import { type Found, participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { rfqBonusNotes } from "./bid-bonus.ts";
 import { type ListedDocument, termDocuments } from "./listed-documents.ts";
 import { describeTerms } from "./order-summary.ts";
@@ -21,7 +21,7 @@ export interface RfqPage {
 }
 
 export async function readRfqPage(
-  client: WorkflowClient,
+  client: TaskClient,
   { id, record: rfq }: Found<"rfq", Rfq>,
 ): Promise<RfqPage> {
   const [bids, order, documents, openTo, termNotes] = await Promise.all([
@@ -41,7 +41,7 @@ export async function readRfqPage(
   };
 }
 
-async function describeEligibility(client: WorkflowClient, criteria: Eligibility): Promise<string> {
+async function describeEligibility(client: TaskClient, criteria: Eligibility): Promise<string> {
   const { role, tags, model, regions, invited, minCompleted, maxDisputedBps } = criteria;
   const names = await Promise.all(invited.map((it) => participantName(client, it)));
   const codes = await Promise.all(

@@ -18,7 +18,7 @@ import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { type Found, participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
@@ -171,7 +171,7 @@ export function showRfq(id: Id<"rfq">): Suggestion {
   return suggest("trade.rfq.show", idToText("rfq", id));
 }
 
-async function buildRfq(client: WorkflowClient, input: RfqInput) {
+async function buildRfq(client: TaskClient, input: RfqInput) {
   const { version, currency, qty, maxUnitPrice, isSealed, contract, configuration, invited = [] } = input;
   if (isSealed && input.tick !== undefined)
     throw new InputError("a sealed bid cannot be lowered", "Leave out the smallest step.");
@@ -241,7 +241,7 @@ async function buildRfq(client: WorkflowClient, input: RfqInput) {
   });
 }
 
-async function periodsOf(client: WorkflowClient, { dueIn, isSealed, chooseWithin, ...input }: RfqInput) {
+async function periodsOf(client: TaskClient, { dueIn, isSealed, chooseWithin, ...input }: RfqInput) {
   const atMost = (days: bigint) =>
     Duration.of(days * DAY < dueIn / PERIODS_UNTIL_DUE ? days * DAY : dueIn / PERIODS_UNTIL_DUE);
   const closesIn = input.closesIn ?? atMost(DEFAULT_BIDDING_DAYS);
@@ -264,7 +264,7 @@ async function periodsOf(client: WorkflowClient, { dueIn, isSealed, chooseWithin
 }
 
 /** The bids that the caller may read. R-3: those with a price come first, best first. */
-export async function readBids(client: WorkflowClient, rfq: Rfq): Promise<readonly Found<"bid", Bid>[]> {
+export async function readBids(client: TaskClient, rfq: Rfq): Promise<readonly Found<"bid", Bid>[]> {
   const found: Found<"bid", Bid>[] = [];
   for (const id of rfq.bids) {
     const record = await getIfReadable(client, bids, id);
@@ -286,7 +286,7 @@ export function requireRfqStatus(id: Id<"rfq">, { status, until }: Rfq, wanted: 
   );
 }
 
-async function requireOwnRfq(client: WorkflowClient, id: Id<"rfq">): Promise<Rfq> {
+async function requireOwnRfq(client: TaskClient, id: Id<"rfq">): Promise<Rfq> {
   const rfq = await client.require(rfqs, id);
   if (equalBytes(rfq.buyer, await client.me())) return rfq;
   const advice = `Only ${await participantName(client, rfq.buyer)} can do this.`;
@@ -376,7 +376,7 @@ export const cancelRfq = task({
 });
 
 /** The order that an awarded RFQ became, if the caller may read it. The link is the node's own report. */
-export async function awardedOrder(client: WorkflowClient, id: Id<"rfq">): Promise<Id<"ordr"> | undefined> {
+export async function awardedOrder(client: TaskClient, id: Id<"rfq">): Promise<Id<"ordr"> | undefined> {
   const { items } = await client.api.list(orders, { of: idToText("rfq", id), signal: client.signal });
   return items[0]?.id;
 }

@@ -9,7 +9,7 @@ import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-re
 import { requireActingAs } from "../records/checks.ts";
 import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 const liveAndOwned = wherePrivate((it, { isMe }) => it.status === "LIVE" && isMe(it.owner));
@@ -62,7 +62,7 @@ const DISPOSAL = field
   .default("destroyed");
 
 async function confirmDisposal(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"unit">,
   { serial, owner, children }: Unit,
   verb: string,

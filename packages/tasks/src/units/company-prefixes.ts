@@ -7,14 +7,14 @@ import { companyPrefixes } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 
 const PREFIX_FIELD = field.text("Company prefix", "The digits of the GS1 Company Prefix").positional();
 
 /** Asks before a change makes printed labels stop resolving. */
 async function confirmInvalidation(
-  client: WorkflowClient,
+  client: TaskClient,
   title: string,
   prefix: string,
   kept: readonly Id<"acct">[],

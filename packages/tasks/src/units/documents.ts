@@ -19,19 +19,19 @@ import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { readOutermost } from "../records/live-units.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 /** The design's owner, the maker and the buyer, who decide about a unit that failed inspection. */
 export async function partiesToUnit(
-  client: WorkflowClient,
+  client: TaskClient,
   { version, maker, order }: Pick<Unit, "version" | "maker"> & Partial<Pick<Unit, "order">>,
 ): Promise<readonly (Id<"acct"> | undefined)[]> {
   const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
   return [owner, maker, order && (await client.require(orders, order)).terms.buyer];
 }
 
-async function requireFailed(client: WorkflowClient, id: Id<"unit">) {
+async function requireFailed(client: TaskClient, id: Id<"unit">) {
   const unit = await client.get(publicUnits, id);
   if (unit?.quality === "FAIL") return unit;
   const name = unit?.serial ?? shortId("unit", id);
@@ -92,7 +92,7 @@ export const concedeUnit = task({
 });
 
 /** Only a unit's maker, its custodian and certifiers can add to its record. */
-async function requireWitness(client: WorkflowClient, id: Id<"unit">): Promise<void> {
+async function requireWitness(client: TaskClient, id: Id<"unit">): Promise<void> {
   const me = await client.me();
   const maker = (await client.get(publicUnits, id))?.maker;
   if (maker !== undefined && equalBytes(maker, me)) return;

@@ -12,7 +12,7 @@ import { participantName, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 
@@ -23,7 +23,7 @@ const GTIN_FIELD = new Field<string>(
   gtinText.options,
 );
 
-async function brandOf(client: WorkflowClient, gtin: string): Promise<Id<"acct">> {
+async function brandOf(client: TaskClient, gtin: string): Promise<Id<"acct">> {
   const found = await findCompanyPrefix(client, gtin);
   if (found !== undefined) return found.holder;
   throw new InputError(
@@ -34,7 +34,7 @@ async function brandOf(client: WorkflowClient, gtin: string): Promise<Id<"acct">
   );
 }
 
-async function requireRightToAssign(client: WorkflowClient, gtin: string): Promise<void> {
+async function requireRightToAssign(client: TaskClient, gtin: string): Promise<void> {
   const [brand, manufacturer] = [await brandOf(client, gtin), await client.me()];
   if (equalBytes(brand, manufacturer)) return;
   if ((await client.get(gtinAuthorizations, { brand, gtin, manufacturer })) !== undefined) return;
@@ -90,7 +90,7 @@ export const deauthorizeGtin = task({
 });
 
 /** The job's units that are in service and that the caller may read, ordered by their maker's serial number. */
-async function unitsOfJob(client: WorkflowClient, job: Id<"job">): Promise<readonly Id<"unit">[]> {
+async function unitsOfJob(client: TaskClient, job: Id<"job">): Promise<readonly Id<"unit">[]> {
   const found = await findRelated(
     client,
     units,
@@ -114,7 +114,7 @@ function alreadyAssigned(id: string, gtin: string, number: string, fix: Suggesti
   });
 }
 
-async function planUnit(client: WorkflowClient, gtin: string, unit: Id<"unit">, chosen: string | undefined) {
+async function planUnit(client: TaskClient, gtin: string, unit: Id<"unit">, chosen: string | undefined) {
   const current = await unitGtin(client, unit);
   if (current?.gtin === gtin && current.serial === (chosen ?? current.serial))
     return { unit, serial: current.serial, isAssigned: true };
@@ -227,7 +227,7 @@ export const assignLotGtin = task({
   }),
 });
 
-async function requireOwnGtin(client: WorkflowClient, id: string, gtin: string | undefined): Promise<void> {
+async function requireOwnGtin(client: TaskClient, id: string, gtin: string | undefined): Promise<void> {
   if (gtin === undefined) throw new InputError(`${id} has no GTIN`, "Check the id.", "NOT_FOUND");
   await requireActingAs(client, [await brandOf(client, gtin)], "remove this GTIN");
 }

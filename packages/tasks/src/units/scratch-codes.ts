@@ -19,7 +19,7 @@ import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/
 import { requireActingAs } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 
@@ -88,7 +88,7 @@ export const createCodes = task({
   report: "Registered the codes.",
 });
 
-async function requireCodable(client: WorkflowClient, id: Id<"unit">): Promise<void> {
+async function requireCodable(client: TaskClient, id: Id<"unit">): Promise<void> {
   const [{ serial, maker, owner, custodian }, code] = await Promise.all([
     client.require(units, id),
     client.get(scratchCodes, id),
@@ -162,7 +162,7 @@ export const checkCode = task({
   },
 });
 
-async function relayUse(client: WorkflowClient, input: CodeInput, run: Run): Promise<CodeUse> {
+async function relayUse(client: TaskClient, input: CodeInput, run: Run): Promise<CodeUse> {
   const { unit } = input;
   const before = await client.get(scratchCodes, unit);
   if (before === undefined) {

@@ -9,7 +9,7 @@ import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
 import { makerField } from "../fields/units.ts";
 import { namedSeals, resolveSeal, resolveUnit } from "../records/production-names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
 export interface SealQuery {
@@ -21,7 +21,7 @@ export interface SealQuery {
 
 /** `prefer` chooses among the seals of a unit that has several. */
 export async function findSeal(
-  client: WorkflowClient,
+  client: TaskClient,
   { text, slot, maker }: SealQuery,
   prefer: (seal: PublicSeal, id: Id<"seal">) => boolean | Promise<boolean>,
 ): Promise<UnitSeal> {

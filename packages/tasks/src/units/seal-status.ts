@@ -17,12 +17,12 @@ import { field } from "../fields/field.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireOwnRole, requireStatus } from "../records/checks.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { sealFields } from "./seal-fields.ts";
 
-async function requireSeal(client: WorkflowClient, id: Id<"seal">, status: Seal["status"]) {
+async function requireSeal(client: TaskClient, id: Id<"seal">, status: Seal["status"]) {
   const seal = (await client.get(publicSeals, id)) ?? (await client.require(sealRecords, id));
   requireStatus(`seal ${shortId("seal", id)}`, seal.status, [status], "Check the seal's state.");
   return seal;

@@ -9,7 +9,7 @@ import { field } from "../fields/field.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";
@@ -121,7 +121,7 @@ async function tapOf({ tap: url, seal }: Values<typeof TAP_FIELDS>): Promise<Sea
   return { url, seal: seal ?? (await findTappedSeal(url)) };
 }
 
-async function unitOfSeal(client: WorkflowClient, seal: Id<"seal">, expected: "BOUND" | "ACTIVE") {
+async function unitOfSeal(client: TaskClient, seal: Id<"seal">, expected: "BOUND" | "ACTIVE") {
   const record = await client.get(publicSeals, seal);
   const name = shortId("seal", seal);
   if (record?.unit === undefined)
@@ -138,7 +138,7 @@ async function unitOfSeal(client: WorkflowClient, seal: Id<"seal">, expected: "B
   return record.unit;
 }
 
-async function submitSignedTap(client: WorkflowClient, { seal, url }: SealTap, purpose: ProofPurpose) {
+async function submitSignedTap(client: TaskClient, { seal, url }: SealTap, purpose: ProofPurpose) {
   client.stopDryRunBefore("send the tap to its verifier");
   const step = { ops: [], signer: undefined, refusal: undefined, isAuthorization: true };
   const signer = (await client.options.review?.(step)) ?? (await client.signer());

@@ -8,7 +8,7 @@ import { field } from "../fields/field.ts";
 import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { SLOT_FIELD } from "./seal-fields.ts";
 
@@ -61,7 +61,7 @@ export const createSeals = task({
 });
 
 /** Up to `count` of the chips that are registered as seals and not yet attached. */
-export async function findBlankSeals(client: WorkflowClient, chips: readonly SealChip[], count: number) {
+export async function findBlankSeals(client: TaskClient, chips: readonly SealChip[], count: number) {
   const blanks: { readonly seal: Id<"seal">; readonly chip: SealChip }[] = [];
   for (const chip of chips) {
     if (blanks.length === count) break;
@@ -71,7 +71,7 @@ export async function findBlankSeals(client: WorkflowClient, chips: readonly Sea
   return blanks;
 }
 
-async function blankSeals(client: WorkflowClient, chips: readonly SealChip[], count: number) {
+async function blankSeals(client: TaskClient, chips: readonly SealChip[], count: number) {
   const blanks = await findBlankSeals(client, chips, count);
   if (blanks.length === count) return blanks;
   throw new InputError(
@@ -81,7 +81,7 @@ async function blankSeals(client: WorkflowClient, chips: readonly SealChip[], co
   );
 }
 
-async function activatorOf(client: WorkflowClient, unit: Id<"unit">) {
+async function activatorOf(client: TaskClient, unit: Id<"unit">) {
   const { order, royalty } = await client.require(units, unit);
   // A sold unit's order has ended, and its owner may not be allowed to read it.
   const record = order && royalty === "DUE" ? await client.require(orders, order) : undefined;

@@ -5,7 +5,7 @@ import { ApiError } from "@touchmark/client";
 import { entityOfId, entityOfKind, isAccessError } from "@touchmark/client/text";
 import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxid } from "@touchmark/core";
 import { currencies, isCurrencyCode } from "@touchmark/state";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 export type LookupResult =
   | { readonly kind: "block"; readonly height: Height }
@@ -35,11 +35,11 @@ async function orNothing(search: Promise<readonly LookupResult[]>): Promise<read
   });
 }
 
-async function byHeight({ api, signal }: WorkflowClient, height: Height): Promise<readonly LookupResult[]> {
+async function byHeight({ api, signal }: TaskClient, height: Height): Promise<readonly LookupResult[]> {
   return height <= (await api.status({ signal })).executedHeight ? [{ kind: "block", height }] : [];
 }
 
-async function byHashOrKey(client: WorkflowClient, bytes: Uint8Array): Promise<readonly LookupResult[]> {
+async function byHashOrKey(client: TaskClient, bytes: Uint8Array): Promise<readonly LookupResult[]> {
   const { api, signal } = client;
   const txid = toTxid(bytes);
   const found = await orNothing(
@@ -51,22 +51,22 @@ async function byHashOrKey(client: WorkflowClient, bytes: Uint8Array): Promise<r
   return await orNothing(client.holderOf(bytes).then((it) => (it ? [record(idToText("acct", it))] : [])));
 }
 
-async function byName({ api, signal }: WorkflowClient, kind: IdKind, text: string) {
+async function byName({ api, signal }: TaskClient, kind: IdKind, text: string) {
   const { items } = await api.call(searchNames, { kind, q: text, signal });
   return items.filter((it) => entityOfId(it.id) !== undefined).map((it) => record(it.id));
 }
 
-async function byTitle({ api, signal }: WorkflowClient, text: string) {
+async function byTitle({ api, signal }: TaskClient, text: string) {
   const { items } = await api.call(searchDesigns, { q: text, limit: DESIGNS_MAX, signal });
   return items.map((it) => record(idToText("vers", it.version)));
 }
 
-async function byCurrency(client: WorkflowClient, code: string) {
+async function byCurrency(client: TaskClient, code: string) {
   return isCurrencyCode(code) && (await client.get(currencies, code)) !== undefined ? [record(code)] : [];
 }
 
 /** Accepts an id or its start, a height, a txid, a public key, a currency code, a name or words of a title. */
-export async function lookUp(client: WorkflowClient, input: string): Promise<readonly LookupResult[]> {
+export async function lookUp(client: TaskClient, input: string): Promise<readonly LookupResult[]> {
   const text = input.trim();
   const lowercase = text.toLowerCase();
   if (text === "" || text.length > NAME_CHARACTERS_MAX) return [];

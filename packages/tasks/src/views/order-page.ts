@@ -17,7 +17,7 @@ import {
 import { sealsOnUnits } from "../chips/seal-scans.ts";
 import { consentNotes, describeAdvance, readAdvanceOf } from "../finance/invoice-page.ts";
 import { type Found, participantName } from "../records/names.ts";
-import type { Summary, WorkflowClient } from "../runtime/client.ts";
+import type { Summary, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { orderBonusNotes } from "../trade/bid-bonus.ts";
@@ -63,7 +63,7 @@ export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = 
   refunded: "A fault in the ledger blocked the order, and the validators voted to refund it.",
 };
 
-export async function readOrderPage(client: WorkflowClient, id: Id<"ordr">): Promise<OrderPage> {
+export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise<OrderPage> {
   const order = await client.require(orders, id);
   const { terms } = order;
   const now = client.now();
@@ -105,7 +105,7 @@ function expectedPayouts(state: StateView, order: Order, now: Nanos): readonly O
   return settlementPayouts(state, order, ruling.ruling, now);
 }
 
-async function unitsOf(client: WorkflowClient, order: Order): Promise<OrderPage["units"]> {
+async function unitsOf(client: TaskClient, order: Order): Promise<OrderPage["units"]> {
   const units: OrderPage["units"][number][] = [];
   for (const id of order.units) {
     const { serial = "", quality = "NONE" } = (await client.get(publicUnits, id)) ?? {};
@@ -122,7 +122,7 @@ function partsStep({ status }: Order, parts: readonly OrderPart[]): OrderStep | 
 
 /** The order's record does not show that its units wait for the inspector. */
 async function inspectorStep(
-  client: WorkflowClient,
+  client: TaskClient,
   { status, terms }: Order,
   units: OrderPage["units"],
 ): Promise<OrderStep | undefined> {
@@ -142,7 +142,7 @@ async function inspectorStep(
 }
 
 async function describeOutcome(
-  client: WorkflowClient,
+  client: TaskClient,
   order: Order,
   outcome: OrderOutcome,
 ): Promise<readonly string[]> {
@@ -157,7 +157,7 @@ async function describeOutcome(
   ].filter((it) => it !== false);
 }
 
-async function pendingRuling(client: WorkflowClient, order: Order): Promise<Summary | undefined> {
+async function pendingRuling(client: TaskClient, order: Order): Promise<Summary | undefined> {
   const { ruling, status } = order;
   if (ruling === undefined || status !== "RULED") return undefined;
   return {
@@ -167,7 +167,7 @@ async function pendingRuling(client: WorkflowClient, order: Order): Promise<Summ
 }
 
 async function pendingProposal(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   order: Order,
 ): Promise<Summary | undefined> {
@@ -182,7 +182,7 @@ async function pendingProposal(
 }
 
 async function documentsOf(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   { terms }: Order,
 ): Promise<readonly ListedDocument[]> {

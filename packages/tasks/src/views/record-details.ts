@@ -8,7 +8,7 @@ import {
   shapeOfEntry,
 } from "@touchmark/client/text";
 import type { Json, Shape } from "@touchmark/core";
-import type { WorkflowClient } from "../runtime/client.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 export interface RecordDetails {
   /** The store key of the entry that was read. */
@@ -19,7 +19,7 @@ export interface RecordDetails {
   readonly isPublicPart: boolean;
 }
 
-async function readEntry(client: WorkflowClient, key: Uint8Array, isPublicPart: boolean) {
+async function readEntry(client: TaskClient, key: Uint8Array, isPublicPart: boolean) {
   const json = describeEntry(key, await client.getEntry(key)).record;
   const shape = shapeOfEntry(key);
   return json === undefined || shape === undefined ? undefined : { key, shape, json, isPublicPart };
@@ -27,7 +27,7 @@ async function readEntry(client: WorkflowClient, key: Uint8Array, isPublicPart: 
 
 /** Reads a record by id or currency code. Undefined if it provably does not exist, or if the text is no id. */
 export async function readRecordDetails(
-  client: WorkflowClient,
+  client: TaskClient,
   id: string,
 ): Promise<RecordDetails | undefined> {
   const key = parseEntryKey(id);

@@ -2,7 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import { type Id, idToText } from "@touchmark/core";
 import { participants, type Role } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { chainText, currentChain, isInChannel } from "../network/chains.ts";
 import { ledgerRevision } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
@@ -101,12 +101,12 @@ export function useConnection(): Connection | undefined {
   return connection.value;
 }
 
-export function currentClient(): WorkflowClient {
+export function currentClient(): TaskClient {
   return connection.value?.client ?? visitor.value;
 }
 
 /** The client for reading. It changes with the participant, so list it in the inputs of `useLoad`. */
-export function useClient(): WorkflowClient {
+export function useClient(): TaskClient {
   return currentClient();
 }
 

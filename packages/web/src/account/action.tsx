@@ -4,7 +4,7 @@ import { InputError, ignoreDenial } from "@touchmark/client";
 import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import { type Progress, WorkflowClient } from "@touchmark/tasks";
+import { type Progress, TaskClient } from "@touchmark/tasks";
 import { sessionOfKey } from "@touchmark/tasks/identity";
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
@@ -22,7 +22,7 @@ export interface Action<T> {
   /** For example "You accepted the order." */
   readonly success: string | ((result: T) => string);
   /** Parse the form here too, so that an `InputError` appears in the dialog. */
-  readonly run: (client: WorkflowClient) => Promise<T>;
+  readonly run: (client: TaskClient) => Promise<T>;
   readonly onDone?: ((result: T) => void) | undefined;
 }
 
@@ -87,7 +87,7 @@ class Task {
   private signed: readonly Op[] = [];
   private isAsking = false;
   /** By chain id. */
-  private readonly clients = new Map<string, WorkflowClient>();
+  private readonly clients = new Map<string, TaskClient>();
 
   constructor(title: string, actor: string) {
     this.title = title;
@@ -124,14 +124,14 @@ class Task {
     chain: Chain | undefined,
     { key }: Connection,
     signer: TaskSigner,
-  ): Promise<WorkflowClient | undefined> {
+  ): Promise<TaskClient | undefined> {
     const known = chain && this.clients.get(chain.trusted.chainId);
     if (chain === undefined || known !== undefined) return known;
     const connection = await connect(key, chain);
     return connection && this.newClient(connection, signer);
   }
 
-  private newClient(connection: Connection, signer: TaskSigner): WorkflowClient {
+  private newClient(connection: Connection, signer: TaskSigner): TaskClient {
     const { chain, client, tokens, id } = connection;
     // Each chain has its own session. The participant key is unlocked once for both.
     const on: StepChain = {
@@ -139,7 +139,7 @@ class Task {
       ask: (it) => this.ask(it, chain),
     };
     const ownTokens = tokensOf(chain, () => signer.participantKey);
-    const created = new WorkflowClient({
+    const created = new TaskClient({
       ...client.options,
       clientOn: (channel) =>
         this.clientOn(channel === undefined ? mainChain() : savedChannel(channel), connection, signer),

@@ -11,7 +11,7 @@ import {
 } from "@touchmark/client";
 import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
 import { seals, sealUids } from "@touchmark/state";
-import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { getIfReadable, type TaskClient } from "@touchmark/tasks";
 import { equipmentStore, type StoredChip } from "../account/equipment-store.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { download } from "../ui/download.ts";
@@ -72,7 +72,7 @@ export async function chipNamed(name: string): Promise<SealChip> {
   );
 }
 
-export async function loadChipFile(client: WorkflowClient, file: File): Promise<void> {
+export async function loadChipFile(client: TaskClient, file: File): Promise<void> {
   const loaded = file.size > CHIP_FILE_BYTES_MAX ? undefined : parseChipRecord(await file.text());
   const uid = loaded && hexToBytes(loaded.uid);
   if (loaded === undefined || uid === undefined)

@@ -4,12 +4,12 @@ import { type AsyncSigner, type KeyFile, publicKeyOfFile } from "@touchmark/clie
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import { keys, type Participant, participants } from "@touchmark/state";
-import { WorkflowClient } from "@touchmark/tasks";
+import { TaskClient } from "@touchmark/tasks";
 import { requireChannelId } from "@touchmark/tasks/channels";
 import { type Chain, currentChain } from "../network/chains.ts";
 import { ownerOn } from "./database.ts";
 import { sessionSigner } from "./stored-keys.ts";
-import { workflowStore } from "./workflow-store.ts";
+import { runStore } from "./run-store.ts";
 
 export type AccountKey =
   | { readonly kind: "stored"; readonly file: KeyFile }
@@ -24,7 +24,7 @@ export interface Connection extends Holder {
   readonly chain: Chain;
   readonly key: AccountKey;
   /** It reads, and cannot sign. */
-  readonly client: WorkflowClient;
+  readonly client: TaskClient;
   readonly tokens: TokenSource;
 }
 
@@ -35,8 +35,8 @@ export function nodeApi({ url, access }: Chain, tokens?: TokenSource): Api {
   return new Api({ url, credentials: needsToken ? { tokens } : undefined });
 }
 
-export function anonymousClient(chain: Chain): WorkflowClient {
-  return new WorkflowClient({ apis: [nodeApi(chain)], trusted: chain.trusted });
+export function anonymousClient(chain: Chain): TaskClient {
+  return new TaskClient({ apis: [nodeApi(chain)], trusted: chain.trusted });
 }
 
 /** Signs in to the node. Without a key that may read, requests stay anonymous. */
@@ -57,7 +57,7 @@ export function tokensOf(chain: Chain, signerNow: () => AsyncSigner | undefined)
 }
 
 /** The participant whose current key this is, with proofs. Undefined if the key is not registered yet. */
-export async function findHolder(client: WorkflowClient, publicKey: Uint8Array): Promise<Holder | undefined> {
+export async function findHolder(client: TaskClient, publicKey: Uint8Array): Promise<Holder | undefined> {
   const use = await client.get(keys, publicKey);
   if (use === undefined) return undefined;
   const record = use.kind === "participant" ? await client.require(participants, use.id) : undefined;
@@ -75,10 +75,10 @@ export function nameOfHolder({ id, record }: Holder): string {
 }
 
 /** A client that can look up a key. Undefined if a channel's node does not let the key sign in. */
-async function readerOf(chain: Chain, tokens: TokenSource): Promise<WorkflowClient | undefined> {
+async function readerOf(chain: Chain, tokens: TokenSource): Promise<TaskClient | undefined> {
   if (chain.channel === undefined) return anonymousClient(chain);
   if ((await tokens({ isRequired: true, rejected: undefined })) === undefined) return undefined;
-  const reader = new WorkflowClient({ apis: [nodeApi(chain, tokens)], trusted: chain.trusted });
+  const reader = new TaskClient({ apis: [nodeApi(chain, tokens)], trusted: chain.trusted });
   // No page shows a channel before its node has proven which channel it runs.
   if (chain.channel.id !== undefined) await requireChannelId(reader, chain.channel.id);
   return reader;
@@ -100,10 +100,10 @@ export async function connect(
   const reader = await readerOf(chain, tokens);
   const holder = reader && (await findHolder(reader, publicKey));
   if (holder === undefined) return undefined;
-  const client = new WorkflowClient({
+  const client = new TaskClient({
     apis: [nodeApi(chain, tokens)],
     trusted: chain.trusted,
-    store: workflowStore(ownerOn(chain.trusted.chainId, idToText("acct", holder.id))),
+    store: runStore(ownerOn(chain.trusted.chainId, idToText("acct", holder.id))),
     key: {
       // A run is named after the participant's key, so it resumes under a new session.
       publicKey: () => Promise.resolve(publicKey),

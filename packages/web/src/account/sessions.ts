@@ -2,7 +2,7 @@
 import { buildTransaction, InputError, ignoreDenial, op } from "@touchmark/client";
 import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
 import { idToText } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import {
   createSession,
   DAILY_OPERATION_NAMES,
@@ -35,7 +35,7 @@ function unsupported(): never {
   );
 }
 
-async function revokeStoredSession(client: WorkflowClient, stored: StoredKey): Promise<void> {
+async function revokeStoredSession(client: TaskClient, stored: StoredKey): Promise<void> {
   const { session } = signInOf(stored, currentChain());
   const state = session && (await sessionOfKey(client, session.publicKey).catch(ignoreDenial));
   if (state !== undefined && state.status !== "ended") await revokeSession(client, { session: state.id });
@@ -54,7 +54,7 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
   const connection = await connect(key, currentChain(), unlocked);
   if (connection === undefined)
     throw new InputError("this key is not registered yet", "Ask a registrar to approve your application.");
-  const run = async (client: WorkflowClient) => {
+  const run = async (client: TaskClient) => {
     // Without a session to grant, nothing else would ask for the passphrase.
     if (limits === undefined) await client.signer();
     const session = limits && (await newWebCryptoKey().catch(unsupported));
@@ -83,7 +83,7 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
 }
 
 /** The revocation ends the session's access to a channel's node, so its outcome cannot be proven. */
-async function revokeOwnChannelSession(client: WorkflowClient, stored: StoredKey): Promise<void> {
+async function revokeOwnChannelSession(client: TaskClient, stored: StoredKey): Promise<void> {
   const signer = sessionSigner(stored.file.publicKey, currentChain());
   const state = signer && (await sessionOfKey(client, signer.publicKey).catch(ignoreDenial));
   if (signer === undefined || state === undefined) return;
@@ -97,7 +97,7 @@ async function revokeOwnChannelSession(client: WorkflowClient, stored: StoredKey
  * The session key is deleted even if the network cannot be reached to revoke it. So are the session keys of
  * other chains and of participants who signed in earlier, because the browser then looks signed out.
  */
-async function endSession(client: WorkflowClient, stored: StoredKey): Promise<void> {
+async function endSession(client: TaskClient, stored: StoredKey): Promise<void> {
   const revoke = isInChannel() ? revokeOwnChannelSession : revokeStoredSession;
   await revoke(client, stored).catch((error: unknown) => {
     if (error instanceof InputError && error.code === "CANCELLED") throw error;

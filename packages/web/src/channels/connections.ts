@@ -1,5 +1,5 @@
 /** The pages about channels read both chains, whichever one the tab shows. */
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { anonymousClient, type Connection, connect } from "../account/connection.ts";
 import { type Chain, isSameChain } from "../network/chains.ts";
 import { cached } from "../records/cache.ts";
@@ -14,6 +14,6 @@ export async function connectionOn(
   return await cached(own.client, key, () => connect(own.key, chain));
 }
 
-export async function readerOn(main: Chain, own: Connection | undefined): Promise<WorkflowClient> {
+export async function readerOn(main: Chain, own: Connection | undefined): Promise<TaskClient> {
   return (await connectionOn(main, own))?.client ?? anonymousClient(main);
 }

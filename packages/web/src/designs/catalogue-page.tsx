@@ -1,6 +1,6 @@
 import { DESIGN_SORTS, SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
 import { parseMoney } from "@touchmark/client/text";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { Box, Search, SearchX, Upload, X } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -23,7 +23,7 @@ const SORTS = [
 ];
 
 async function findDesigns(
-  client: WorkflowClient,
+  client: TaskClient,
   { q, tag, policy, sort, max, currency, after }: Query,
   limit = DESIGNS_PER_PAGE,
 ) {

@@ -3,7 +3,7 @@ import { blobSource, formatShare } from "@touchmark/client/files";
 import { extensionOf } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions, type Version } from "@touchmark/state";
-import type { Found, WorkflowClient } from "@touchmark/tasks";
+import type { Found, TaskClient } from "@touchmark/tasks";
 import { createDesign, mayRemix } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";
 import { useLocation } from "preact-iso";
@@ -52,7 +52,7 @@ export function PublishPage() {
   );
 }
 
-async function readParent(client: WorkflowClient, text: string): Promise<Parent> {
+async function readParent(client: TaskClient, text: string): Promise<Parent> {
   const id = parseId("vers", text);
   const record = await client.require(designVersions, id);
   if (record.status !== "LIVE")

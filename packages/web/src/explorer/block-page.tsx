@@ -1,7 +1,7 @@
 import type { BlockResponse } from "@touchmark/api";
 import { listTransactions } from "@touchmark/api";
 import { bytesToHex, equalBytes, Height } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/views";
 import { ChevronLeft, ChevronRight } from "lucide-preact";
 import { useRoute } from "preact-iso";
@@ -26,7 +26,7 @@ import { ProofBadge } from "./status-badge.tsx";
 import { allTransactions, TransactionTable } from "./tables.tsx";
 import "./explorer.css";
 
-async function readPage({ api, light }: WorkflowClient, height: number, after: string | undefined) {
+async function readPage({ api, light }: TaskClient, height: number, after: string | undefined) {
   if (!Height.is(height)) return undefined;
   const details = await readBlockDetails(api, light, height).catch(undefinedIfMissing);
   if (details === undefined) return undefined;

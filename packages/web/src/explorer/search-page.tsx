@@ -1,7 +1,7 @@
 import { findUnitByGtin } from "@touchmark/client/light";
 import { entityOfId, serialisedGtinIn } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
 import { useEffect } from "preact/hooks";
@@ -42,7 +42,7 @@ const COLUMNS: readonly Column<LookupResult>[] = [
   { header: "Kind", cell: (it) => capitalize(it.kind === "record" ? recordKindOf(it.id) : it.kind) },
 ];
 
-async function search(client: WorkflowClient, text: string): Promise<readonly LookupResult[]> {
+async function search(client: TaskClient, text: string): Promise<readonly LookupResult[]> {
   const gtin = serialisedGtinIn(text);
   if (gtin === undefined) return await lookUp(client, text);
   const unit = await findUnitByGtin(client, gtin);

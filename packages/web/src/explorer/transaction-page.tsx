@@ -1,5 +1,5 @@
 import { bytesToHex, hexToBytes, idToText, toTxid } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { type ProvenReceipt, readTransactionDetails, type TransactionDetails } from "@touchmark/tasks/views";
 import { Lock } from "lucide-preact";
 import { useRoute } from "preact-iso";
@@ -32,7 +32,7 @@ const ENTRIES_STEP = 10;
 const LATE_TIMESTAMPS_MS = 70_000;
 
 async function readPage(
-  { api, light }: WorkflowClient,
+  { api, light }: TaskClient,
   hex: string,
 ): Promise<TransactionDetails | undefined> {
   const bytes = TXID.test(hex) ? hexToBytes(hex) : undefined;

@@ -1,7 +1,7 @@
 import { PAGE_MAX } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { type AccessReason, type FileRequest, fileRequests } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { fileAccessLog, type LoggedRequest } from "@touchmark/tasks/files";
 import { ScrollText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
@@ -68,7 +68,7 @@ const COLUMNS: readonly Column<LoggedRequest>[] = [
   { header: "Fee", cell: (it) => <Outcome {...it} /> },
 ];
 
-async function fingerprintOf({ api }: WorkflowClient, file: Id<"file">): Promise<string> {
+async function fingerprintOf({ api }: TaskClient, file: Id<"file">): Promise<string> {
   const { items } = await api.list(fileRequests, { of: idToText("file", file), limit: PAGE_MAX });
   return items.map((it) => it.record.statusAt).join();
 }

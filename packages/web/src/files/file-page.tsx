@@ -1,7 +1,7 @@
 import { formatSize, shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, idToText } from "@touchmark/core";
 import { contentDigestOf, files } from "@touchmark/state";
-import { tasksIn, type WorkflowClient } from "@touchmark/tasks";
+import { tasksIn, type TaskClient } from "@touchmark/tasks";
 import * as fileTasks from "@touchmark/tasks/files";
 import {
   defaultFileName,
@@ -43,7 +43,7 @@ interface FileView extends FileDetails {
 }
 
 async function readView(
-  client: WorkflowClient,
+  client: TaskClient,
   text: string | undefined,
   isSignedIn: boolean,
 ): Promise<FileView> {

@@ -1,7 +1,7 @@
 /** Downloads an invoice or a settled order as EN 16931 UBL. The parties file stays in the browser. */
 import { InputError } from "@touchmark/client";
 import { type Charge, parseParties, ublInvoice } from "@touchmark/standards";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { Button } from "../ui/button.tsx";
@@ -16,7 +16,7 @@ import { ErrorNotice } from "../ui/states.tsx";
 const FILE_BYTES_MAX = 8_388_608;
 
 interface ExportProps {
-  readonly read: (client: WorkflowClient) => Promise<Charge>;
+  readonly read: (client: TaskClient) => Promise<Charge>;
 }
 
 /** Its empty values are errors, so the template cannot become an invoice until it is filled in. */

@@ -1,11 +1,11 @@
 import type { Action, Proposal } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 
 /** A short title. The proposal's page also shows the full text that a vote signs. */
-export async function proposalTitle(client: WorkflowClient, action: Action): Promise<string> {
+export async function proposalTitle(client: TaskClient, action: Action): Promise<string> {
   const change = parameterChangeOf(action);
   if (change !== undefined)
     return `Set “${PARAMETER_LABELS[change.name].label}” to ${parameterValueText(change.name, change.value)}`;

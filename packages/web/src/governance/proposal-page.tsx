@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { fileDigests, type Proposal, proposals } from "@touchmark/state";
-import { getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { getIfReadable, type TaskClient } from "@touchmark/tasks";
 import { describeCustodyImpact } from "@touchmark/tasks/files";
 import {
   ballotsOf,
@@ -39,7 +39,7 @@ const OUTCOMES: Readonly<Record<Proposal["status"], string>> = {
 };
 
 /** Everything that a voter decides on is proven. */
-async function readView(client: WorkflowClient, text: string | undefined, isSignedIn: boolean) {
+async function readView(client: TaskClient, text: string | undefined, isSignedIn: boolean) {
   const id = parseId("prop", text);
   const record = await client.require(proposals, id);
   const { action, proposer } = record;

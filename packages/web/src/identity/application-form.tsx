@@ -2,7 +2,7 @@ import { InputError } from "@touchmark/client";
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { idToText } from "@touchmark/core";
 import type { Role } from "@touchmark/state";
-import { participantName, type WorkflowClient } from "@touchmark/tasks";
+import { participantName, type TaskClient } from "@touchmark/tasks";
 import {
   isNameTaken,
   keyRequestToJson,
@@ -37,7 +37,7 @@ interface Draft {
 type Registrars = readonly { readonly value: string; readonly label: string }[];
 
 /** Signs the application with the stored key, or with a new one. Nothing is sent. */
-async function apply(client: WorkflowClient, draft: Draft, stored: StoredKey | undefined): Promise<void> {
+async function apply(client: TaskClient, draft: Draft, stored: StoredKey | undefined): Promise<void> {
   const name = draft.name.trim();
   const passphrase = stored === undefined ? checkedPassphrase(draft.passphrase) : draft.passphrase.text;
   if (await isNameTaken(client, name))
@@ -126,7 +126,7 @@ function Fields({
   );
 }
 
-async function readRegistrars(client: WorkflowClient): Promise<Registrars> {
+async function readRegistrars(client: TaskClient): Promise<Registrars> {
   const { registrars } = await listRegistrars(client);
   const optionOf = async ({ id }: (typeof registrars)[number]) => ({
     value: idToText("acct", id),

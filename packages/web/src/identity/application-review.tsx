@@ -1,7 +1,7 @@
 /** A registrar checks an application and approves it. */
 
 import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import {
   approveRegistration,
   checkApproval,
@@ -34,7 +34,7 @@ interface Checked {
   readonly approvedAs: Id<"acct"> | undefined;
 }
 
-async function check(client: WorkflowClient, application: Application): Promise<Checked> {
+async function check(client: TaskClient, application: Application): Promise<Checked> {
   const request = requestOf(application);
   verifyKeyRequest(client, request);
   const holder = await findHolder(client, request.key);

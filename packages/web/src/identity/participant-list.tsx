@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Participant, participants, type Role } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import {
   grantRoles,
   reinstateParticipant,
@@ -32,7 +32,7 @@ const REQUEST_LIMIT = 1_000;
 const REQUESTS_MAX = 20;
 
 /** The node lists by id, so sorting and searching by name need the whole list. */
-async function readAll({ api }: WorkflowClient): Promise<readonly Row[]> {
+async function readAll({ api }: TaskClient): Promise<readonly Row[]> {
   let page = await api.list(participants, { limit: REQUEST_LIMIT });
   const rows = [...page.items];
   for (let requests = 1; page.next !== undefined && requests < REQUESTS_MAX; requests++) {

@@ -3,7 +3,7 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import { parseMoney } from "@touchmark/client/text";
 import { DAY, Duration, HOUR } from "@touchmark/core";
 import { currencies } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -28,7 +28,7 @@ const DEFAULT_LIMIT = "500";
 /** A scope has at most this many spending limits (L-8). */
 const CURRENCIES_MAX = 16;
 
-async function readChoices(client: WorkflowClient) {
+async function readChoices(client: TaskClient) {
   const [longest, { items }] = await Promise.all([
     client.parameter("sessionMax"),
     client.api.list(currencies, { limit: CURRENCIES_MAX }),
@@ -45,7 +45,7 @@ interface SessionFormProps {
     | StoredKey
     | (() => Promise<{ readonly stored: StoredKey; readonly unlocked: AsyncSigner } | undefined>);
   /** Reads the choices, if the tab's own client may not. */
-  readonly client?: WorkflowClient;
+  readonly client?: TaskClient;
   readonly submitLabel?: string;
   readonly onDone?: () => void;
   /** Fields that come before the session's. */

@@ -1,7 +1,7 @@
 import type { DailyEarning } from "@touchmark/api";
 import { getEarnings } from "@touchmark/api";
 import { type CurrencyFormat, formatDecimal } from "@touchmark/client/text";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { TrendingUp } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
@@ -122,7 +122,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
   );
 }
 
-async function readWithFormats(client: WorkflowClient, me: Me) {
+async function readWithFormats(client: TaskClient, me: Me) {
   const earnings = await client.api.call(getEarnings, { id: me.id });
   const codes = [...new Set(earnings.items.map((it) => it.currency))].sort((a, b) => a.localeCompare(b));
   return { ...earnings, formats: await Promise.all(codes.map((it) => client.currency(it))) };

@@ -1,7 +1,7 @@
 import type { HoldPurpose } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
-import { type Found, tasksIn, type WorkflowClient } from "@touchmark/tasks";
+import { type Found, tasksIn, type TaskClient } from "@touchmark/tasks";
 import * as payments from "@touchmark/tasks/payments";
 import {
   type CurrencyBalance,
@@ -94,7 +94,7 @@ const COLUMNS: readonly Column<ProvenHold>[] = [
 const ROWS_AT_FIRST = 6;
 
 /** The proven totals show whether the node's list is complete. */
-async function readReconciled(client: WorkflowClient, balances: readonly CurrencyBalance[]) {
+async function readReconciled(client: TaskClient, balances: readonly CurrencyBalance[]) {
   const listed = await readHolds(client);
   const gaps = balances
     .map((it) => ({ currency: it.currency, amount: unexplainedHeld(it, listed) }))

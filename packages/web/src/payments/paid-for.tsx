@@ -1,7 +1,7 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { type Id, idToText, toId } from "@touchmark/core";
 import { fileRequests, files } from "@touchmark/state";
-import { getIfReadable, recordName, type WorkflowClient } from "@touchmark/tasks";
+import { getIfReadable, recordName, type TaskClient } from "@touchmark/tasks";
 import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { recordPath } from "../records/record-link.tsx";
@@ -22,13 +22,13 @@ interface Target {
   readonly href: string;
 }
 
-async function fileTarget(client: WorkflowClient, id: Id<"file">): Promise<Target> {
+async function fileTarget(client: TaskClient, id: Id<"file">): Promise<Target> {
   const name = await fileTitle(client, { id, record: await client.require(files, id) });
   return { name, href: `/files/${idToText("file", id)}` };
 }
 
 /** Undefined if the participant may not read the record. */
-async function targetOf(client: WorkflowClient, text: string): Promise<Target | undefined> {
+async function targetOf(client: TaskClient, text: string): Promise<Target | undefined> {
   const parsed = entityOfId(text);
   if (parsed === undefined) return undefined;
   const { kind, id, entity } = parsed;

@@ -3,7 +3,7 @@
 import { type NamedMeasurement, parseMeasurement } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { type Machine, machines, type Version } from "@touchmark/state";
-import { type Found, findMine, type WorkflowClient } from "@touchmark/tasks";
+import { type Found, findMine, type TaskClient } from "@touchmark/tasks";
 import {
   compareWithTolerances,
   inspectUnits,
@@ -28,7 +28,7 @@ interface InspectProps extends Pick<ButtonStyle, "variant"> {
 
 const ALL_UNITS = "all";
 
-function calibratedInstruments(client: WorkflowClient) {
+function calibratedInstruments(client: TaskClient) {
   return findMine(
     client,
     machines,

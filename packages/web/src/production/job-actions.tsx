@@ -2,7 +2,7 @@
 
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
-import type { Found, WorkflowClient } from "@touchmark/tasks";
+import type { Found, TaskClient } from "@touchmark/tasks";
 import { cancelJob, closeJob, finishJob, materialKindsOf, startJob } from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -22,7 +22,7 @@ interface JobProps {
   readonly small?: boolean;
 }
 
-async function readContext(client: WorkflowClient, job: Job) {
+async function readContext(client: TaskClient, job: Job) {
   const [machine, version] = await Promise.all([
     client.require(machines, job.machine),
     client.require(designVersions, job.version),
@@ -87,7 +87,7 @@ interface UsedField {
 }
 
 async function usedFieldsOf(
-  client: WorkflowClient,
+  client: TaskClient,
   job: Job,
   { materials }: Version,
 ): Promise<readonly UsedField[]> {

@@ -2,7 +2,7 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { createOffer, ownFabricators } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
@@ -50,7 +50,7 @@ export function NewOfferPage() {
   );
 }
 
-async function readChoices(client: WorkflowClient, id: Id<"vers">) {
+async function readChoices(client: TaskClient, id: Id<"vers">) {
   const [version, machines] = await Promise.all([client.require(designVersions, id), ownFabricators(client)]);
   return { id, version, machines };
 }

@@ -2,7 +2,7 @@
 
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import type { Job } from "@touchmark/state";
-import type { Found, WorkflowClient } from "@touchmark/tasks";
+import type { Found, TaskClient } from "@touchmark/tasks";
 import { defaultFileName, resolveFile } from "@touchmark/tasks/files";
 import {
   type OrderProduction,
@@ -152,7 +152,7 @@ function OwnStep(props: PanelProps & { readonly step: ProductionStep }) {
 
 /** `subject` is the id of a version or a kit. */
 function DownloadButton({ subject, name }: { readonly subject: string; readonly name: string }) {
-  const run = async (client: WorkflowClient): Promise<void> => {
+  const run = async (client: TaskClient): Promise<void> => {
     const file = await resolveFile(client, { text: subject });
     await saveFile(client, file, await defaultFileName(client, file));
   };

@@ -1,6 +1,6 @@
 import { bytesToHex, hexToBytes } from "@touchmark/core";
 import { publicSeals, publicUnits, sealUids } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { createSeals } from "@touchmark/tasks/units";
 import { Nfc, Plus } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
@@ -111,7 +111,7 @@ function Seals({ me }: { readonly me: Me }) {
   );
 }
 
-async function readSeal(client: WorkflowClient, uid: Uint8Array) {
+async function readSeal(client: TaskClient, uid: Uint8Array) {
   const id = await client.get(sealUids, uid);
   const seal = id && (await client.get(publicSeals, id));
   return seal && { ...seal, serial: seal.unit && (await client.get(publicUnits, seal.unit))?.serial };

@@ -4,7 +4,7 @@ import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { kits, type Lot } from "@touchmark/state";
-import type { Found, WorkflowClient } from "@touchmark/tasks";
+import type { Found, TaskClient } from "@touchmark/tasks";
 import {
   createJob,
   materialKindsOf,
@@ -30,7 +30,7 @@ interface StartJobProps {
   readonly qty: number;
 }
 
-async function readResources(client: WorkflowClient, { order, version }: OrderProduction) {
+async function readResources(client: TaskClient, { order, version }: OrderProduction) {
   const [owned, lots, kit] = await Promise.all([
     ownFabricators(client),
     usableLots(client, version.materials),

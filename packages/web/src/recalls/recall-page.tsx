@@ -7,7 +7,7 @@ import {
 } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
-import { tasksIn, type WorkflowClient } from "@touchmark/tasks";
+import { tasksIn, type TaskClient } from "@touchmark/tasks";
 import * as recallTasks from "@touchmark/tasks/recalls";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
@@ -32,7 +32,7 @@ import { RecallStatus } from "./recall-status.tsx";
 /** The list of affected units has the button that extends the recall. */
 const TASKS = tasksIn(recallTasks).filter((it) => it !== extendRecall);
 
-async function readRecall(client: WorkflowClient, text: string | undefined) {
+async function readRecall(client: TaskClient, text: string | undefined) {
   const id = parseId("rcll", text);
   const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
   return { id, record, fund, source: await describeRecallSource(client, record.source) };

@@ -1,14 +1,14 @@
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { useClient } from "../account/account.ts";
 import { type Load, useLoad } from "../network/use-load.ts";
 
 const ENTRIES_MAX = 2_000;
 
-const caches = new WeakMap<WorkflowClient, Map<string, Promise<unknown>>>();
+const caches = new WeakMap<TaskClient, Map<string, Promise<unknown>>>();
 
 /** Shares the result of a read that rarely changes, such as a name. Each key must have one type of value. */
-export function cached<T>(client: WorkflowClient, key: string, read: () => Promise<T>): Promise<T>;
-export function cached(client: WorkflowClient, key: string, read: () => Promise<unknown>): Promise<unknown> {
+export function cached<T>(client: TaskClient, key: string, read: () => Promise<T>): Promise<T>;
+export function cached(client: TaskClient, key: string, read: () => Promise<unknown>): Promise<unknown> {
   const cache = caches.get(client) ?? new Map<string, Promise<unknown>>();
   caches.set(client, cache);
   const known = cache.get(key);
@@ -20,7 +20,7 @@ export function cached(client: WorkflowClient, key: string, read: () => Promise<
   return result;
 }
 
-export function useCached<T>(key: string, read: (client: WorkflowClient) => Promise<T>): Load<T> {
+export function useCached<T>(key: string, read: (client: TaskClient) => Promise<T>): Load<T> {
   const client = useClient();
   return useLoad(() => cached(client, key, () => read(client)), [client, key]);
 }

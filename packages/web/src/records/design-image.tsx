@@ -1,7 +1,7 @@
 /** A design's images, shown only if they match the digests on the ledger. */
 import { type Id, idToText } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
-import { imagesAmong, metadataAmong, readImage, versionFiles, type WorkflowClient } from "@touchmark/tasks";
+import { imagesAmong, metadataAmong, readImage, versionFiles, type TaskClient } from "@touchmark/tasks";
 import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -14,12 +14,12 @@ interface ImageProps {
   readonly alt?: string;
 }
 
-function cachedImage(client: WorkflowClient, image: Attachment): Promise<Blob | undefined> {
+function cachedImage(client: TaskClient, image: Attachment): Promise<Blob | undefined> {
   return cached(client, `image ${idToText("file", image.file)}`, () => readImage(client, image));
 }
 
 /** A version's verified metadata and images. */
-export function catalogueEntry(client: WorkflowClient, version: Id<"vers">) {
+export function catalogueEntry(client: TaskClient, version: Id<"vers">) {
   return cached(client, `entry ${idToText("vers", version)}`, async () => {
     const files = await versionFiles(client, version);
     const metadata = await metadataAmong(client, files);

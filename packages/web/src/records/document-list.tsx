@@ -1,7 +1,7 @@
 /** The documents of an order or an RFQ. A short text is shown as text, and any other file is saved. */
 import { extensionOf } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { fetchFile, messageOf } from "@touchmark/tasks/files";
 import type { ListedDocument } from "@touchmark/tasks/trade";
 import { FileText } from "lucide-preact";
@@ -25,7 +25,7 @@ const PURPOSES: Readonly<Record<ListedDocument["purpose"], string>> = {
 
 /** Returns the text to show, or saves the file. Nothing is used until `fetchFile` has verified all of it. */
 async function openDocument(
-  client: WorkflowClient,
+  client: TaskClient,
   file: Id<"file">,
   name: string,
 ): Promise<string | undefined> {

@@ -1,7 +1,7 @@
 /** Shows any record, operation or event from its shape and its JSON form, with names, money and times. */
 import { formatMeasurement, type Units, unitsOf } from "@touchmark/client/text";
 import { Amount, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { operationName } from "@touchmark/tasks/identity";
 import { formatPercent } from "@touchmark/tasks/trade";
 import { readRecordDetails } from "@touchmark/tasks/views";
@@ -51,7 +51,7 @@ function isObject(json: Json): json is JsonObject {
   return typeof json === "object" && json !== null && !Array.isArray(json);
 }
 
-async function readUnits(client: WorkflowClient, id: string | undefined): Promise<Units> {
+async function readUnits(client: TaskClient, id: string | undefined): Promise<Units> {
   const record = id === undefined ? undefined : await readRecordDetails(client, id);
   return record?.shape.kind === "tuple" && isObject(record.json)
     ? unitsOf(record.shape.fields, record.json, {})

@@ -1,7 +1,7 @@
 import { extensionOf, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
-import { versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { versionTitle, type TaskClient } from "@touchmark/tasks";
 import { type FileRef, fileUseOf } from "@touchmark/tasks/files";
 import { cached } from "./cache.ts";
 
@@ -17,7 +17,7 @@ const ROLE_NAMES: Readonly<Record<Attachment["role"], string>> = {
 };
 
 /** The ledger stores no file names, so a file is named after its design, or else by its type and id. */
-export async function fileTitle(client: WorkflowClient, file: FileRef): Promise<string> {
+export async function fileTitle(client: TaskClient, file: FileRef): Promise<string> {
   const use = await fileUseOf(client, file);
   if (use === undefined) return `${shortId("file", file.id)}.${extensionOf(file.record.mediaType)}`;
   const { version, role } = use;

@@ -1,7 +1,7 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import { channelLink, SINGLETON_KEY } from "@touchmark/state";
-import { isNamedKind, recordName, type WorkflowClient } from "@touchmark/tasks";
+import { isNamedKind, recordName, type TaskClient } from "@touchmark/tasks";
 import { currentChain, isInChannel } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "./cache.ts";
@@ -11,7 +11,7 @@ export function recordPath(id: string): string {
   return `/explorer/records/${encodeURIComponent(id)}`;
 }
 
-async function readName(client: WorkflowClient, text: string): Promise<string | undefined> {
+async function readName(client: TaskClient, text: string): Promise<string | undefined> {
   const parsed = entityOfId(text);
   if (parsed === undefined || !isNamedKind(parsed.kind)) return undefined;
   const record = await client.get(parsed.entity, parsed.id);

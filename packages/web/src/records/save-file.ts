@@ -1,10 +1,10 @@
 import type { Id } from "@touchmark/core";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { fetchFile } from "@touchmark/tasks/files";
 import { download } from "../ui/download.ts";
 
 /** Downloads a file and decrypts it if necessary. Nothing is saved until all of it has been verified. */
-export async function saveFile(client: WorkflowClient, file: Id<"file">, name: string): Promise<void> {
+export async function saveFile(client: TaskClient, file: Id<"file">, name: string): Promise<void> {
   // A browser can move blobs to disk, so a large file need not fit in memory.
   const parts: Blob[] = [];
   const save = async (plaintext: AsyncIterable<Uint8Array>) => {

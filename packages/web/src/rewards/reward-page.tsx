@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { rewards } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { readRewardPage } from "@touchmark/tasks/rewards";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
@@ -21,7 +21,7 @@ import { RewardClaims } from "./reward-claims.tsx";
 
 const BACK = { href: "/rewards", label: "Rewards" };
 
-async function readView(client: WorkflowClient, id: Id<"rwrd">) {
+async function readView(client: TaskClient, id: Id<"rwrd">) {
   const reward = { id, record: await client.require(rewards, id) };
   return { reward, ...(await readRewardPage(client, reward)) };
 }

@@ -10,7 +10,7 @@ import {
   getIfReadable,
   namedUnits,
   readUnitUsage,
-  type WorkflowClient,
+  type TaskClient,
 } from "@touchmark/tasks";
 import {
   authoriseService,
@@ -46,7 +46,7 @@ const CHART_STEPS = 60;
 const DAY_MS = 86_400_000;
 const BACK = { href: "/maintenance", label: "Maintenance" };
 
-async function readPage(client: WorkflowClient, id: Id<"unit">) {
+async function readPage(client: TaskClient, id: Id<"unit">) {
   const usage = await readUnitUsage(client, id);
   const serialOf = async (unit: Id<"unit">) => (await client.get(publicUnits, unit))?.serial ?? "";
   const [{ items }, parts] = await Promise.all([

@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
 import { isListed } from "@touchmark/state";
-import { type RecordControl, recordName, viewerOf, type WorkflowClient } from "@touchmark/tasks";
+import { type RecordControl, recordName, viewerOf, type TaskClient } from "@touchmark/tasks";
 import { useId } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -10,7 +10,7 @@ import { Field } from "../ui/forms/fields.tsx";
 const SUGGESTIONS_MAX = 20;
 
 /** The viewer's records that fit. They are the node's word, and the task proves the one that is chosen. */
-async function readSuggestions(client: WorkflowClient, { entity, fits }: RecordControl) {
+async function readSuggestions(client: TaskClient, { entity, fits }: RecordControl) {
   const { idKind } = entity;
   if (!isListed(entity) || idKind === undefined || entity.linkIndex === undefined) return [];
   const viewer = await viewerOf(client);

@@ -10,7 +10,7 @@ import {
   recordFieldOf,
   type TaskReport,
   viewerOf,
-  type WorkflowClient,
+  type TaskClient,
 } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -24,7 +24,7 @@ import { isShown, type TaskFieldsOptions, useTaskFields } from "./task-fields.ts
 
 export interface StartOptions {
   /** Supplies the values that users do not enter, such as a new key. */
-  readonly provide?: ((client: WorkflowClient) => object | Promise<object>) | undefined;
+  readonly provide?: ((client: TaskClient) => object | Promise<object>) | undefined;
   readonly onDone?: ((report: TaskReport) => void) | undefined;
 }
 

@@ -2,7 +2,7 @@
 
 import { equalBytes, idToText } from "@touchmark/core";
 import { orders } from "@touchmark/state";
-import { findMine, type WorkflowClient } from "@touchmark/tasks";
+import { findMine, type TaskClient } from "@touchmark/tasks";
 import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/trade";
 import { Boxes } from "lucide-preact";
 import { useClient } from "../account/account.ts";
@@ -16,7 +16,7 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 import { OrderParts } from "./order-parts.tsx";
 
-async function readAssemblyOrders(client: WorkflowClient) {
+async function readAssemblyOrders(client: TaskClient) {
   const found = await findMine(
     client,
     orders,

@@ -1,7 +1,7 @@
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import type { TaskReport, WorkflowClient } from "@touchmark/tasks";
+import type { TaskReport, TaskClient } from "@touchmark/tasks";
 import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
@@ -71,7 +71,7 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
   );
 }
 
-async function readDesign(client: WorkflowClient, text: string): Promise<RequestedDesign> {
+async function readDesign(client: TaskClient, text: string): Promise<RequestedDesign> {
   const version = parseId("vers", text);
   const { currency, price } = await client.require(designVersions, version);
   return { version, currency: await client.currency(currency), royalty: price };

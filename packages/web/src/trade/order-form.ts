@@ -4,7 +4,7 @@ import { SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { designs, designVersions, type Offer, type Version } from "@touchmark/state";
-import { type Found, participantName, versionTitle, type WorkflowClient } from "@touchmark/tasks";
+import { type Found, participantName, versionTitle, type TaskClient } from "@touchmark/tasks";
 import { findOffers } from "@touchmark/tasks/trade";
 
 export interface OrderChoices {
@@ -19,7 +19,7 @@ export interface OrderChoices {
   readonly makers: readonly { readonly value: string; readonly label: string }[];
 }
 
-export async function readOrderChoices(client: WorkflowClient, id: Id<"vers">): Promise<OrderChoices> {
+export async function readOrderChoices(client: TaskClient, id: Id<"vers">): Promise<OrderChoices> {
   const [version, me] = await Promise.all([client.require(designVersions, id), client.me()]);
   const [title, { owner }, currency, offers, makers] = await Promise.all([
     versionTitle(client, id),
@@ -42,7 +42,7 @@ export async function readOrderChoices(client: WorkflowClient, id: Id<"vers">): 
   };
 }
 
-async function listMakers({ api }: WorkflowClient, me: Id<"acct">): Promise<OrderChoices["makers"]> {
+async function listMakers({ api }: TaskClient, me: Id<"acct">): Promise<OrderChoices["makers"]> {
   // Ordering does not depend on the node's index.
   const page = await api.call(searchMakers, { limit: SEARCH_PAGE_MAX }).catch(() => undefined);
   if (page === undefined || page.next !== undefined) return [];

@@ -2,7 +2,7 @@
 
 import { durationInWords } from "@touchmark/client/text";
 import { balances, escrowTotal, makerShare, orderTotal } from "@touchmark/state";
-import { type Entries, getIfReadable, type WorkflowClient } from "@touchmark/tasks";
+import { type Entries, getIfReadable, type TaskClient } from "@touchmark/tasks";
 import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/trade";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
@@ -30,7 +30,7 @@ function useAfterPause<T>(value: T): T {
   return delayed;
 }
 
-async function readPreview(client: WorkflowClient, entries: Entries) {
+async function readPreview(client: TaskClient, entries: Entries) {
   const preview = await previewOrder(client, entries);
   const { terms } = preview;
   const [notes, lacksLicence, balance] = await Promise.all([

@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import { sealsOnUnits, type WorkflowClient } from "@touchmark/tasks";
+import { sealsOnUnits, type TaskClient } from "@touchmark/tasks";
 import { describeGoods, needsLicenceGrant, type OrderParty, partyIn } from "@touchmark/tasks/trade";
 import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
 
@@ -16,7 +16,7 @@ export interface OrderView extends OrderPage {
 }
 
 export async function readOrderView(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"ordr">,
   viewer: Id<"acct"> | undefined,
 ): Promise<OrderView> {

@@ -2,7 +2,7 @@ import { getBestPrice, matchMakers } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Bid, rfqs } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
 import type { Me } from "../account/account.ts";
 
@@ -18,7 +18,7 @@ export interface RfqView extends RfqPage {
 }
 
 export async function readRfqView(
-  client: WorkflowClient,
+  client: TaskClient,
   id: Id<"rfq">,
   me: Me | undefined,
 ): Promise<RfqView> {

@@ -3,7 +3,7 @@
 import { InputError, type SealChip } from "@touchmark/client";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicSeals, publicUnits } from "@touchmark/state";
-import { checkSeal, type WorkflowClient } from "@touchmark/tasks";
+import { checkSeal, type TaskClient } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
@@ -29,7 +29,7 @@ import { PassportLink, SealBadge } from "./labels.tsx";
 import { TagActions } from "./tag-actions.tsx";
 import "./units.css";
 
-async function readSubject(client: WorkflowClient, id: Id<"seal">) {
+async function readSubject(client: TaskClient, id: Id<"seal">) {
   const seal = await client.get(publicSeals, id);
   const unit = seal?.unit && (await client.get(publicUnits, seal.unit));
   if (seal?.unit === undefined || unit === undefined)

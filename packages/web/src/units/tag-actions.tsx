@@ -3,7 +3,7 @@
 import { ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { orders, units } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { activateByTap, receiveByTap } from "@touchmark/tasks/units";
 import { Nfc } from "lucide-preact";
 import { useState } from "preact/hooks";
@@ -47,7 +47,7 @@ function Activation({ seal }: TagProps) {
 }
 
 /** The order under which the signed-in participant is receiving the unit. */
-async function readArrival(client: WorkflowClient, unit: Id<"unit">) {
+async function readArrival(client: TaskClient, unit: Id<"unit">) {
   const id = (await client.get(units, unit).catch(ignoreDenial))?.order;
   const order = id && (await client.get(orders, id).catch(ignoreDenial));
   const isArriving = order?.status === "SHIPPED" || order?.status === "DELIVERED";

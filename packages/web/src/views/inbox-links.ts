@@ -1,7 +1,7 @@
 import type { InboxAction, InboxItem } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { advances, fileRequests, receivables, rewardClaims, units } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 import { cached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
 
@@ -44,7 +44,7 @@ const CASE_PAGES: Readonly<Record<string, string>> = {
 
 /** The page on which an item can be resolved. Undefined if that is the record's own page. */
 export async function inboxLink(
-  client: WorkflowClient,
+  client: TaskClient,
   { action, record }: InboxItem,
 ): Promise<string | undefined> {
   if (action.startsWith("order.")) return `/orders/${record}`;

@@ -1,6 +1,6 @@
 import type { InboxItem } from "@touchmark/api";
 import { getInbox } from "@touchmark/api";
-import { type AnyTask, type Entries, suggestedEntries, type WorkflowClient } from "@touchmark/tasks";
+import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
 import {
@@ -45,7 +45,7 @@ type LinkedItem = InboxItem & {
   readonly tasks: readonly { readonly task: AnyTask; readonly fixed: Entries }[];
 };
 
-async function withLinks(client: WorkflowClient, item: InboxItem): Promise<LinkedItem> {
+async function withLinks(client: TaskClient, item: InboxItem): Promise<LinkedItem> {
   const tasks = (await inboxSuggestions(item)).map(async (it) => {
     const task = it.task in TASK_PAGES ? undefined : await findTask(it.task);
     return task === undefined ? [] : [{ task, fixed: suggestedEntries(task, it) }];
@@ -54,7 +54,7 @@ async function withLinks(client: WorkflowClient, item: InboxItem): Promise<Linke
   return { ...item, href, tasks: (await Promise.all(tasks)).flat() };
 }
 
-async function readLinkedInbox(client: WorkflowClient) {
+async function readLinkedInbox(client: TaskClient) {
   const { items, isComplete } = await client.api.call(getInbox, { participant: await client.me() });
   return { items: await Promise.all(items.map((it) => withLinks(client, it))), isComplete };
 }

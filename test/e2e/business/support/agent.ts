@@ -5,7 +5,7 @@ import { listBlocks } from "@touchmark/api";
 import { Height, type Id } from "@touchmark/core";
 import type { Actors } from "@touchmark/devnet";
 import { balances, orders } from "@touchmark/state";
-import type { WorkflowClient } from "@touchmark/tasks";
+import type { TaskClient } from "@touchmark/tasks";
 
 const POLL_MS = 300;
 
@@ -17,7 +17,7 @@ export async function waitFor<T>(read: () => Promise<T | false | undefined>): Pr
   }
 }
 
-export function waitForStatus(client: WorkflowClient, order: Id<"ordr">, status: string): Promise<true> {
+export function waitForStatus(client: TaskClient, order: Id<"ordr">, status: string): Promise<true> {
   return waitFor(async () => (await client.require(orders, order)).status === status);
 }
 
@@ -30,7 +30,7 @@ export async function provenBalance(actors: Actors, name: string) {
 }
 
 /** The status of every transaction in a block above `height`. */
-export async function statusesSince({ api }: WorkflowClient, height: number): Promise<readonly string[]> {
+export async function statusesSince({ api }: TaskClient, height: number): Promise<readonly string[]> {
   const statuses: string[] = [];
   const head = (await api.call(listBlocks)).items[0]?.height ?? 0;
   for (let at = height + 1; at <= head; at++)

@@ -8,7 +8,7 @@ import { trustGenesis } from "@touchmark/client/light";
 import { NATIVE_CRYPTO, readKeyFile } from "@touchmark/client/native";
 import type { StreamHasher } from "@touchmark/core";
 import { equalBytes, idFromText, isRejection } from "@touchmark/core";
-import { WorkflowClient } from "@touchmark/tasks";
+import { TaskClient } from "@touchmark/tasks";
 import { addDesignFile } from "@touchmark/tasks/designs";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { claimPorts } from "../../../support/ports.ts";
@@ -204,7 +204,7 @@ async function replaceFile(original: string, forged: string): Promise<void> {
       return { update: (chunk) => hash.update(chunk), digest: () => lie(hash.digest()) };
     },
   };
-  const client = new WorkflowClient({
+  const client = new TaskClient({
     apis: [await factory.apiOf("ada")],
     trusted: trustGenesis(JSON.parse(readFileSync(join(factory.home, "genesis.json"), "utf8"))),
     key: signerOf(await readKeyFile(join(factory.home, "keys/ada.json"), () => Promise.resolve(""))),

@@ -4,7 +4,7 @@ import { type ChipRecord, DEFAULT_CHIP_TYPE, newChipRecord, SoftwareChip } from 
 import { bytesSource } from "@touchmark/client/files";
 import { Amount, type Id, idToText, must } from "@touchmark/core";
 import { balances, machines } from "@touchmark/state";
-import { resolve, type WorkflowClient } from "@touchmark/tasks";
+import { resolve, type TaskClient } from "@touchmark/tasks";
 import { createDesign, type DesignOptions } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
 import { acceptOrder, createOrder, type OrderTerms, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
@@ -18,7 +18,7 @@ export function webDevnet(): Promise<TestDevnet> {
   return shared;
 }
 
-export async function clientOf(name: string): Promise<WorkflowClient> {
+export async function clientOf(name: string): Promise<TaskClient> {
   return await (await webDevnet()).actors.as(name);
 }
 
@@ -27,7 +27,7 @@ export function uniqueName(name: string): string {
 }
 
 /** In euro cents. */
-export async function balanceOf(client: WorkflowClient): Promise<{ free: number; held: number }> {
+export async function balanceOf(client: TaskClient): Promise<{ free: number; held: number }> {
   const balance = await client.get(balances, { account: await client.me(), currency: "EUR" });
   return balance ?? { free: 0, held: 0 };
 }

@@ -12,7 +12,7 @@ import {
   resolveVersion,
   sealsOnUnits,
   versionFiles,
-  type WorkflowClient,
+  type TaskClient,
 } from "@touchmark/tasks";
 import { cancelContract, createContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
@@ -118,7 +118,7 @@ async function financedOrder(version: Id<"vers">, actors: Actors) {
 }
 
 /** How to find or create the record for each parameter of a path. */
-function recordsFor(actors: Actors, cy: WorkflowClient, order: Found<"ordr", Order>) {
+function recordsFor(actors: Actors, cy: TaskClient, order: Found<"ordr", Order>) {
   const { version, maker, arbiter } = order.record.terms;
   const unit = must(order.record.units[0], "a unit");
   const amount = Amount.of(10);

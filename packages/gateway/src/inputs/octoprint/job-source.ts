@@ -4,7 +4,7 @@ import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, type Digest, equalBytes, type Id } from "@touchmark/core";
 import { attachments, files } from "@touchmark/state";
-import { memoryStore, WorkflowClient } from "@touchmark/tasks";
+import { memoryStore, TaskClient } from "@touchmark/tasks";
 import { fetchFile } from "@touchmark/tasks/files";
 import { startJob } from "@touchmark/tasks/production";
 import type { Ledger, MachineJob } from "../../machine-data/input.ts";
@@ -26,7 +26,7 @@ const GCODE_MEDIA_TYPE = "text/x-gcode";
 const GCODE_MIB_MAX = 256;
 
 async function findGcode(
-  client: WorkflowClient,
+  client: TaskClient,
   { version, settingsDigest }: MachineJob,
 ): Promise<GcodeFile> {
   const found: (GcodeFile & { readonly size: number })[] = [];
@@ -53,7 +53,7 @@ async function findGcode(
 }
 
 async function fetchGcode(
-  client: WorkflowClient,
+  client: TaskClient,
   file: GcodeFile,
   machineKeys: readonly EncryptionKeyPair[],
 ): Promise<Blob> {
@@ -77,7 +77,7 @@ async function fetchGcode(
 /** `machineKeys` open files that are restricted to certified machines. */
 export function ledgerJobSource(ledger: Ledger, machineKeys: readonly EncryptionKeyPair[]): JobSource {
   // Without a spool and a store on disk, a crash leaves neither the file nor its key behind.
-  const inMemory = new WorkflowClient({ ...ledger.client.options, store: memoryStore(), spool: undefined });
+  const inMemory = new TaskClient({ ...ledger.client.options, store: memoryStore(), spool: undefined });
   return {
     jobs: () => ledger.jobs(),
     findGcode: (job) => findGcode(ledger.client, job),

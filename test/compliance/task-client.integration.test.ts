@@ -2,7 +2,7 @@ import { Api, ApiError, ClientError, InputError, op, TransactionError } from "@t
 import type { Id } from "@touchmark/core";
 import { Amount, idToText } from "@touchmark/core";
 import { holds } from "@touchmark/state";
-import { memoryStore, resolveParticipant, WorkflowClient, type WorkflowOptions } from "@touchmark/tasks";
+import { memoryStore, resolveParticipant, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { expect, onTestFinished, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ByzantineProxy } from "../support/byzantine-proxy.ts";
@@ -15,12 +15,12 @@ async function start() {
   const node = await sharedNode();
   const store = memoryStore();
   /** Each client stands for a new process of the same user. */
-  const connect = (options: Partial<WorkflowOptions> = {}) =>
-    new WorkflowClient({ apis: [node.api], trusted: TRUSTED, key: signerOf("Ada"), store, ...options });
+  const connect = (options: Partial<TaskClientOptions> = {}) =>
+    new TaskClient({ apis: [node.api], trusted: TRUSTED, key: signerOf("Ada"), store, ...options });
   return { node, connect };
 }
 
-function payTwice(client: WorkflowClient, node: ProvableNode, second: () => number) {
+function payTwice(client: TaskClient, node: ProvableNode, second: () => number) {
   return client.run("pay twice", {}, async (run) => {
     const salt = await run.remember("salt", () => crypto.getRandomValues(new Uint8Array(8)));
     await run.submit("first", () => node.transfer(1));
@@ -39,7 +39,7 @@ test("a resumed run keeps its secrets and repeats no step, and a finished one st
   const { node, connect } = await start();
   const before = node.balance;
   const titles: string[] = [];
-  const confirm: WorkflowOptions["confirm"] = ({ title }) => Promise.resolve(titles.push(title) > 0);
+  const confirm: TaskClientOptions["confirm"] = ({ title }) => Promise.resolve(titles.push(title) > 0);
   await expect(payTwice(connect({ confirm }), node, crash)).rejects.toBe(CRASH);
   await payTwice(connect({ confirm }), node, () => 10);
   expect(node.balance).toBe(before + 11);

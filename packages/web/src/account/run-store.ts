@@ -1,10 +1,10 @@
 /** Keeps signed steps and secrets, such as a sealed bid's salt, across reloads. */
 
-import type { WorkflowStore } from "@touchmark/client";
+import type { RunStore } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";
 import { DURABLE, database, startingWith } from "./database.ts";
 
-export function workflowStore(owner: string): WorkflowStore {
+export function runStore(owner: string): RunStore {
   return {
     open: (name) => ({
       get: async (key) => await (await database()).get("entries", [owner, name, key]),
