@@ -21,7 +21,7 @@ export const NATIVE_PACKAGES = [
 const SOURCE_URL = /new URL\("\.\/([\w-]+)\.ts", import\.meta\.url\)/g;
 
 export interface BundleOptions {
-  /** Source files relative to the repository, by the name of their bundle. The node's workers are added to it. */
+  /** Source files relative to the repository, by the name of their bundle. The node's workers are added, except to the CLI alone. */
   readonly programs: Readonly<Record<string, string>>;
   readonly directory: string;
   /** For a published package: the directory that `directory` corresponds to in the repository. */
@@ -64,10 +64,8 @@ function rewriteSourceUrls(location: string): Plugin {
 }
 
 export async function bundle({ programs, directory, publishedAs }: BundleOptions): Promise<void> {
-  const workers = globSync("touchmark-node" in programs ? WORKERS : [], { cwd: ROOT }).map((it) => [
-    basename(it, ".ts"),
-    it,
-  ]);
+  const isCliOnly = Object.keys(programs).join() === "touchmark";
+  const workers = globSync(isCliOnly ? [] : WORKERS, { cwd: ROOT }).map((it) => [basename(it, ".ts"), it]);
   const isPublished = publishedAs !== undefined;
   const { output } = await build({
     cwd: ROOT,

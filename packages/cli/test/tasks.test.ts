@@ -3,6 +3,7 @@ import { INBOX_ACTIONS } from "@touchmark/api";
 import { idToText, toId } from "@touchmark/core";
 import { DOMAINS, findTask, loadAllTasks } from "@touchmark/tasks/domains";
 import { inboxSuggestions } from "@touchmark/tasks/views";
+import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { shellComment, shellQuote, suggestedCommand } from "../src/session/suggestions.ts";
 import { TOP_LEVEL_SUMMARIES } from "../src/terminal/top-level.ts";
@@ -30,12 +31,16 @@ test("every task has a unique name, under a top-level command that loads its dom
 
 test("no task uses a synonym of create, cancel or reject", () => {
   const synonyms = /\.(?:new|open|register|publish|issue|place|rescind|void|decline|abort)$/;
-  expect(tasks.map((it) => it.name).filter((it) => synonyms.test(it))).toEqual([]);
+  // `unit ntag create` makes a simulated tag, so registering a real one needs another verb.
+  expect(tasks.map((it) => it.name).filter((it) => synonyms.test(it))).toEqual(["unit.ntag.register"]);
 });
 
-test("every fix names a task", async () => {
-  for (const task of tasks)
-    for (const name of Object.values(task.fixes ?? {})) expect(await findTask(name), name).toBeDefined();
+test("every fix names a task or a command", async () => {
+  const program = await parser();
+  const child = (parent: Command | undefined, word: string) =>
+    parent?.commands.find((it) => it.name() === word);
+  const fixes = tasks.flatMap((it) => Object.values(it.fixes ?? {}));
+  expect(fixes.filter((it) => it.split(".").reduce(child, program) === undefined)).toEqual([]);
 });
 
 test("every inbox action suggests a command, which parses and names the record by a short id", async () => {

@@ -8,13 +8,7 @@ import { bytesSource } from "@touchmark/client/files";
 import { directorySpool } from "@touchmark/client/native";
 import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
-import {
-  type Input,
-  memoryStore,
-  readMetadata,
-  TaskClient,
-  type TaskClientOptions,
-} from "@touchmark/tasks";
+import { type Input, memoryStore, readMetadata, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
 import { expect, test, vi } from "vitest";
 import {

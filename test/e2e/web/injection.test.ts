@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { bytesSource, type FileSource } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { Amount, idToText, portableHasher } from "@touchmark/core";
-import { versionFiles, TaskClient } from "@touchmark/tasks";
+import { TaskClient, versionFiles } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
 import { storeFile } from "@touchmark/tasks/files";
 import { approveRegistration, requestRegistration } from "@touchmark/tasks/identity";

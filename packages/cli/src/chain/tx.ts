@@ -143,7 +143,10 @@ export function addTransactionCommands(program: Command, sessionOf: SessionOf): 
     });
 
   addPendingCommands(tx, sessionOf);
+  addOfflineCommands(tx, sessionOf);
+}
 
+function addOfflineCommands(tx: Command, sessionOf: SessionOf): void {
   withExample(
     withSigningFlags(tx.command("sign <file>")),
     "chain tx sign payment.json --as alice > signed.txt",

@@ -13,9 +13,9 @@ import {
   DryRunStop,
   resolveParticipant,
   type Summary,
-  type TaskReport,
   TaskClient,
   type TaskClientOptions,
+  type TaskReport,
 } from "@touchmark/tasks";
 import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

@@ -8,13 +8,7 @@ import {
   unitsOf,
 } from "@touchmark/client/text";
 import { Amount, idFromText, isRejection, type Json, Quantity, type Shape, toId } from "@touchmark/core";
-import {
-  isNamedKind,
-  isTitledKind,
-  participantName,
-  recordName,
-  type TaskClient,
-} from "@touchmark/tasks";
+import { isNamedKind, isTitledKind, participantName, recordName, type TaskClient } from "@touchmark/tasks";
 import { CliError } from "../terminal/errors.ts";
 import { formatTime, isObject, type JsonObject } from "../terminal/output.ts";
 

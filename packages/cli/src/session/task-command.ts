@@ -31,9 +31,9 @@ function addField(command: Command, name: string, field: AnyField): () => unknow
   const { isRequired, isList, isPositional, section, condition } = field.options;
   const [flag, help] = [flagOf(name, field), helpOf(field)];
   const isAlwaysRequired = isRequired && condition === undefined;
-  const add = (option: Option) => {
-    command.addOption(section === undefined ? option : option.helpGroup(`${section}:`));
-    return () => command.getOptionValue(option.attributeName());
+  const add = (it: Option) => {
+    command.addOption(section === undefined ? it : it.helpGroup(`${section}:`));
+    return () => command.getOptionValue(it.attributeName());
   };
   if (isPositional) {
     const words = `${flag}${isList ? "..." : ""}`;

@@ -3,7 +3,7 @@ import { ApiError, ClientError } from "@touchmark/client";
 import { type Authenticity, FAULT_TEXT, isTap, unitGtin } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { participantName, readUnitUsage, versionTitle, type TaskClient } from "@touchmark/tasks";
+import { participantName, readUnitUsage, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";

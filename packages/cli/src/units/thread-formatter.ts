@@ -17,7 +17,7 @@ import {
   publicMachines,
   publicUnits,
 } from "@touchmark/state";
-import { participantName, versionTitle, TaskClient } from "@touchmark/tasks";
+import { participantName, TaskClient, versionTitle } from "@touchmark/tasks";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "./authenticity-output.ts";
 

@@ -8,6 +8,7 @@ import {
   acceptReceivable,
   createAdvance,
   payInvoice,
+  pledgeReceivable,
   sellReceivable,
   transferReceivable,
 } from "@touchmark/tasks/finance";
@@ -107,13 +108,19 @@ async function pass(
     readonly receivable: Id<"rcv">;
     readonly amount?: Amount;
     readonly price?: Amount;
+    /** Makes the offer a pledge. */
+    readonly repayment?: Amount;
     readonly recourse?: boolean;
   },
 ): Promise<Id<"rcv">> {
-  const [seller, { price }, input] = [await actors.as(from), offer, { ...offer, to: actors.account(to) }];
-  const offered = await (price === undefined
-    ? transferReceivable(seller, input)
-    : sellReceivable(seller, { ...input, price }));
+  const [seller, { price, repayment }] = [await actors.as(from), offer];
+  const input = { ...offer, to: actors.account(to) };
+  const makeOffer = () => {
+    if (price === undefined) return transferReceivable(seller, input);
+    if (repayment === undefined) return sellReceivable(seller, { ...input, price });
+    return pledgeReceivable(seller, { ...input, loan: price, repayment });
+  };
+  const offered = await makeOffer();
   await acceptReceivable(await actors.as(to), offered);
   return offered.receivable;
 }

@@ -13,10 +13,7 @@ const CLOCK_TOLERANCE = 10n * SECOND;
 const CHOOSE_ADVICE = "Choose its job with `touchmark production gateway retry EVENT --job JOB`.";
 
 /** Running jobs come first, and then the earliest deadline. */
-export async function activeJobs(
-  client: TaskClient,
-  machine: Id<"mach">,
-): Promise<readonly MachineJob[]> {
+export async function activeJobs(client: TaskClient, machine: Id<"mach">): Promise<readonly MachineJob[]> {
   const found = await findRelated(
     client,
     jobs,

@@ -18,10 +18,10 @@ import {
   type Run,
   resolve,
   suggest,
+  type TaskClient,
   task,
   type Values,
   versionTitle,
-  type TaskClient,
 } from "@touchmark/tasks";
 import { documentDigest } from "@touchmark/tasks/files";
 import {

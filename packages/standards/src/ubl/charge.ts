@@ -12,7 +12,7 @@ import {
   type Receivable,
   receivables,
 } from "@touchmark/state";
-import { getIfReadable, participantName, versionTitle, type TaskClient } from "@touchmark/tasks";
+import { getIfReadable, participantName, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { paidFees, payoutTotal } from "@touchmark/tasks/trade";
 
 export interface LedgerParty {

@@ -167,11 +167,7 @@ async function readLimits(values: Values, currency: CurrencyFormat): Promise<Lim
 }
 
 /** Parses a policy file, and resolves its names for the client's participant. */
-export async function readPolicy(
-  client: TaskClient,
-  fileName: string,
-  text: string,
-): Promise<AgentPolicy> {
+export async function readPolicy(client: TaskClient, fileName: string, text: string): Promise<AgentPolicy> {
   const values = new Values(fileName, parsePolicyFile(fileName, text));
   await requireOwnRole(client, "maker");
   const currency = await values.one("currency", (it) => client.currency(it));

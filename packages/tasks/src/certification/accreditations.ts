@@ -79,7 +79,7 @@ async function findAccreditation(text: string, context: FieldContext) {
       return { id, label: `${shortId("accr", id)}  ${code}  ${record.office}  ${record.status}` };
     }),
   );
-  const names = { plural: "accreditations", flag: "its id, or with its standard and office" };
+  const names = { plural: "accreditations", by: "its id, or with its standard and office" };
   const chosen = onlyChoice(choices, names, (it) => it.label);
   if (chosen !== undefined) return chosen;
   throw new InputError(`${text} has no such accreditation`, "", "NOT_FOUND", {
@@ -188,5 +188,5 @@ async function onlyAccreditedStandard(client: TaskClient, offices: readonly Offi
     if (status !== "WITHDRAWN")
       choices.set(`${shortId("stnd", record.standard)}  ${code}, edition ${version}`, record.standard);
   }
-  return onlyChoice([...choices], { plural: "standards", flag: "its code or id" }, ([label]) => label)?.[1];
+  return onlyChoice([...choices], { plural: "standards", by: "its code or id" }, ([label]) => label)?.[1];
 }

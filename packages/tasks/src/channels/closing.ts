@@ -21,11 +21,7 @@ export function requireChannelStatus(
   requireStatus(`channel ${name}`, status, allowed, "The channel's details show the next step.");
 }
 
-async function poolLines(
-  main: TaskClient,
-  id: Id<"chan">,
-  record: Channel,
-): Promise<readonly SummaryLine[]> {
+async function poolLines(main: TaskClient, id: Id<"chan">, record: Channel): Promise<readonly SummaryLine[]> {
   const pools = await readChannelPools(main, id, record);
   return await Promise.all(pools.map((it) => moneyLine(main, "In the pool", it.amount, it.currency.code)));
 }

@@ -126,11 +126,7 @@ async function callerOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
   return client.options.for ?? (await client.holderOf(await client.publicKey()));
 }
 
-function readAccounts(
-  main: TaskClient,
-  id: Id<"chan">,
-  record: Channel,
-): Promise<readonly ChannelAccount[]> {
+function readAccounts(main: TaskClient, id: Id<"chan">, record: Channel): Promise<readonly ChannelAccount[]> {
   const members = memberAccounts(record);
   const former = record.accounts.filter((it) => !members.some((member) => equalBytes(member, it)));
   return Promise.all(
@@ -153,11 +149,7 @@ async function readChannelPart(client: TaskClient, id: Id<"chan">, record: Chann
   return { ...(await readChainSummary(client, id, record)), link };
 }
 
-async function readChainSummary(
-  client: TaskClient,
-  id: Id<"chan">,
-  record: Channel,
-): Promise<ChainSummary> {
+async function readChainSummary(client: TaskClient, id: Id<"chan">, record: Channel): Promise<ChainSummary> {
   const anchor = await client.get(channelAnchors, id);
   if (anchor === undefined) throw client.light.unproven(`the chain is not linked to channel ${record.name}`);
   const account = await callerOf(client);

@@ -127,12 +127,7 @@ async function isScanDue(
 }
 
 /** An earlier attempt's transaction does not cover the seals that have become due since. */
-async function scanRemaining(
-  client: TaskClient,
-  run: Run,
-  scans: readonly Scan[],
-  purpose: ProofPurpose,
-) {
+async function scanRemaining(client: TaskClient, run: Run, scans: readonly Scan[], purpose: ProofPurpose) {
   const left: Scan[] = [];
   for (const it of scans) {
     const record = await client.get(publicSeals, it.seal);

@@ -83,11 +83,7 @@ export const createDesign = task({
 });
 
 /** Publishing takes several transactions, and a review of the first one shows only a digest. This covers all of them. */
-async function confirmTerms(
-  client: TaskClient,
-  { metadata, fields }: Draft,
-  accessFee: Amount | undefined,
-) {
+async function confirmTerms(client: TaskClient, { metadata, fields }: Draft, accessFee: Amount | undefined) {
   const { policy, price, currency, remix, remixBps } = fields;
   await client.confirm({
     title: `Publish ${metadata.title}`,
@@ -194,11 +190,7 @@ function protect(
   ];
 }
 
-function warnOfTolerances(
-  client: TaskClient,
-  all: Version["characteristics"],
-  { geometry }: DesignMetadata,
-) {
+function warnOfTolerances(client: TaskClient, all: Version["characteristics"], { geometry }: DesignMetadata) {
   for (const characteristic of all) {
     const actual = geometry && dimensionOutside(characteristic, geometry.dimensions);
     if (actual !== undefined)

@@ -195,11 +195,7 @@ export const takeLicence = task({
     ),
 });
 
-async function requireLicensedPolicy(
-  client: TaskClient,
-  version: Id<"vers">,
-  quota: number,
-): Promise<void> {
+async function requireLicensedPolicy(client: TaskClient, version: Id<"vers">, quota: number): Promise<void> {
   const { policy } = await client.require(designVersions, version);
   if (policy === "licensed") return;
   const [title, id] = [await quotedTitle(client, version), idToText("vers", version)];

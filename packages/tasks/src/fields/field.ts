@@ -25,8 +25,8 @@ import { participant, record } from "./records.ts";
 const DURATION_MAX = 3_650n * DAY;
 const FILE_TEXT_BYTES_MAX = 1_048_576;
 
-function invalid(label: string, text: string, advice: string): InputError {
-  return new InputError(`invalid ${label.toLowerCase()} ${JSON.stringify(text)}`, advice);
+function invalid(label: string, entry: string, advice: string): InputError {
+  return new InputError(`invalid ${label.toLowerCase()} ${JSON.stringify(entry)}`, advice);
 }
 
 interface TextOptions {
@@ -60,13 +60,10 @@ function integer(label: string, hint: string | undefined, min: number, max: numb
 }
 
 /** Parses "2.50" or "2.50 EUR" in the task's currency. */
-export async function parseAmount(text: string, context: FieldContext): Promise<Amount> {
-  const [{ number, code }, currency] = [splitAmount(text), await context.currency()];
-  if (code === undefined || code.toUpperCase() === currency.code) return parseMoney(number, currency);
-  throw new InputError(
-    `${text} is not an amount in ${currency.code}`,
-    `Write the amount in ${currency.code}.`,
-  );
+export async function parseAmount(entry: string, context: FieldContext): Promise<Amount> {
+  const [{ number, code }, format] = [splitAmount(entry), await context.currency()];
+  if (code === undefined || code.toUpperCase() === format.code) return parseMoney(number, format);
+  throw new InputError(`${entry} is not an amount in ${format.code}`, `Write the amount in ${format.code}.`);
 }
 
 /** All amounts of a task have one currency. */
@@ -134,7 +131,7 @@ function choice<const Word extends string>(
     control: { kind: "choice", choices, isFlags },
     argument: "choice",
     parse(it) {
-      const word = choices.find((choice) => choice === it);
+      const word = choices.find((other) => other === it);
       if (word !== undefined) return word;
       throw invalid(label, it, `Choose one of: ${choices.join(", ")}.`);
     },

@@ -27,9 +27,6 @@ export const TRANSFER_FIELDS = {
 };
 
 /** The fields of the operation that makes the offer. A price of zero is no price. */
-export function transferTerms(
-  client: TaskClient,
-  { to, price, expires }: Values<typeof TRANSFER_FIELDS>,
-) {
+export function transferTerms(client: TaskClient, { to, price, expires }: Values<typeof TRANSFER_FIELDS>) {
   return { to, price: price?.amount === 0 ? undefined : price, until: client.after(expires) };
 }

@@ -83,11 +83,7 @@ export async function fetchFile(
 }
 
 /** Throws unless the key decrypts the stored file to the plaintext on record. */
-export async function verifyKey(
-  client: TaskClient,
-  file: FileRef,
-  key: EncryptionKeyPair,
-): Promise<void> {
+export async function verifyKey(client: TaskClient, file: FileRef, key: EncryptionKeyPair): Promise<void> {
   await withStoredBytes(client, file, (stored) => discardBytes(verifiedPlaintext(client, file, stored, key)));
 }
 

@@ -62,10 +62,7 @@ export interface FileUse {
 }
 
 /** Undefined if the file belongs to no design or kit. */
-export async function fileUseOf(
-  client: TaskClient,
-  { id, record }: FileRef,
-): Promise<FileUse | undefined> {
+export async function fileUseOf(client: TaskClient, { id, record }: FileRef): Promise<FileUse | undefined> {
   const subject = record.attachedTo;
   if (subject === undefined) return undefined;
   const [version, attached] = await Promise.all([
@@ -76,10 +73,7 @@ export async function fileUseOf(
 }
 
 /** The live files that a participant has stored, been granted or requested. Newest first, and the node's word. */
-export async function listFilesOf(
-  client: TaskClient,
-  participant: Id<"acct">,
-): Promise<readonly FileRef[]> {
+export async function listFilesOf(client: TaskClient, participant: Id<"acct">): Promise<readonly FileRef[]> {
   const query = { of: idToText("acct", participant), status: "LIVE", limit: PAGE_MAX, signal: client.signal };
   let page = await client.api.list(files, query);
   const all = [...page.items];

@@ -58,10 +58,7 @@ export async function resolveFile(client: TaskClient, name: FileName): Promise<I
   );
 }
 
-async function resolveSubject(
-  client: TaskClient,
-  { text, isKit, licensee }: FileName,
-): Promise<FileSubject> {
+async function resolveSubject(client: TaskClient, { text, isKit, licensee }: FileName): Promise<FileSubject> {
   if (isKit === true || isIdOf("kit", text))
     return { kind: "kit", id: (await resolve(client, kits, text)).id };
   if (isIdOf("ordr", text))

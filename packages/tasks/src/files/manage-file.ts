@@ -187,10 +187,7 @@ export const setFileFee = task({
     ),
 });
 
-async function isPublished(
-  client: TaskClient,
-  { id, record: { attachedTo } }: FileRef,
-): Promise<boolean> {
+async function isPublished(client: TaskClient, { id, record: { attachedTo } }: FileRef): Promise<boolean> {
   const attached = attachedTo && (await client.get(attachments, attachedTo));
   return attached?.some((it) => equalBytes(it.file, id)) === true;
 }

@@ -119,12 +119,7 @@ function advanceField(party: Party, status: Advance["status"]) {
     .positional();
 }
 
-async function requireAdvance(
-  client: TaskClient,
-  id: Id<"advn">,
-  party: Party,
-  status: Advance["status"],
-) {
+async function requireAdvance(client: TaskClient, id: Id<"advn">, party: Party, status: Advance["status"]) {
   const advance = await client.require(advances, id);
   await requireActingAs(client, [advance[party]], "do this");
   requireStatus(`advance ${shortId("advn", id)}`, advance.status, [status], "");

@@ -28,11 +28,7 @@ export async function readParameter(client: TaskClient, name: ParameterName): Pr
   return await parameterRow(client, name, (await client.parameter("fastPeriods")) === 1);
 }
 
-async function parameterRow(
-  client: TaskClient,
-  name: ParameterName,
-  isFast: boolean,
-): Promise<ParameterRow> {
+async function parameterRow(client: TaskClient, name: ParameterName, isFast: boolean): Promise<ParameterRow> {
   const { defaultValue, max } = parameterOf(name);
   return {
     name,

@@ -35,9 +35,9 @@ function plainOptions(values: readonly string[]) {
   return values.map((value) => ({ value, label: value }));
 }
 
-const participant = field.participant("Participant").positional();
+const participantField = field.participant("Participant").positional();
 
-const currency = field
+const currencyField = field
   .parsed<string>("Currency", "The currency's code", {
     control: {
       kind: "options",
@@ -47,7 +47,7 @@ const currency = field
   })
   .positional();
 
-const operation = field
+const operationField = field
   .parsed<number>("Operation", "The operation's name, such as lot.merge", {
     control: { kind: "options", load: () => plainOptions(disableableOperations().toSorted()) },
     parse: operationNamed,
@@ -86,7 +86,7 @@ export const proposeStorageLimits = proposalTask({
   summary: "Replace one participant's daily storage budget and state quota",
   example: "mia --daily-mib 2048 --state-mib 8192",
   input: {
-    participant,
+    participant: participantField,
     dailyBudgetMiB: storageLimit("Daily budget in MiB").flag("daily-mib"),
     stateQuotaMiB: storageLimit("State quota in MiB").flag("state-mib"),
   },
@@ -144,7 +144,7 @@ export const proposeRoleGrant = proposalTask({
   summary: "Grant a role that a registrar cannot grant",
   example: "dave arbiter",
   input: {
-    participant,
+    participant: participantField,
     role: roleField(
       "Role",
       "A registrar grants the trading roles, such as designer and maker",
@@ -168,7 +168,7 @@ export const proposeRoleRevocation = proposalTask({
   title: "Revoke a role",
   summary: "Revoke any role",
   example: "moe maker",
-  input: { participant, role: roleField("Role", undefined, ROLES).positional() },
+  input: { participant: participantField, role: roleField("Role", undefined, ROLES).positional() },
   action: ({ participant, role }) => ({ kind: "role.withdraw", participant, role }),
 });
 
@@ -177,7 +177,7 @@ export const proposeSuspension = proposalTask({
   title: "Suspend a participant",
   summary: "Suspend a participant indefinitely",
   example: "moe",
-  input: { participant },
+  input: { participant: participantField },
   action: ({ participant }) => ({ kind: "participant.suspend", participant }),
 });
 
@@ -186,7 +186,7 @@ export const proposeReinstatement = proposalTask({
   title: "Reinstate a participant",
   summary: "End any suspension",
   example: "moe",
-  input: { participant },
+  input: { participant: participantField },
   action: ({ participant }) => ({ kind: "participant.reinstate", participant }),
 });
 
@@ -195,7 +195,7 @@ export const proposeRecoveryStop = proposalTask({
   title: "Stop the recovery of an account",
   summary: "Stop the recovery of an account",
   example: "dana",
-  input: { participant },
+  input: { participant: participantField },
   action: ({ participant }) => ({ kind: "recovery.stop", participant }),
 });
 
@@ -219,7 +219,7 @@ export const proposeArbiter = proposalTask({
   title: "Add an arbiter",
   summary: "Let orders name a participant that has the role arbiter",
   example: "dave",
-  input: { participant },
+  input: { participant: participantField },
   action: ({ participant }) => ({ kind: "arbiter.add", participant }),
 });
 
@@ -228,7 +228,7 @@ export const proposeArbiterRemoval = proposalTask({
   title: "Remove an arbiter",
   summary: "Stop new orders from naming an arbiter",
   example: "backup",
-  input: { participant },
+  input: { participant: participantField },
   action: ({ participant }) => ({ kind: "arbiter.remove", participant }),
 });
 
@@ -260,7 +260,7 @@ export const proposeValidatorRemoval = proposalTask({
   title: "Remove a validator",
   summary: "Remove the validator that a participant operates",
   example: "operator-3",
-  input: { participant },
+  input: { participant: participantField },
   action: ({ participant }) => ({ kind: "validator.remove", participant }),
 });
 
@@ -293,7 +293,7 @@ export const proposeCurrencyPause = proposalTask({
   title: "Pause a currency",
   summary: "Pause a currency",
   example: "EUR",
-  input: { currency },
+  input: { currency: currencyField },
   action: ({ currency }) => ({ kind: "currency.pause", currency }),
 });
 
@@ -302,7 +302,7 @@ export const proposeCurrencyResumption = proposalTask({
   title: "Resume a currency",
   summary: "Resume a paused currency",
   example: "EUR",
-  input: { currency },
+  input: { currency: currencyField },
   action: ({ currency }) => ({ kind: "currency.resume", currency }),
 });
 
@@ -311,7 +311,7 @@ export const proposeDisabling = proposalTask({
   title: "Disable an operation",
   summary: "Disable an operation",
   example: "lot.merge",
-  input: { operation },
+  input: { operation: operationField },
   action: ({ operation }) => ({ kind: "kind.withdraw", operation }),
 });
 
@@ -320,7 +320,7 @@ export const proposeEnabling = proposalTask({
   title: "Enable an operation",
   summary: "Enable a disabled operation",
   example: "lot.merge",
-  input: { operation },
+  input: { operation: operationField },
   action: ({ operation }) => ({ kind: "kind.restore", operation }),
 });
 

@@ -71,10 +71,7 @@ async function sessionState(client: TaskClient, id: Id<"sess">, record: Session)
 }
 
 /** The proven state of the session that has this key. */
-export async function sessionOfKey(
-  client: TaskClient,
-  key: Uint8Array,
-): Promise<SessionState | undefined> {
+export async function sessionOfKey(client: TaskClient, key: Uint8Array): Promise<SessionState | undefined> {
   const holder = await client.get(keys, key);
   if (holder?.kind !== "session") return undefined;
   return await sessionState(client, holder.id, await client.require(sessions, holder.id));

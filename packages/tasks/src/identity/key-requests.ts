@@ -3,7 +3,7 @@
  * possession (I-2) covers the chain and every field that the ledger stores, so it is useless for anything else.
  */
 
-import { InputError } from "@touchmark/client";
+import { InputError, inputErrorFrom } from "@touchmark/client";
 import {
   binary,
   digestSchema,
@@ -67,9 +67,7 @@ export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, lab
       return parseKeyRequest(kind, JSON.parse(content));
     } catch (cause) {
       if (!(cause instanceof SyntaxError)) throw cause;
-      throw new InputError(`${name} is not valid JSON`, "Check that it is the right file.", "USAGE", {
-        cause,
-      });
+      throw inputErrorFrom(cause, `${name} is not valid JSON`, "Check that it is the right file.");
     }
   };
   return field.textFile(label, hint, parse).flag("request-file").positional();

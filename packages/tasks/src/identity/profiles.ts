@@ -58,10 +58,7 @@ export async function readProfile(client: TaskClient, who: Id<"acct">): Promise<
   return { machines: owned, qualifications: [...held, ...certified.flat()], asMaker, asBuyer, credit };
 }
 
-async function heldQualifications(
-  client: TaskClient,
-  who: Id<"acct">,
-): Promise<readonly Qualification[]> {
+async function heldQualifications(client: TaskClient, who: Id<"acct">): Promise<readonly Qualification[]> {
   const of = idToText("acct", who);
   const [producing, offices] = await Promise.all([
     findRelated(client, programmes, of, (it) => equalBytes(it.producer, who) && it.status === "ACTIVE"),

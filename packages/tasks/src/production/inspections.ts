@@ -88,10 +88,7 @@ export function isCalibrated({ status, calibratedUntil }: Machine, now: Nanos): 
   return status === "ACTIVE" && (calibratedUntil ?? 0n) > now;
 }
 
-export async function chooseInstrument(
-  client: TaskClient,
-  id: Id<"mach"> | undefined,
-): Promise<Id<"mach">> {
+export async function chooseInstrument(client: TaskClient, id: Id<"mach"> | undefined): Promise<Id<"mach">> {
   const owned =
     id === undefined
       ? await findMine(client, machines, (it, me) => equalBytes(it.owner, me) && it.kind === "instrument")
@@ -99,7 +96,7 @@ export async function chooseInstrument(
   const usable = owned.filter(({ record }) => isCalibrated(record, client.now()));
   const chosen = onlyChoice(
     usable,
-    { plural: "instruments", flag: "its serial number" },
+    { plural: "instruments", by: "its serial number" },
     (it) => it.record.serial,
   );
   if (chosen !== undefined) return chosen.id;
@@ -161,11 +158,7 @@ async function readUnits(client: TaskClient, ids: readonly Id<"unit">[]) {
 }
 
 /** Checks that the caller may inspect the units. Returns the report's readers, and the standard for a laboratory. */
-async function checkInspector(
-  client: TaskClient,
-  found: readonly InspectedUnit[],
-  input: InspectorOptions,
-) {
+async function checkInspector(client: TaskClient, found: readonly InspectedUnit[], input: InspectorOptions) {
   const me = await client.me();
   const readers: (Id<"acct"> | undefined)[] = [];
   let standard: Id<"stnd"> | undefined;

@@ -1,6 +1,6 @@
 /** Finds the job, order or design that a user names. */
 
-import { InputError } from "@touchmark/client";
+import { InputError, inputErrorFrom } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Job, jobs, type Order, orders } from "@touchmark/state";
@@ -37,7 +37,7 @@ async function jobOfOrder(
 ) {
   const fitting: Id<"job">[] = [];
   for (const id of order.jobs) if (await fits(await client.require(jobs, id), id)) fitting.push(id);
-  return onlyChoice(fitting, { plural: "jobs", flag: "its id" }, (id) => shortId("job", id));
+  return onlyChoice(fitting, { plural: "jobs", by: "its id" }, (id) => shortId("job", id));
 }
 
 /** A machine finds only its own jobs by title. */
@@ -84,7 +84,7 @@ async function findOrder(client: TaskClient, text: string): Promise<Id<"ordr">> 
   } catch (error) {
     if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
     const advice = `${error.advice}\nA design without an order needs the type stock or test.`;
-    throw new InputError(error.message, advice, error.code, { cause: error, fix: error.fix });
+    throw Object.assign(inputErrorFrom(error, error.message, advice, error.code), { fix: error.fix });
   }
 }
 

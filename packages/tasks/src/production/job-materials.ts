@@ -61,7 +61,7 @@ export function planReservations(
     const only =
       given.length > 0
         ? undefined
-        : onlyChoice(fitting, { plural: `lots of ${name}`, flag: "its id" }, describe);
+        : onlyChoice(fitting, { plural: `lots of ${name}`, by: "its id" }, describe);
     const stocks = only === undefined ? given : [only];
     if (totalOf(stocks) >= min * pieces) return draw(stocks, max * pieces);
     const needed = `the job needs at least ${formatMeasurement(min * pieces, unit)} of ${name}`;

@@ -124,7 +124,7 @@ async function chooseMachine(
   );
   const chosen = onlyChoice(
     tagged.length > 0 ? tagged : fitting,
-    { plural: "machines", flag: "its serial number" },
+    { plural: "machines", by: "its serial number" },
     ({ record }) => `${record.serial}  ${record.model}`,
   );
   if (chosen !== undefined) return chosen.id;
@@ -151,12 +151,7 @@ export async function usableLots(
   return await findMine(client, lots, isUsable);
 }
 
-async function reserveMaterial(
-  client: TaskClient,
-  input: JobOptions,
-  { materials }: Version,
-  qty: number,
-) {
+async function reserveMaterial(client: TaskClient, input: JobOptions, { materials }: Version, qty: number) {
   const stockOf = (lot: Id<"lot">, it: Lot): Stock => ({ ...it, lot, available: it.left - it.reserved });
   const chosen: Stock[] = [];
   for (const id of input.lots ?? []) {
@@ -245,11 +240,7 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
 }
 
 /** The caller's licence that covers the job and expires first. */
-async function findLicence(
-  client: TaskClient,
-  version: Id<"vers">,
-  covers: (licence: Licence) => boolean,
-) {
+async function findLicence(client: TaskClient, version: Id<"vers">, covers: (licence: Licence) => boolean) {
   const found = await findMine(
     client,
     licences,

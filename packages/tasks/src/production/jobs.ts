@@ -53,12 +53,7 @@ async function open(
   return (await run.submit("open", prepare)).id("job", "job.opened", "job");
 }
 
-async function reportJob(
-  client: TaskClient,
-  id: Id<"job">,
-  past: string,
-  next: string,
-): Promise<TaskReport> {
+async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: string): Promise<TaskReport> {
   const { qty, version, machine, lots: reserved } = await client.require(jobs, id);
   const [{ serial }, job] = [await client.require(machines, machine), idToText("job", id)];
   return {

@@ -66,7 +66,7 @@ async function programmeFor(client: TaskClient, { material, programme }: Values<
   );
   return onlyChoice(
     active,
-    { plural: "programmes", flag: "its id" },
+    { plural: "programmes", by: "its id" },
     ({ id, record }) =>
       `${shortId("prog", id)}  ${formatMeasurement(record.capacity - record.used, record.unit)} left`,
   );

@@ -44,11 +44,11 @@ export async function acknowledgementFor(
   const marks = await withProvenState(client, (state) =>
     isAffected(state, unit) ? markCountOf(state, unit) : undefined,
   );
-  const { recalls, reasons, checked, unitRecord } = await verifyAuthenticity(client.light, { unit });
+  const { recalls: found, reasons, checked, unitRecord } = await verifyAuthenticity(client.light, { unit });
   const serial = unitRecord?.serial ?? shortId("unit", unit);
   if (reasons.some((it) => it.code === "LOT_BLOCKED"))
     client.warn(`${serial} contains material from a lot that its certifier has blocked.`);
-  const notes = recalls.filter(isUnrepaired).map((it) => `${it.serial}: ${it.record.reason}`);
+  const notes = found.filter(isUnrepaired).map((it) => `${it.serial}: ${it.record.reason}`);
   // The ledger can still ask for an acknowledgement after every recall was withdrawn.
   if (notes.length === 0 && (marks === undefined || checked.length > 0)) return marks;
   if (!acknowledgeRecall)
@@ -205,8 +205,8 @@ async function chooseRemedy(
   { unit, recall, remedy: kind }: RemedyChoice,
   serial: string,
 ) {
-  const { recalls } = await verifyAuthenticity(client.light, { unit });
-  const own = recalls.filter((it) => equalBytes(it.unit, unit) && equalBytes(it.id, recall ?? it.id));
+  const { recalls: found } = await verifyAuthenticity(client.light, { unit });
+  const own = found.filter((it) => equalBytes(it.unit, unit) && equalBytes(it.id, recall ?? it.id));
   const choices: { readonly recall: Id<"rcll">; readonly remedy: Remedy }[] = [];
   for (const it of own)
     for (const remedy of await availableRemedies(client, it))

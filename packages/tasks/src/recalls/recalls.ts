@@ -271,11 +271,7 @@ export async function followRecallSteps(
 }
 
 /** The recall, which must be open and the caller's own. `action` completes the sentence "only sue can ...". */
-export async function requireOwnRecall(
-  client: TaskClient,
-  id: Id<"rcll">,
-  action: string,
-): Promise<Recall> {
+export async function requireOwnRecall(client: TaskClient, id: Id<"rcll">, action: string): Promise<Recall> {
   const recall = await client.require(recalls, id);
   requireStatus(
     `recall ${shortId("rcll", id)}`,

@@ -71,14 +71,14 @@ export async function resolve<Kind extends IdKind, V>(
       `Use one of these ids instead:\n${await listChoices(client, entity, fitting)}`,
       "AMBIGUOUS",
     );
-  const list = kind === "rwcl" ? "finance reward show PROGRAMME" : `${entity.noun} list`;
-  const hint = kind === "vers" || kind === "dsgn" ? `search ${name}` : list;
+  const isDesign = kind === "vers" || kind === "dsgn";
   throw new InputError(
     `no ${entity.noun} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
     matches.length === 0
-      ? `Check the spelling, or run \`touchmark ${hint}\`.`
-      : `These match the name, but do not fit this command:\n${await listChoices(client, entity, matches)}`,
+      ? `Check the spelling, or ${isDesign ? "search the catalogue" : `list the ${entity.path}`}.`
+      : `These match the name, but do not fit this task:\n${await listChoices(client, entity, matches)}`,
     "NOT_FOUND",
+    { fix: matches.length === 0 && isDesign ? { task: "search", record: text } : undefined },
   );
 }
 
@@ -98,8 +98,9 @@ async function findByGtin<Kind extends IdKind>(
   if (id !== undefined) return toId(kind, id);
   throw new InputError(
     `no ${kind} has the GTIN ${gtin} with the ${kind === "unit" ? "serial" : "batch"} number ${JSON.stringify(number)}`,
-    `Check the spelling and the case. \`touchmark unit gtin show ${gtin}\` names the brand.`,
+    "Check the spelling and the case.",
     "NOT_FOUND",
+    { fix: { task: "unit.gtin.show", record: gtin } },
   );
 }
 

@@ -48,17 +48,17 @@ export async function findMine<Kind extends IdKind, V>(
   return await findRelated(client, entity, idToText("acct", me), (it) => where(it, me));
 }
 
-/** The only choice, or undefined if there is none. Several are an error that lists them for `flag`. */
+/** The only choice, or undefined if there is none. Several are an error that lists them. `by` says how to name one. */
 export function onlyChoice<T>(
   choices: readonly T[],
-  { plural, flag }: { readonly plural: string; readonly flag: string },
+  { plural, by }: { readonly plural: string; readonly by: string },
   describe: (choice: T) => string,
 ): T | undefined {
   if (choices.length <= 1) return choices[0];
   const lines = choices.slice(0, CHOICES_SHOWN_MAX).map((it) => `\n  ${describe(it)}`);
   throw new InputError(
     `${choices.length} ${plural} fit`,
-    `Choose one with ${flag}:${lines.join("")}`,
+    `Choose one by ${by}:${lines.join("")}`,
     "AMBIGUOUS",
   );
 }

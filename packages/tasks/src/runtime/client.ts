@@ -10,13 +10,13 @@ import {
   isSafeToSignAgain,
   previewError,
   RUN_REQUEST_KEY,
+  type RunStore,
   requireValidOps,
   type SealChip,
   Submitter,
   submitOnce,
   systemTimer,
   TransactionError,
-  type RunStore,
 } from "@touchmark/client";
 import { memorySpool, type Spool } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
@@ -188,6 +188,8 @@ export class TaskClient {
   private recentKeys: readonly Uint8Array[] = [];
   /** Whether a step had already been signed by an earlier, interrupted call. */
   hasResumed = false;
+  /** How many summaries the user has been shown. */
+  confirmations = 0;
 
   constructor(options: TaskClientOptions) {
     // N-157: every client made from these options renews the trust for the others.
@@ -342,6 +344,7 @@ export class TaskClient {
 
   /** Throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
   async confirm(summary: Summary): Promise<void> {
+    this.confirmations++;
     if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
   }
 

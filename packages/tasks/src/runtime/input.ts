@@ -2,8 +2,9 @@
 
 import { InputError } from "@touchmark/client";
 import type { CurrencyFormat } from "@touchmark/client/text";
+import { formatMoney } from "@touchmark/client/text";
 import { assert, equalBytes, type Id } from "@touchmark/core";
-import type { TaskClient } from "./client.ts";
+import type { SummaryLine, TaskClient } from "./client.ts";
 import type { AnyField, Entry, Field, FieldContext, Fields, Values, Viewer } from "./field.ts";
 import { getIfReadable } from "./ledger-reads.ts";
 
@@ -104,6 +105,19 @@ export class TaskInput implements FieldContext {
       return [name, value === undefined ? "" : ((await kind.display?.(value, this)) ?? "")] as const;
     });
     return Object.fromEntries(await Promise.all(texts));
+  }
+
+  /** The amounts that a user entered without a currency, if neither a field nor a record determines one. */
+  async amountsInListedCurrency(): Promise<readonly SummaryLine[]> {
+    const values = await this.all();
+    const amounts = Object.entries(this.fields).flatMap(([name, { kind, options }]) => {
+      const value = values[name];
+      const isEntered = kind.control.kind === "money" && entriesOf(this.entries ?? {}, name).length > 0;
+      return isEntered && typeof value === "number" && value > 0 ? [{ label: options.label, value }] : [];
+    });
+    if (amounts.length === 0 || (await this.currencyCode()) !== undefined) return [];
+    const format = await this.currency();
+    return amounts.map(({ label, value }) => ({ label, value: formatMoney(value, format) }));
   }
 
   private value(name: string, field: AnyField): Promise<unknown> {

@@ -46,6 +46,8 @@ export class Run {
   readonly id: string;
   /** Set by `endWith`. */
   isEnded = false;
+  /** Runs after each step has been built, before it is signed. */
+  afterBuild: (() => Promise<void>) | undefined;
   private readonly outbox: Outbox;
   private readonly submitStep: (request: StepRequest) => Promise<StepReceipt>;
   /** The steps that may have changed the ledger. */
@@ -91,9 +93,11 @@ export class Run {
     const key = keyOf(step);
     this.started.add(key);
     this.effective.add(key);
-    const buildAgain: BuildStep = () => {
+    const buildAgain: BuildStep = async () => {
       this.effective.delete(key);
-      return build();
+      const ops = await build();
+      await this.afterBuild?.();
+      return ops;
     };
     const beforeSigning = async () => {
       await this.list(key);

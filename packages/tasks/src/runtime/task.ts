@@ -63,7 +63,7 @@ export interface AnyTask {
   readonly hasTable?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
-  /** By error code, the task that fixes the error for the same record. */
+  /** By error code, the task or command that fixes the error for the same record. */
   readonly fixes?: Readonly<Record<string, string>>;
 }
 
@@ -122,6 +122,10 @@ function recordOf(declaration: AnyTask, values: UntypedValues): Readonly<Record<
   return field && id instanceof Uint8Array ? { [field.name]: `${toJson(field.control.entity.key, id)}` } : {};
 }
 
+async function signingClient(declaration: Untyped, input: TaskInput): Promise<TaskClient> {
+  return (await declaration.signsOn?.(input.client, await input.all())) ?? input.client;
+}
+
 /** `finish` is part of the run. If it fails, a retry resumes the run instead of repeating it. */
 async function runTask<T>(
   declaration: Untyped,
@@ -129,11 +133,17 @@ async function runTask<T>(
   finish: (result: unknown, values: UntypedValues) => Promise<T>,
 ): Promise<T> {
   const values = await input.all();
-  const client = (await declaration.signsOn?.(input.client, values)) ?? input.client;
+  const client = await signingClient(declaration, input);
   try {
-    return await client.run(declaration.name, await input.identity(), async (run) =>
-      finish(await declaration.execute(client, values, run), values),
-    );
+    return await client.run(declaration.name, await input.identity(), async (run) => {
+      const confirmations = client.confirmations;
+      // A node can hide currencies from its list, so the user must see the one that the amounts were read in.
+      run.afterBuild = async () => {
+        const lines = client.confirmations === confirmations ? await input.amountsInListedCurrency() : [];
+        if (lines.length > 0) await client.confirm({ title: declaration.title, lines });
+      };
+      return await finish(await declaration.execute(client, values, run), values);
+    });
   } catch (error) {
     if (error instanceof InputError || error instanceof TransactionError) {
       const fix = declaration.fixes?.[error.code];
@@ -152,27 +162,32 @@ export interface Performed<Result> {
 /** Runs a task on what a user entered. `given` has the values that the caller supplies itself. */
 export function performTask<F extends Fields, Result>(
   client: TaskClient,
-  task: Task<F, Result>,
+  declared: Task<F, Result>,
   entries: Entries,
   given?: Partial<Input<F>>,
 ): Promise<Performed<Result>>;
 export function performTask(
   client: TaskClient,
-  task: AnyTask,
+  declared: AnyTask,
   entries: Entries,
   given?: object,
 ): Promise<Performed<unknown>>;
 export async function performTask(
   client: TaskClient,
-  task: AnyTask,
+  declared: AnyTask,
   entries: Entries,
   given: object = {},
 ): Promise<Performed<unknown>> {
-  const declaration = declarations.get(task);
-  assert(declaration !== undefined, `${task.name} was not declared with task()`);
+  const declaration = declarations.get(declared);
+  assert(declaration !== undefined, `${declared.name} was not declared with task()`);
   const inputWith = (names: Map<string, string>) =>
-    new TaskInput(client, task.input, { given, entries, names });
-  const performed = await withSavedNames(client, { task: task.name, entries, inputWith }, (input) =>
+    new TaskInput(client, declared.input, { given, entries, names });
+  const isUnfinished = async (input: TaskInput) => {
+    const signer = await signingClient(declaration, input);
+    return await signer.hasEffects(await signer.runId(declared.name, await input.identity()));
+  };
+  const request = { task: declared.name, entries, inputWith, isUnfinished };
+  const performed = await withSavedNames(client, request, (input) =>
     runTask(declaration, input, async (result, values) => {
       const { report: write } = declaration;
       const written =
@@ -180,7 +195,7 @@ export async function performTask(
           ? write
           : await write({ client, input: values, shown: await input.displayed(), result });
       const report: TaskReport = typeof written === "string" ? { message: written } : written;
-      return { result, report: { ...report, fields: { ...recordOf(task, values), ...report.fields } } };
+      return { result, report: { ...report, fields: { ...recordOf(declared, values), ...report.fields } } };
     }),
   );
   if (performed.report.failure !== undefined) throw performed.report.failure;
@@ -188,12 +203,12 @@ export async function performTask(
 }
 
 /** Names a task or a command that the user can run next. `record` is an id as text, and `values` are by field name. */
-export function suggest(task: string, record?: string, values?: Suggestion["values"]): Suggestion {
-  return { task, record, values };
+export function suggest(name: string, record?: string, values?: Suggestion["values"]): Suggestion {
+  return { task: name, record, values };
 }
 
 /** The texts that a suggestion gives to the fields of its task. */
-export function suggestedEntries(task: AnyTask, { record, values }: Suggestion): Record<string, string> {
-  const name = recordFieldOf(task, record)?.name ?? Object.keys(task.input)[0];
+export function suggestedEntries(declared: AnyTask, { record, values }: Suggestion): Record<string, string> {
+  const name = recordFieldOf(declared, record)?.name ?? Object.keys(declared.input)[0];
   return { ...(name !== undefined && record !== undefined && { [name]: record }), ...values };
 }

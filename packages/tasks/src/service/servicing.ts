@@ -53,10 +53,7 @@ function parseCondition(text: string): ServicePlan["conditions"][number] {
 }
 
 /** One line for each term of a plan. */
-export async function describePlan(
-  client: TaskClient,
-  plan: ServicePlan,
-): Promise<readonly SummaryLine[]> {
+export async function describePlan(client: TaskClient, plan: ServicePlan): Promise<readonly SummaryLine[]> {
   const standard = plan.standard && (await client.require(standards, plan.standard));
   const lines = [
     ...plan.meters.flatMap(({ meter, maxRate, serviceInterval, lifeLimit }) => [

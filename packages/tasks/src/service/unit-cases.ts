@@ -38,7 +38,7 @@ export async function resolveByUnit<Kind extends IdKind, V extends UnitCase>(
   const open = all.filter((it) => it.record.until !== undefined);
   const plural = entity.path.replace("-", " ");
   const describe = (it: Found<Kind, V>) => `${keyText(entity, it.id)}  ${it.record.status}`;
-  const found = onlyChoice(open.length > 0 ? open : all, { plural, flag: "its id" }, describe);
+  const found = onlyChoice(open.length > 0 ? open : all, { plural, by: "its id" }, describe);
   if (found !== undefined) return found;
   throw new InputError(
     `you have no ${plural} for ${record.serial}`,

@@ -61,11 +61,7 @@ async function requireClaim(
   return record;
 }
 
-async function priceLines(
-  client: TaskClient,
-  label: string,
-  price: Price,
-): Promise<readonly SummaryLine[]> {
+async function priceLines(client: TaskClient, label: string, price: Price): Promise<readonly SummaryLine[]> {
   return price === undefined ? [] : [{ label, value: await client.money(price.amount, price.currency) }];
 }
 

@@ -86,12 +86,7 @@ async function checkShippable(
 }
 
 /** Asks only if the action pays third parties. */
-async function confirmLines(
-  client: TaskClient,
-  verb: string,
-  terms: Terms,
-  when: "shipped" | "delivered",
-) {
+async function confirmLines(client: TaskClient, verb: string, terms: Terms, when: "shipped" | "delivered") {
   const due = terms.lines.filter((it) => it.when === when).map(linePayout);
   if (due.length === 0) return;
   const total = due.reduce((sum, it) => sum + it.amount, 0);

@@ -165,7 +165,7 @@ export const assignUnitGtins = task({
       throw new InputError("name the units, their job or their order", "Give exactly one of them.");
     const ids = job === undefined ? await selectedUnits(client, input, run) : await unitsOfJob(client, job);
     await requireRightToAssign(client, gtin);
-    const planned = [];
+    const planned: Awaited<ReturnType<typeof planUnit>>[] = [];
     for (const [at, unit] of ids.entries())
       planned.push(await planUnit(client, gtin, unit, first && serialAfter(first, at)));
     for (const batch of batchesOf(planned, JOB_UNITS_MAX)) {

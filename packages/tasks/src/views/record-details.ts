@@ -26,10 +26,7 @@ async function readEntry(client: TaskClient, key: Uint8Array, isPublicPart: bool
 }
 
 /** Reads a record by id or currency code. Undefined if it provably does not exist, or if the text is no id. */
-export async function readRecordDetails(
-  client: TaskClient,
-  id: string,
-): Promise<RecordDetails | undefined> {
+export async function readRecordDetails(client: TaskClient, id: string): Promise<RecordDetails | undefined> {
   const key = parseEntryKey(id);
   if (key === undefined) return undefined;
   return await readEntry(client, key, false).catch((error: unknown) => {

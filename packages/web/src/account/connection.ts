@@ -8,8 +8,8 @@ import { TaskClient } from "@touchmark/tasks";
 import { requireChannelId } from "@touchmark/tasks/channels";
 import { type Chain, currentChain } from "../network/chains.ts";
 import { ownerOn } from "./database.ts";
-import { sessionSigner } from "./stored-keys.ts";
 import { runStore } from "./run-store.ts";
+import { sessionSigner } from "./stored-keys.ts";
 
 export type AccountKey =
   | { readonly kind: "stored"; readonly file: KeyFile }

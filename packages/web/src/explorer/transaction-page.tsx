@@ -31,10 +31,7 @@ const ENTRIES_STEP = 10;
 /** A slow validator's timestamp is stored with a later block, and an idle network makes one a minute. */
 const LATE_TIMESTAMPS_MS = 70_000;
 
-async function readPage(
-  { api, light }: TaskClient,
-  hex: string,
-): Promise<TransactionDetails | undefined> {
+async function readPage({ api, light }: TaskClient, hex: string): Promise<TransactionDetails | undefined> {
   const bytes = TXID.test(hex) ? hexToBytes(hex) : undefined;
   return bytes && (await readTransactionDetails(api, light, toTxid(bytes)).catch(undefinedIfMissing));
 }

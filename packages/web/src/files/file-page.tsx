@@ -1,7 +1,7 @@
 import { formatSize, shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, idToText } from "@touchmark/core";
 import { contentDigestOf, files } from "@touchmark/state";
-import { tasksIn, type TaskClient } from "@touchmark/tasks";
+import { type TaskClient, tasksIn } from "@touchmark/tasks";
 import * as fileTasks from "@touchmark/tasks/files";
 import {
   defaultFileName,

@@ -1,7 +1,7 @@
 import type { HoldPurpose } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
-import { type Found, tasksIn, type TaskClient } from "@touchmark/tasks";
+import { type Found, type TaskClient, tasksIn } from "@touchmark/tasks";
 import * as payments from "@touchmark/tasks/payments";
 import {
   type CurrencyBalance,

@@ -7,7 +7,7 @@ import {
 } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
-import { tasksIn, type TaskClient } from "@touchmark/tasks";
+import { type TaskClient, tasksIn } from "@touchmark/tasks";
 import * as recallTasks from "@touchmark/tasks/recalls";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";

@@ -1,7 +1,7 @@
 /** A design's images, shown only if they match the digests on the ledger. */
 import { type Id, idToText } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
-import { imagesAmong, metadataAmong, readImage, versionFiles, type TaskClient } from "@touchmark/tasks";
+import { imagesAmong, metadataAmong, readImage, type TaskClient, versionFiles } from "@touchmark/tasks";
 import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";

@@ -24,11 +24,7 @@ const PURPOSES: Readonly<Record<ListedDocument["purpose"], string>> = {
 };
 
 /** Returns the text to show, or saves the file. Nothing is used until `fetchFile` has verified all of it. */
-async function openDocument(
-  client: TaskClient,
-  file: Id<"file">,
-  name: string,
-): Promise<string | undefined> {
+async function openDocument(client: TaskClient, file: Id<"file">, name: string): Promise<string | undefined> {
   let parts: Uint8Array<ArrayBuffer>[] = [];
   const save = async (chunks: AsyncIterable<Uint8Array>): Promise<void> => {
     parts = [];

@@ -1,7 +1,7 @@
 import { extensionOf, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
-import { versionTitle, type TaskClient } from "@touchmark/tasks";
+import { type TaskClient, versionTitle } from "@touchmark/tasks";
 import { type FileRef, fileUseOf } from "@touchmark/tasks/files";
 import { cached } from "./cache.ts";
 

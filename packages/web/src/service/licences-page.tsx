@@ -1,7 +1,7 @@
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Licence, licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
-import { type Found, findOwnVersions, versionTitle, type TaskClient } from "@touchmark/tasks";
+import { type Found, findOwnVersions, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { grantRemanufacture, revokeLicence } from "@touchmark/tasks/designs";
 import { RefreshCw } from "lucide-preact";
 import { useState } from "preact/hooks";

@@ -5,13 +5,7 @@ import { FAULT_TEXT, type MeterPoint, meterHistory, readThread } from "@touchmar
 import { formatTotals, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
-import {
-  type AnyTask,
-  getIfReadable,
-  namedUnits,
-  readUnitUsage,
-  type TaskClient,
-} from "@touchmark/tasks";
+import { type AnyTask, getIfReadable, namedUnits, readUnitUsage, type TaskClient } from "@touchmark/tasks";
 import {
   authoriseService,
   readServiceHistory,

@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
 import { isListed } from "@touchmark/state";
-import { type RecordControl, recordName, viewerOf, type TaskClient } from "@touchmark/tasks";
+import { type RecordControl, recordName, type TaskClient, viewerOf } from "@touchmark/tasks";
 import { useId } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

@@ -8,9 +8,9 @@ import {
   type Entries,
   performTask,
   recordFieldOf,
+  type TaskClient,
   type TaskReport,
   viewerOf,
-  type TaskClient,
 } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";

@@ -84,6 +84,10 @@ function OptionsControl({
   return <ChoiceList field={field} entries={entries} onChange={onChange} options={options} />;
 }
 
+function optionsOf(words: readonly string[]): readonly ControlOption[] {
+  return words.map((value) => ({ value, label: capitalize(value) }));
+}
+
 function FieldControl(props: ControlProps) {
   const { field, entries, onChange, currency } = props;
   const { control } = field.kind;
@@ -93,9 +97,8 @@ function FieldControl(props: ControlProps) {
   const value = entries.filter((it) => typeof it === "string").join("\n");
   const text = { ...shared, value, onChange: (it: string) => onChange(isList ? it.split("\n") : [it]) };
   const select = (words: readonly string[], empty: string) => {
-    const options = words.map((it) => ({ value: it, label: capitalize(it) }));
-    const all = defaultText === "" ? [{ value: "", label: empty }, ...options] : options;
-    return <Select {...text} value={value || defaultText} options={all} />;
+    const first = defaultText === "" ? [{ value: "", label: required ? "Choose one" : empty }] : [];
+    return <Select {...text} value={value || defaultText} options={[...first, ...optionsOf(words)]} />;
   };
   if (control.kind === "provided") return null;
   if (control.kind === "file") {
@@ -111,15 +114,9 @@ function FieldControl(props: ControlProps) {
   }
   if (control.kind === "flag")
     return <Checkbox {...shared} value={value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />;
-  if (control.kind === "choice")
-    return isList ? (
-      <ChoiceList
-        {...props}
-        options={control.choices.map((value) => ({ value, label: capitalize(value) }))}
-      />
-    ) : (
-      select(control.choices, required ? "Choose one" : "Not set")
-    );
+  if (control.kind === "choice" && isList)
+    return <ChoiceList {...props} options={optionsOf(control.choices)} />;
+  if (control.kind === "choice") return select(control.choices, "Not set");
   const { choices } = props;
   if (choices !== undefined) return <OptionsControl {...props} kind="options" load={() => choices} />;
   if (control.kind === "options") return <OptionsControl {...props} {...control} />;

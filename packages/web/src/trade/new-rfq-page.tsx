@@ -1,7 +1,7 @@
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import type { TaskReport, TaskClient } from "@touchmark/tasks";
+import type { TaskClient, TaskReport } from "@touchmark/tasks";
 import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";

@@ -4,7 +4,7 @@ import { SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { designs, designVersions, type Offer, type Version } from "@touchmark/state";
-import { type Found, participantName, versionTitle, type TaskClient } from "@touchmark/tasks";
+import { type Found, participantName, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { findOffers } from "@touchmark/tasks/trade";
 
 export interface OrderChoices {

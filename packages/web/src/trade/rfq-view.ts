@@ -17,11 +17,7 @@ export interface RfqView extends RfqPage {
   readonly lowestPrice: number | undefined;
 }
 
-export async function readRfqView(
-  client: TaskClient,
-  id: Id<"rfq">,
-  me: Me | undefined,
-): Promise<RfqView> {
+export async function readRfqView(client: TaskClient, id: Id<"rfq">, me: Me | undefined): Promise<RfqView> {
   const rfq = await client.require(rfqs, id);
   const isMe = (it: Id<"acct">) => me !== undefined && equalBytes(it, me.id);
   const isOpen = rfq.status === "OPEN";

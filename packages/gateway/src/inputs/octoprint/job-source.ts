@@ -25,10 +25,7 @@ export interface JobSource {
 const GCODE_MEDIA_TYPE = "text/x-gcode";
 const GCODE_MIB_MAX = 256;
 
-async function findGcode(
-  client: TaskClient,
-  { version, settingsDigest }: MachineJob,
-): Promise<GcodeFile> {
+async function findGcode(client: TaskClient, { version, settingsDigest }: MachineJob): Promise<GcodeFile> {
   const found: (GcodeFile & { readonly size: number })[] = [];
   for (const { role, digest, file: id } of (await client.get(attachments, {
     kind: "version",
