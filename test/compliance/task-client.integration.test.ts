@@ -87,7 +87,7 @@ test("a refusal has its details, and the next signature needs a new confirmation
   expect(node.balance).toBe(before + 1);
 });
 
-test("under every attack, a workflow pays the named participant once and returns the true id", async () => {
+test("under every attack, a task pays the named participant once and returns the true id", async () => {
   const { node, connect } = await start();
   const proxy = await ByzantineProxy.start(node.api.url);
   onTestFinished(() => proxy.stop());

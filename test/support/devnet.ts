@@ -52,7 +52,7 @@ export class DevnetCli {
   readonly home: string;
   /** The node's API. */
   readonly url: string;
-  /** Runs workflows as the devnet's participants, which is faster than the CLI. */
+  /** Runs tasks as the devnet's participants, which is faster than the CLI. */
   readonly actors: Actors;
   protected readonly user = new TestUser(inject("runDirectory"));
 

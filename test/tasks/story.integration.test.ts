@@ -10,7 +10,7 @@ test("an interrupted payment is made once, and the check fails if the command lo
   await story.interrupted("pay transfer ben 5.00 --as cy");
   expect(await story.balance("ben")).toBe(before + 500);
 
-  const deleteJournal = () => rmSync(join(story.home, "workflows"), { recursive: true });
+  const deleteJournal = () => rmSync(join(story.home, "runs"), { recursive: true });
   await expect(story.interrupted("pay transfer ben 5.00 --as cy", deleteJournal)).rejects.toThrow(
     "signed a step twice after an interruption: pay.transfer",
   );

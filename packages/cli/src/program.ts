@@ -51,6 +51,7 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
   };
   const [name = ""] = parseGlobalFlags(argv)?.words ?? [];
   if (TOP_LEVEL_SUMMARIES.has(name)) {
+    program.configureHelp({ sortSubcommands: true });
     const isComplete = name === "completion";
     const needsVerbs = (noun: string) => isComplete || (argv.includes("op") && argv.includes(noun));
     const names = isComplete ? [...TOP_LEVEL_SUMMARIES.keys()] : [name];
@@ -107,7 +108,7 @@ export async function runCommand(argv: readonly string[], io: Io): Promise<numbe
     const cliError =
       error instanceof CommanderError ? fromCommanderError(error, commanderOutput) : toCliError(error);
     if (cliError === undefined) throw error;
-    const explained = await withFix(cliError, error);
+    const explained = await withFix(cliError, error, session?.options.as);
     printError(
       io,
       session === undefined ? explained : withChannelAdvice(explained, error, session),

@@ -23,7 +23,7 @@ export function withGlobalFlags(program: Command): Command {
 
 export function rootCommand(writeOut: (text: string) => void, writeErr: (text: string) => void): Command {
   return withGlobalFlags(new Command("touchmark"))
-    .description("Touchmark is a permissioned blockchain for manufacturing. Try `touchmark devnet`.")
+    .description("A permissioned blockchain for manufacturing. To try it, run `touchmark devnet`.")
     .helpOption("-h, --help", "Show help")
     .exitOverride()
     .configureOutput({ writeOut, writeErr });

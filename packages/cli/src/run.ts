@@ -5,8 +5,9 @@ import type { Io } from "./terminal/io.ts";
 export async function run(argv: readonly string[], io: Io): Promise<number> {
   const line = argv.join(" ");
   if (line === "--version" || line === "-V") io.out(`${VERSION}\n`);
-  else if (["", "help", "--help", "-h"].includes(line))
+  else if (["", "help", "--help", "-h"].includes(line)) {
+    if (line === "") io.out(`touchmark ${VERSION}\n\n`);
     withOverview(rootCommand(io.out, io.err)).outputHelp();
-  else return await (await import("./program.ts")).runCommand(argv, io);
+  } else return await (await import("./program.ts")).runCommand(argv, io);
   return (await io.flush()) === undefined ? 0 : 1;
 }

@@ -19,7 +19,6 @@ afterEach(() => user.stop());
 const PLAIN = "--insecure-plain-keys";
 const PAY = [
   "chain",
-  "chain",
   "op",
   "pay",
   "transfer",

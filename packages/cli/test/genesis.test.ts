@@ -25,7 +25,6 @@ const ROLES = [
 async function ceremony(file: string): Promise<void> {
   await user.run(
     "node",
-    "node",
     "genesis",
     "create",
     file,
@@ -61,7 +60,6 @@ async function ceremony(file: string): Promise<void> {
     });
     const added = await user.run(
       ...home,
-      "node",
       "node",
       "genesis",
       "add-validator",

@@ -28,8 +28,10 @@ test("every command that a guide, an error or a help text mentions exists", () =
   const unknown = texts.flatMap(([path, text]) =>
     [...text.matchAll(/(?:^|`|pnpm |\$ )touchmark((?: [a-z][a-z-]*(?![\w.=]))+)/gm)]
       .map(([, words = ""]) => words.trim())
-      // These nouns belong to the example module, and the other words are labels in signed or stored data.
-      .filter((it) => !/^(?:chain (?:op )?loan|key$|write buffer)/.test(it) && !exists(it.split(" ")))
+      // These nouns belong to the example modules, and the other words are labels in signed or stored data.
+      .filter(
+        (it) => !/^(?:chain (?:op )?(?:loan|tool)|key$|write buffer)/.test(it) && !exists(it.split(" ")),
+      )
       .map((it) => `${path}: ${it}`),
   );
   expect(texts.length).toBeGreaterThan(500);

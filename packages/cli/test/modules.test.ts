@@ -2,13 +2,14 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readModulePackage } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
-import { Command } from "commander";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { NOTES_MODULE, writeModulePackage } from "../../../test/support/custom-module.ts";
 import { genesisWith } from "../../../test/support/module-genesis.ts";
 import { Channels } from "../src/session/channels.ts";
-import { readNewModules } from "../src/session/new-modules.ts";
+import { CHAIN_COMMANDS, readNewModules } from "../src/session/new-modules.ts";
+import { group } from "../src/terminal/groups.ts";
 import { objectOf } from "../src/terminal/output.ts";
+import { parser } from "./support/parser.ts";
 import { EXIT, TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
@@ -39,9 +40,10 @@ test("N-473 N-476 a channel's commands include its module, unless the module is 
 });
 
 test("N-476 a new channel's module cannot take a command or a flag of the CLI", async () => {
-  const program = new Command().addCommand(new Command("key"));
-  const read = (code: string) => readNewModules(program, [writeModulePackage(code)]);
-  await expect(read(NOTES_MODULE.replaceAll(/\bnote\b/g, "key"))).rejects.toThrow("the command key");
+  const builtIn = [...group(await parser(), "chain").commands.map((it) => it.name()), "list"];
+  expect(CHAIN_COMMANDS).toEqual(builtIn.toSorted());
+  const read = (code: string) => readNewModules([writeModulePackage(code)]);
+  await expect(read(NOTES_MODULE.replaceAll(/\bnote\b/g, "proof"))).rejects.toThrow("the command proof");
   await expect(read(NOTES_MODULE.replaceAll("count", "once"))).rejects.toThrow("the field once");
   expect(await read(NOTES_MODULE)).toHaveLength(1);
 });

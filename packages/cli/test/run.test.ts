@@ -37,10 +37,10 @@ describe("the command line", () => {
   });
 
   test("an unknown command fails with a suggestion", async () => {
-    const { code, out, err } = await runWith("hlep");
+    const { code, out, err } = await runWith("ordre");
     expect({ code, out }).toEqual({ code: 2, out: "" });
-    expect(err).toContain("unknown command 'hlep'");
-    expect(err).toContain("Did you mean help?");
+    expect(err).toContain("unknown command 'ordre'");
+    expect(err).toContain("Did you mean order?");
   });
 
   test("an unknown flag fails with a suggestion", async () => {

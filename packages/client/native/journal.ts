@@ -38,7 +38,7 @@ export class Journal implements Outbox {
 
   /** A store for a process that has no operator. It deletes runs at once, and takes over stale locks. */
   static unattendedStore(home: string): RunStore {
-    const open = (name: string) => new Journal(join(home, "workflows", name), true);
+    const open = (name: string) => new Journal(join(home, "runs", name), true);
     return { open, remove: (name) => Promise.resolve(open(name).remove()) };
   }
 
@@ -52,16 +52,16 @@ export class Journal implements Outbox {
     return new Journal(join(home, "pending"));
   }
 
-  /** The steps and secrets of one workflow run. */
-  static workflow(home: string, name: string): Journal {
-    return new Journal(join(home, "workflows", name));
+  /** The steps and secrets of one task run. */
+  static run(home: string, name: string): Journal {
+    return new Journal(join(home, "runs", name));
   }
 
   /** The runs that have not finished. A run with an idempotency key is kept for ever, so it is left out. */
   static unfinishedRuns(home: string): readonly Journal[] {
-    const directory = join(home, "workflows");
+    const directory = join(home, "runs");
     const names = existsSync(directory) ? readdirSync(directory) : [];
-    const runs = names.filter((it) => !it.includes(".")).map((it) => Journal.workflow(home, it));
+    const runs = names.filter((it) => !it.includes(".")).map((it) => Journal.run(home, it));
     return runs.filter((it) => it.read(RUN_REQUEST_KEY) === undefined);
   }
 

@@ -8,7 +8,7 @@ import { Journal } from "../native/index.ts";
 test("an unattended store waits for a recent lock, and takes over one that a crash has left", async () => {
   const home = mkdtempSync(join(tmpdir(), "touchmark-journal-"));
   onTestFinished(() => rmSync(home, { recursive: true }));
-  const lock = join(home, "workflows", "run", "key.lock");
+  const lock = join(home, "runs", "run", "key.lock");
   mkdirSync(lock, { recursive: true });
   const inAnHour = new Date(Date.now() + 3_600_000);
   utimesSync(lock, inAnHour, inAnHour);

@@ -9,7 +9,7 @@ import { equalBytes, type Id, idFromText, isRejection, type SecretKey, type Sign
 import { memoryStore, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { apiUrl, type Devnet } from "./devnet-home.ts";
 
-/** Runs public workflows as a devnet's participants, with verified submissions and without confirmation. */
+/** Runs public tasks as a devnet's participants, with verified submissions and without confirmation. */
 export class Actors {
   readonly devnet: Devnet;
   readonly trusted: TrustPoint;
@@ -52,8 +52,8 @@ export class Actors {
   async once(name: string, step: string): Promise<TaskClient> {
     const home = join(this.devnet.directory, "setup");
     const store: TaskClientOptions["store"] = {
-      open: (run) => Journal.workflow(home, run),
-      remove: (run) => Promise.resolve(Journal.workflow(home, run).remove()),
+      open: (run) => Journal.run(home, run),
+      remove: (run) => Promise.resolve(Journal.run(home, run).remove()),
     };
     return new TaskClient({ ...(await this.as(name)).options, store, idempotencyKey: step });
   }

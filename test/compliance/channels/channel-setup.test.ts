@@ -50,7 +50,7 @@ beforeEach(() => {
 
 afterEach(() => void vi.useRealTimers());
 
-/** Reads with proofs. A step is executed on the chain, and the workflow then ends with SENT, as after a crash. */
+/** Reads with proofs. A step is executed on the chain, and the task then ends with SENT, as after a crash. */
 function clientOf(name: string, chain = main): TaskClient {
   const api = new Api({ url: "http://127.0.0.1:1" });
   vi.spyOn(api, "proof").mockImplementation((key) => chain.proof(key));

@@ -9,7 +9,7 @@ import { scratchFile, sharedDevnet } from "../../support/devnet.ts";
 const devnet = await sharedDevnet();
 
 function storedFiles(): readonly string[] {
-  return globSync("{keys,chips,workflows,sent,pending,spool}/**", { cwd: devnet.home }).sort();
+  return globSync("{keys,chips,runs,sent,pending,spool}/**", { cwd: devnet.home }).sort();
 }
 
 test("a dry run reports ok, unknown or refused, and stores and sends nothing", async () => {

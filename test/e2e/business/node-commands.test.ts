@@ -111,5 +111,5 @@ test("node audit order forwards its home and range to the node binary and return
   const bad = await user.run("node", "audit", "order", "--home", home, "--from", "3", "--to", "8", "--json");
   expect(bad).toMatchObject({ code: 1, err: "" });
   expect(JSON.parse(bad.out)).toEqual({ home, from: "3", to: "8", json: true });
-  expect(await user.run("audit", "disorder")).toMatchObject({ code: EXIT.usage, out: "" });
+  expect(await user.run("node", "audit", "disorder")).toMatchObject({ code: EXIT.usage, out: "" });
 });

@@ -86,7 +86,6 @@ async function admin(node: number, ...words: readonly string[]): Promise<string>
   const result = await user.runIn(
     {},
     "node",
-    "node",
     "admin",
     "file",
     ...words,

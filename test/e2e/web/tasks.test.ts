@@ -1,8 +1,11 @@
 /** The generated forms. The stories in test/tasks run the tasks themselves. */
+import { Amount, idToText } from "@touchmark/core";
 import { loadAllTasks } from "@touchmark/tasks/domains";
+import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { goTo, settled, visit } from "./support/browser.ts";
 import { fill, press } from "./support/controls.ts";
+import { clientOf } from "./support/devnet.ts";
 
 const tasks = await loadAllTasks();
 
@@ -43,4 +46,14 @@ test("a generated form explains an invalid value, and then runs its task", async
   await fill(page, { [amount]: "1.00" });
   await press(page, title);
   await page.locator("main").getByText("Sent 1.00 EUR to ben.").waitFor();
+});
+
+test("a button in the inbox runs its task", async () => {
+  const [cy, ben] = [await clientOf("cy"), await clientOf("ben")];
+  const payee = await ben.me();
+  const { hold } = await createHold(cy, { payee, releaser: payee, amount: Amount.of(100), currency: "EUR" });
+  const page = await visit("/inbox", "ben");
+  const item = page.locator(".inbox-item", { has: page.locator(`a[href*="${idToText("hold", hold)}"]`) });
+  await press(item, cancelHold.title);
+  await item.waitFor({ state: "detached" });
 });

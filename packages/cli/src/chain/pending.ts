@@ -15,7 +15,7 @@ const NONE_PENDING = "No transactions are pending.";
 const UNFINISHED =
   "A step belongs to a task command that did not finish. Repeat that command to finish it. No step executes twice.";
 
-/** The transactions of generated commands, and the steps of unfinished workflow runs. */
+/** The transactions of generated commands, and the steps of unfinished task runs. */
 export function pendingTransactions({ journalHome: home }: Session) {
   const steps = Journal.unfinishedRuns(home).flatMap((run) =>
     run.entries().flatMap(([key, entry]) => (isStepKey(key) ? [{ run, key, entry }] : [])),

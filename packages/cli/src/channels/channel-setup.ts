@@ -280,8 +280,8 @@ async function invitationFor({ client, session }: Invocation, plan: ChannelPlan)
   return invitation;
 }
 
-async function create(cli: Invocation, name: string, flags: CreateFlags, program: Command): Promise<void> {
-  const modules = await readNewModules(program, flags.module ?? []);
+async function create(cli: Invocation, name: string, flags: CreateFlags): Promise<void> {
+  const modules = await readNewModules(flags.module ?? []);
   const entries = modules.map(({ code: _, ...entry }) => entry);
   const json = await invitationFor(cli, { ...(await planOf(cli, name, flags)), modules: entries });
   const invitation = parseInvitation(json);
@@ -335,7 +335,7 @@ export function addChannelSetupCommands(program: Command, sessionOf: SessionOf):
     )
     .option("--parameter <name=value>", "Override a ledger parameter of the channel (repeatable)", collect);
   onWrite(withRequestFlags(createCommand), onMainChain(sessionOf), (cli, name: string, flags: CreateFlags) =>
-    create(cli, name, flags, program),
+    create(cli, name, flags),
   );
 
   const joinCommand = defineCommand(noun, "join <name>", {

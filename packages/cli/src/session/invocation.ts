@@ -1,4 +1,4 @@
-/** The shared behaviour of task commands, which parse their flags, call a workflow and print its result. */
+/** The shared behaviour of the commands that use a task client. */
 
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
@@ -27,7 +27,7 @@ import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { savedChannelName } from "./find-channel.ts";
 import { refusalError } from "./refusals.ts";
 import type { Session, SessionOf } from "./session.ts";
-import { shellComment, suggestedCommand } from "./suggestions.ts";
+import { commandFor, shellComment } from "./suggestions.ts";
 
 export interface SigningFlags extends ChipFlags {
   readonly as?: string;
@@ -95,7 +95,7 @@ export class Invocation {
         return id !== undefined && name === undefined ? undefined : (await this.on(session.on(name))).client;
       },
       store: {
-        open: (name) => Journal.workflow(journalHome, name),
+        open: (name) => Journal.run(journalHome, name),
         remove: (name) => Promise.resolve(void this.finished.add(name)),
       },
       spool: directorySpool(this.spoolDirectory),
@@ -171,7 +171,7 @@ export class Invocation {
     return name === undefined ? undefined : await this.signer(name);
   }
 
-  /** A replaced key may have a forgotten passphrase. That must not stop a workflow that can do without the key. */
+  /** A replaced key may have a forgotten passphrase. That must not stop a task that can do without the key. */
   private async signerIfUnlocked(publicKey: Uint8Array): Promise<Signer | undefined> {
     try {
       return await this.signerFor(publicKey);
@@ -201,7 +201,7 @@ export class Invocation {
   async report({ next = [], table, ...report }: TaskReport): Promise<void> {
     const commands = (this.session.io.isTerminal ? next : []).map(
       async (it) =>
-        `${await suggestedCommand(it)}${it.by === undefined ? "" : `  ${shellComment(`by ${it.by}`)}`}`,
+        `${await commandFor(it, this.flags.as)}${it.by === undefined ? "" : `  ${shellComment(`by ${it.by}`)}`}`,
     );
     const { isJson, isCsv } = this.session;
     this.done({ ...report, fields: { ...report.fields, ...(isJson && table?.json) } });
@@ -242,7 +242,7 @@ export class Invocation {
     }
     if ((await this.session.io.flush()) !== undefined) return;
     for (const { session, finished } of all)
-      for (const name of finished) Journal.workflow(session.journalHome, name).remove();
+      for (const name of finished) Journal.run(session.journalHome, name).remove();
   }
 
   async publicKey(name: string): Promise<Uint8Array> {

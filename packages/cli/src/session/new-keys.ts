@@ -9,7 +9,7 @@ export interface NewKeyFlags {
   readonly insecurePlainKeys?: boolean;
 }
 
-/** Reuses a key of this name, so that a repeated command continues with it. The workflow rejects a key that is in use. */
+/** Reuses a key of this name, so that a repeated command continues with it. The task rejects a key that is in use. */
 export async function openOrCreateKey(cli: Invocation, name: string, flags: NewKeyFlags): Promise<Signer> {
   const { keys } = cli.session;
   if (!keys.names().includes(name))

@@ -81,7 +81,7 @@ export class Session {
   readonly readAccess: ReadAccess;
   /** The main-chain session from which this one was derived. */
   private readonly main: Session | undefined;
-  private readonly options: GlobalOptions;
+  readonly options: GlobalOptions;
   private readonly urls: readonly string[];
   private keysAtStart: readonly string[] | undefined;
   private cachedApis: readonly Api[] | undefined;

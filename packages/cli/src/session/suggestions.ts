@@ -40,6 +40,12 @@ function wordsOf(name: string, field: AnyField | undefined, value: string | unde
   return field?.options.isPositional ? [word] : [`--${flag}`, word];
 }
 
+/** Adds the user's --as to a command that the same user runs next. */
+export async function commandFor(suggestion: Suggestion, key: string | undefined): Promise<string> {
+  const command = await suggestedCommand(suggestion);
+  return key === undefined || suggestion.by !== undefined ? command : `${command} --as ${shellQuote(key)}`;
+}
+
 /** The command without "touchmark". A required value that is not known appears in capitals. */
 export async function suggestedCommand({ task: name, record, values = {} }: Suggestion): Promise<string> {
   const task = await findTask(name);
@@ -58,12 +64,12 @@ export async function suggestedCommand({ task: name, record, values = {} }: Sugg
 }
 
 /** Adds the command that fixes an error to its advice. `cause` is the error that was thrown. */
-export async function withFix(error: CliError, cause: unknown): Promise<CliError> {
+export async function withFix(error: CliError, cause: unknown, key: string | undefined): Promise<CliError> {
   const fix = [cause, error.cause].find(
     (it) => it instanceof InputError || it instanceof TransactionError,
   )?.fix;
   if (fix === undefined) return error;
   const advice =
-    `${error.advice}\n${fix.by === undefined ? "Run" : `${fix.by} must run`} \`touchmark ${await suggestedCommand(fix)}\`.`.trim();
+    `${error.advice}\n${fix.by === undefined ? "Run" : `${fix.by} must run`} \`touchmark ${await commandFor(fix, key)}\`.`.trim();
   return new CliError(error.code, error.exit, error.message, advice, error.cause);
 }

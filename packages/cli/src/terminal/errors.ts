@@ -141,8 +141,11 @@ const INPUT_EXITS: ReadonlyMap<string, ExitCode> = new Map([
 /** Converts an expected failure for display. Returns undefined for an internal error. */
 export function toCliError(error: unknown): CliError | undefined {
   if (error instanceof CliError) return error;
-  if (error instanceof InputError)
-    return new CliError(error.code, INPUT_EXITS.get(error.code) ?? EXIT.refused, error.message, error.advice);
+  if (error instanceof InputError) {
+    const advice =
+      error.code === "NOT_YOURS" ? `${error.advice} Choose another key with --as.`.trim() : error.advice;
+    return new CliError(error.code, INPUT_EXITS.get(error.code) ?? EXIT.refused, error.message, advice);
+  }
   if (error instanceof ClientError) {
     const advice = CLIENT_ADVICE[error.code] ?? error.advice;
     return new CliError(error.code, CLIENT_EXITS[error.code], error.message, advice);

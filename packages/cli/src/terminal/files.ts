@@ -23,7 +23,7 @@ export async function readFileOrInput(io: Pick<Io, "readInput">, file: string): 
   return Uint8Array.from(bytes);
 }
 
-/** A document or design file that a workflow reads as a stream. */
+/** A document or design file that a task reads as a stream. */
 export async function fileInput(path: string): Promise<FileInput> {
   try {
     accessSync(path, constants.R_OK);

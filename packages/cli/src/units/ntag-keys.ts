@@ -119,7 +119,7 @@ function addKeyCommands(noun: Command, sessionOf: SessionOf): void {
 }
 
 function addSoftwareTagCommands(noun: Command, sessionOf: SessionOf): void {
-  const create = defineCommand(noun, "new <file>", {
+  const create = defineCommand(noun, "create <file>", {
     summary: "Create a software tag in a file (for tests and demos only)",
     examples: [`unit ntag create tag.json ${EXAMPLE_FLAGS} --tamper-loop`],
   }).option("--uid <uid>", "The tag's UID, as 14 hex digits (default: random)");

@@ -7,6 +7,6 @@ export const RUN_REQUEST_KEY = "request";
 export interface RunStore {
   /** The entries stored under one name. */
   open(name: string): Outbox;
-  /** Deletes them. A store may delay this until the workflow's result has been shown to the user. */
+  /** Deletes them. A store may delay this until the task's result has been shown to the user. */
   remove(name: string): Promise<void>;
 }

@@ -140,7 +140,7 @@ async function runAndRollBack(fleet: Fleet): Promise<void> {
   await Promise.all([expectHours(owner, fans[0], 620), expectHours(owner, fans[1], 460)]);
   demo.out.note("The engines report 620 and 460 hours. Their fans accrue the same hours.");
   await showDue(fleet, ["service overdue", "life ok", "service due", "life ok"]);
-  // The workflow would catch this before signing, so the operation is sent directly.
+  // The task would catch this before signing, so the operation is sent directly.
   const lower = await reading(fleet, first, 100);
   const attempt = owner.submit("demo.rollback", lower, () => op("meter.submit", lower));
   await expectRefusal(

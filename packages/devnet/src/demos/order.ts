@@ -71,7 +71,7 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
   return order;
 }
 
-/** The custodians release the key to Mia. The workflow checks the plaintext against the version's digest. */
+/** The custodians release the key to Mia. The task checks the plaintext against the version's digest. */
 export async function downloadModel(actors: Actors, file: Id<"file">): Promise<void> {
   await fetchFile(await actors.as("mia"), {
     file,

@@ -95,7 +95,7 @@ async function setUp(demo: Demo): Promise<Lease> {
   return { demo, provider, customer, unit, device, contract };
 }
 
-/** Sends the operation without the workflow's own checks, so that the ledger is the one to refuse. */
+/** Sends the operation without the task's own checks, so that the ledger is the one to refuse. */
 function sendUnchecked(client: TaskClient, attempt: Op): Promise<unknown> {
   return client.submit(attempt.kind, attempt, () => attempt);
 }

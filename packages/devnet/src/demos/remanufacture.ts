@@ -207,7 +207,7 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
     createLot(sue, { material: MATERIAL, quantity: parseMeasurement("30g"), programme: "none" }),
     sell(demo, unit, "otto", "sue", 0),
   ]);
-  // The workflow would refuse this before signing, so the demo sends the operation itself.
+  // The task would refuse this before signing, so the demo sends the operation itself.
   const wholeBatch = { class: MATERIAL, in: "mg", quantity: Quantity.of(BATCH * 20_000) };
   const cheat = op("unit.recycle", { unit, yields: [wholeBatch], digest: await documentDigest(undefined) });
   const outcome = await sue

@@ -81,7 +81,7 @@ export interface MachineJob extends Job {
 
 /** For an input that drives its machine, such as a printer. Its calls throw while the network is unreachable. */
 export interface Ledger {
-  /** Signs with the machine's key. Its workflows resume after a restart. */
+  /** Signs with the machine's key. Its tasks resume after a restart. */
   readonly client: TaskClient;
   machine(): Promise<Id<"mach">>;
   /** The machine's running jobs and then its open jobs, each with the earliest deadline first. */

@@ -165,7 +165,7 @@ export class TapVerifier {
     const { client } = this.server;
     const { seal, counter, isTampered: tampered } = tap;
     const { salt, purpose } = request;
-    // This is not a workflow, because a tap must not be resumed after a restart: its client has gone.
+    // This is not a task, because a tap must not be resumed after a restart: its client has gone.
     const transaction = await buildTransaction({ chainId: client.chainId, signer: await client.signer() }, [
       op("seal.attest", { seal, height, salt, purpose, by, counter, tampered }),
     ]);

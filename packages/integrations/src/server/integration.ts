@@ -49,7 +49,7 @@ export interface ServerContext {
   readonly events: EventLog;
   readonly log: Logger;
   readonly organisation: Id<"acct">;
-  /** Reads and signs as the organisation. Its workflows resume after a crash. */
+  /** Reads and signs as the organisation. Its tasks resume after a crash. */
   readonly client: TaskClient;
   /** Like `client`, with options such as an idempotency key or a timeout. */
   clientWith(options: Partial<TaskClientOptions>): TaskClient;

@@ -93,7 +93,7 @@ export function machineCanRead<K, V>(
   return ENTRY_RULES.get(space.number)?.allows(machine, key, value) ?? false;
 }
 
-/** Workflows read the ids of new records from these events. Each has the field that names its record. */
+/** Tasks read the ids of new records from these events. Each has the field that names its record. */
 const EVENT_SUBJECTS: ReadonlyMap<string, readonly [string, Keyspace<unknown, unknown>]> = new Map([
   ["file.registered", ["file", files]],
   ["file.requested", ["request", fileRequests]],

@@ -50,7 +50,7 @@ interface Purchase<Plan, Result> {
 }
 
 /**
- * Runs a workflow that the ledger would accept twice. Its plan is durable before anything is signed, so a
+ * Runs a task that the ledger would accept twice. Its plan is durable before anything is signed, so a
  * restart resumes the same request even if prices or free machines have changed.
  */
 export async function purchaseOnce<Plan, Result>(

@@ -59,7 +59,7 @@ async function produce(ctx: AgentContext, id: Id<"ordr">, own: Commitment, parts
     await shipOrder(client, { order: id });
     ctx.log("ship", `Shipped ${await goods()} to ${await participantName(client, terms.buyer)}`);
   } else if (step.kind !== "receive")
-    throw new Declined("a person must take the next step, which `touchmark inbox` shows");
+    throw new Declined("a person must take the next step, which the inbox shows");
 }
 
 /** The ledger pays the maker at settlement. The amount comes from the proven outcome. */

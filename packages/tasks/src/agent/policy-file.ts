@@ -35,7 +35,7 @@ interface PolicyValue {
 export type WrittenPolicy = Readonly<Partial<Record<PolicyKey, PolicyValue>>>;
 
 const KEYS = Object.keys(EXAMPLES).filter(isPolicyKey);
-const ADVICE = "`touchmark production agent --help` shows a complete policy.";
+const ADVICE = "The agent's help shows a complete policy.";
 
 function isPolicyKey(key: string): key is PolicyKey {
   return Object.hasOwn(EXAMPLES, key);

@@ -98,7 +98,7 @@ async function ownFabricator(client: TaskClient, text: string): Promise<Id<"mach
   if (equalBytes(record.owner, me) && record.kind === "fabricator") return id;
   throw new InputError(
     `${text} is not one of your fabricators`,
-    "`touchmark production machine list` shows your machines.",
+    "Use the serial number of one of your machines.",
   );
 }
 

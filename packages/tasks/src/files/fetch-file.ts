@@ -51,7 +51,7 @@ export async function liveFile(client: TaskClient, id: Id<"file">): Promise<File
   return { id, record };
 }
 
-/** With `run`, the request for the key becomes a step of that workflow, which can fetch only one file. */
+/** With `run`, the request for the key becomes a step of that task, which can fetch only one file. */
 export async function fetchFile(
   client: TaskClient,
   input: FetchFileInput,

@@ -3,7 +3,7 @@
 import type { Id } from "@touchmark/core";
 import { type FileRecord, files } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { type RecordOptions, record as recordField } from "../fields/records.ts";
+import { type RecordOptions, record } from "../fields/records.ts";
 import type { Field } from "../runtime/field.ts";
 import { resolveFile } from "./file-names.ts";
 
@@ -15,7 +15,7 @@ interface FileOptions extends Omit<RecordOptions<"file", FileRecord>, "find"> {
 }
 
 export function fileField({ kit, isLicensed, ...options }: FileOptions = {}): Field<Id<"file">> {
-  return recordField(files, {
+  return record(files, {
     hint: "The file's id, a design's title, or the id of a version, kit or order",
     ...options,
     async find(text, context) {
@@ -26,9 +26,9 @@ export function fileField({ kit, isLicensed, ...options }: FileOptions = {}): Fi
   });
 }
 
-const kit = field.flag("Kit", "Use the settings file of the design's kit").hiddenBy("file");
+const kitField = field.flag("Kit", "Use the settings file of the design's kit").hiddenBy("file");
 
 /** The fields with which a task names its file. */
 export function fileFields(options: Omit<FileOptions, "kit">) {
-  return { file: fileField({ ...options, kit }).positional(), kit };
+  return { file: fileField({ ...options, kit: kitField }).positional(), kit: kitField };
 }

@@ -38,7 +38,7 @@ import {
 } from "./file-access.ts";
 
 export interface KeyRequestOptions {
-  /** Overrides the reason that the workflow would find. */
+  /** Overrides the reason that the task would find. */
   readonly reason?: Entitlement | undefined;
   /** The encryption keys of local machines, for a file that is restricted to certified machines. */
   readonly machineKeys?: readonly EncryptionKeyPair[] | undefined;

@@ -96,7 +96,7 @@ export const createFile = task({
   },
 });
 
-/** Resolves once f + 1 validators hold the file. With `run`, the steps become part of that workflow. */
+/** Resolves once f + 1 validators hold the file. With `run`, the steps become part of that task. */
 export async function storeFile(
   client: TaskClient,
   input: StoreFileInput,
@@ -117,7 +117,7 @@ export async function storeFile(
   return await (run === undefined ? client.run("file.store", { step, readers }, store) : store(run));
 }
 
-/** Lets a workflow find out before its first step whether `storeFile` would reject the file. */
+/** Lets a task find out before its first step whether `storeFile` would reject the file. */
 export async function checkStorable(client: TaskClient, file: StoreFileInput): Promise<void> {
   const size = file.isPublic === true ? file.source.size : Math.ceil(file.source.size * ENCRYPTED_SIZE_RATIO);
   checkSize(file.name, size);

@@ -1,4 +1,4 @@
-/** Checks that workflows make before signing, so that an error can name the record and the fix. */
+/** Checks that tasks make before signing, so that an error can name the record and the fix. */
 
 import { InputError, type Suggestion } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
@@ -32,7 +32,7 @@ export async function requireActingAs(
   const names = new Set(await Promise.all(allowed.map((it) => participantName(client, it))));
   throw new InputError(
     `${names.size === 0 ? "nobody" : `only ${[...names].join(" or ")}`} can ${action}`,
-    `You are acting as ${await participantName(client, me)}. Choose another key with --as.`,
+    `You are acting as ${await participantName(client, me)}.`,
     "NOT_YOURS",
   );
 }
@@ -42,7 +42,7 @@ export async function requireOwnRole(client: TaskClient, role: Role): Promise<vo
   if (hasRole(await client.require(participants, me), role, client.now())) return;
   throw new InputError(
     `${await participantName(client, me)} does not have the role ${role}`,
-    "Choose another key with --as, or ask a registrar for the role. Some roles need a governance proposal.",
+    "Use another key, or ask a registrar for the role. Some roles need a governance proposal.",
     "ROLE_MISSING",
   );
 }

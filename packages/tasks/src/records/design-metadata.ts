@@ -23,7 +23,7 @@ export async function versionFiles(client: CatalogueReader, id: Id<"vers">): Pro
 
 /**
  * Returns undefined if the version has no metadata file, or if the file is invalid or was never uploaded. The
- * designer controls all three, so none of them may stop a workflow. Bytes with another digest are an error.
+ * designer controls all three, so none of them may stop a task. Bytes with another digest are an error.
  */
 export async function readMetadata(
   client: CatalogueReader,

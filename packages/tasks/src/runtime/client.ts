@@ -1,4 +1,4 @@
-/** Everything that a workflow needs to act for one participant. */
+/** Everything that a task needs to act for one participant. */
 
 import {
   type Api,
@@ -92,7 +92,7 @@ export interface SummaryLine {
 /** A transaction that is about to be signed. */
 export interface StepToSign {
   readonly ops: readonly Op[];
-  /** Set if the workflow has chosen the key, such as a machine's. The `review` hook cannot replace that key. */
+  /** Set if the task has chosen the key, such as a machine's. The `review` hook cannot replace that key. */
   readonly signer: AsyncSigner | undefined;
   /** Why the ledger refused this step under the key that `review` returned before. */
   readonly refusal: string | undefined;
@@ -140,11 +140,11 @@ export interface TaskClientOptions {
   /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
   readonly dryRun?: boolean | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
-  /** Receives problems that do not stop the workflow. */
+  /** Receives problems that do not stop the task. */
   readonly onWarning?: ((message: string) => void) | undefined;
   /** Looks up the user's own names for participants. They take precedence over names on the ledger. */
   readonly alias?: ((name: string) => Promise<Id<"acct"> | undefined>) | undefined;
-  /** Makes a finished workflow return its earlier result when it is called again with the same key. */
+  /** Makes a finished task return its earlier result when it is called again with the same key. */
   readonly idempotencyKey?: string | undefined;
   readonly signal?: AbortSignal | undefined;
   /** How long to wait for each transaction. */
@@ -258,7 +258,7 @@ export class TaskClient {
         return await read({ minHeight: this.minHeight });
       } catch (error) {
         const isLagging = error instanceof ClientError && error.code === "STALE" && this.minHeight > 0;
-        // A workflow for many units needs more proofs than a node's rate limit allows at once.
+        // A task for many units needs more proofs than a node's rate limit allows at once.
         const busyMs = error instanceof ApiError && error.status === 429 ? error.retryAfterMs : undefined;
         if ((!isLagging && busyMs === undefined) || retries === STALE_RETRIES_MAX) throw error;
         await this.sleep(Math.min(Math.max(busyMs ?? 0, STALE_RETRY_MS), BUSY_WAIT_MS_MAX));
@@ -333,7 +333,7 @@ export class TaskClient {
   }
 
   checkAborted(): void {
-    if (this.signal.aborted) throw new ClientError("ABORTED", "the workflow");
+    if (this.signal.aborted) throw new ClientError("ABORTED", "the task");
   }
 
   /** Call it before an effect that is not a step, such as writing a file. */
@@ -376,8 +376,8 @@ export class TaskClient {
   }
 
   /**
-   * Runs a workflow. A call with the same name and input as an unfinished one resumes it. The input must
-   * therefore identify the request, and must not depend on the time or on state that the workflow changes.
+   * Runs a task. A call with the same name and input as an unfinished one resumes it. The input must
+   * therefore identify the request, and must not depend on the time or on state that the task changes.
    */
   async run<T>(name: string, input: unknown, body: (run: Run) => Promise<T>): Promise<T> {
     const { idempotencyKey } = this.options;
@@ -412,7 +412,7 @@ export class TaskClient {
     return storageName([this.chainId, await this.publicKey(), this.options.for, name, input]);
   }
 
-  /** Runs a workflow that has a single transaction. */
+  /** Runs a task that has a single transaction. */
   submit(name: string, input: unknown, build: BuildStep, options?: StepOptions): Promise<StepReceipt> {
     return this.run(name, input, (run) => run.submit(name, build, options));
   }

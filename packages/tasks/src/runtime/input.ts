@@ -143,7 +143,7 @@ export class TaskInput implements FieldContext {
     }
     if (entries.length > 0) return await kind.parse(entries, this);
     if (defaultText !== undefined) return await kind.parse([defaultText], this);
-    if (options.isInferred) return (await this.currency()).code;
+    if (options.isInferred === true) return (await this.currency()).code;
     if (!isRequired || (this.entries === undefined && condition !== undefined)) return undefined;
     throw new InputError(`"${label}" is required`, hint === undefined ? "Enter a value." : `${hint}.`);
   }

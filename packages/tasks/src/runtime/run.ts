@@ -1,4 +1,4 @@
-/** One execution of a workflow, which can be resumed. */
+/** One execution of a task, which can be resumed. */
 
 import type { Outbox } from "@touchmark/client";
 import { isSafeToSignAgain, TransactionError } from "@touchmark/client";

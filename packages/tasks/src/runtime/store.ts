@@ -1,4 +1,4 @@
-/** Durable storage for workflows. */
+/** Durable storage for tasks. */
 
 import type { Outbox, OutboxEntry, RunStore } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";

@@ -96,9 +96,10 @@ export function task(declaration: Untyped): object {
   return Object.defineProperties(call, Object.getOwnPropertyDescriptors(declaration));
 }
 
-/** The tasks that a module exports. */
+/** The tasks that a module exports, in the order of their names. */
 export function tasksIn(module: object): readonly AnyTask[] {
-  return Object.values(module).filter((it) => declarations.has(it));
+  const tasks: AnyTask[] = Object.values(module).filter((it) => declarations.has(it));
+  return tasks.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 /** The field that takes the task's record or, given an id as text, the first field that takes that kind of record. */

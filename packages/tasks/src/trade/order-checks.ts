@@ -82,17 +82,15 @@ export async function requireOrderFor(
   const order = await requireOwnOrder(client, id, action.by);
   if (action.in.includes(order.status)) return order;
   const step = nextOrderStep(order);
-  throw new InputError(
-    `order ${shortId("ordr", id)} is ${order.status}, not ${action.in.join(" or ")}`,
-    "",
-    "WRONG_STATUS",
-    {
-      fix:
-        step === undefined
-          ? showOrder(id)
-          : await suggestForOrder(client, step.task, id, order.terms[step.by]),
-    },
-  );
+  const message = `order ${shortId("ordr", id)} is ${order.status}, not ${action.in.join(" or ")}`;
+  if (step !== undefined && action === ORDER_ACTIONS.cancel)
+    throw new InputError(message, "The maker must now agree to a cancellation.", "WRONG_STATUS", {
+      fix: suggest("order.propose", idToText("ordr", id), { kind: "cancel" }),
+    });
+  throw new InputError(message, "", "WRONG_STATUS", {
+    fix:
+      step === undefined ? showOrder(id) : await suggestForOrder(client, step.task, id, order.terms[step.by]),
+  });
 }
 
 export function showOrder(id: Id<"ordr">): Suggestion {

@@ -213,7 +213,11 @@ export const receiveOrder = task({
         client.warn(
           `The NFC tag of ${seal.serial} is not checked here. Tap it before you release the payment.`,
         );
-    await confirmRelease(client, order, "To examine the units first, cancel and take custody only.");
+    await confirmRelease(
+      client,
+      order,
+      'To examine the units before you pay, do not confirm, and receive them with the option "custody only".',
+    );
     // A-7: a bad seal opens a dispute without a bond only before the buyer has accepted its unit.
     const scan = { units: order.units, chips };
     await scanSeals(client, run, { ...scan, purpose: { kind: "check" } });

@@ -1,4 +1,4 @@
-/** Runs a workflow as a task. `ActionDialog` shows what will be signed, the progress and any error. */
+/** Runs a task. `ActionDialog` shows what will be signed, the progress and any error. */
 import { signal } from "@preact/signals";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { type AsyncSigner, signerOf } from "@touchmark/client/keys";

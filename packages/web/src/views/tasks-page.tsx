@@ -1,4 +1,5 @@
 /** Every task, with its default form. */
+
 import { InputError } from "@touchmark/client";
 import type { AnyTask, TaskReport } from "@touchmark/tasks";
 import { DOMAINS, findTask } from "@touchmark/tasks/domains";
@@ -8,8 +9,10 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { recordHref } from "../tasks/suggestions.tsx";
 import { TaskForm } from "../tasks/task-controls.tsx";
+import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
@@ -23,20 +26,34 @@ function readDomains() {
   return Promise.all(Object.values(DOMAINS).map(async ({ title, load }) => ({ title, tasks: await load() })));
 }
 
-function TaskList({ title, tasks }: { readonly title: string; readonly tasks: readonly AnyTask[] }) {
+/** For example "receivable" for "finance.receivable.sell". It tells apart tasks that have the same title. */
+function nounOf({ name }: AnyTask): string {
+  const words = name.split(".").slice(0, -1);
+  return words.findLast((it) => it !== "create") ?? "";
+}
+
+function TaskList({
+  title,
+  tasks,
+  isOpen,
+}: {
+  readonly title: string;
+  readonly tasks: readonly AnyTask[];
+  readonly isOpen: boolean;
+}) {
   if (tasks.length === 0) return null;
   return (
-    <Card title={title}>
-      <ul class="items">
-        {tasks
-          .toSorted((a, b) => a.name.localeCompare(b.name))
-          .map((it) => (
+    <Card>
+      <Disclosure key={isOpen} summary={`${title} (${tasks.length})`} startsOpen={isOpen} keepsContent>
+        <ul class="items disclosed">
+          {tasks.map((it) => (
             <li key={it.name}>
-              <a href={TASK_PAGES[it.name] ?? `/tasks/${it.name}`}>{it.title}</a>
+              <a href={TASK_PAGES[it.name] ?? `/tasks/${it.name}`}>{it.title}</a> <Badge>{nounOf(it)}</Badge>
               <p class="muted small">{it.summary}.</p>
             </li>
           ))}
-      </ul>
+        </ul>
+      </Disclosure>
     </Card>
   );
 }
@@ -51,7 +68,14 @@ export function TasksPage() {
       <TextField label="Search tasks" type="search" value={search} onChange={setSearch} />
       <Loaded load={load}>
         {(domains) =>
-          domains.map((it) => <TaskList key={it.title} title={it.title} tasks={it.tasks.filter(matches)} />)
+          domains.map((it) => (
+            <TaskList
+              key={it.title}
+              title={it.title}
+              tasks={it.tasks.filter(matches)}
+              isOpen={search !== ""}
+            />
+          ))
         }
       </Loaded>
     </Page>

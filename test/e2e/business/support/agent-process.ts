@@ -49,7 +49,7 @@ export class AgentProcess {
     let kills = 0;
     for (this.start(); !this.isStopped; await setTimeout(POLL_MS)) {
       if (this.child?.exitCode !== null) throw new Error(`the agent of ${this.maker} exited`);
-      const signed = globSync("workflows/*/step-*.json", { cwd: this.home });
+      const signed = globSync("runs/*/step-*.json", { cwd: this.home });
       if (signed.every((it) => seen.has(it))) continue;
       for (const it of signed) seen.add(it);
       await setTimeout(KILL_DELAYS_MS[kills++ % KILL_DELAYS_MS.length]);
