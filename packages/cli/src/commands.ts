@@ -45,6 +45,12 @@ const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
   search: async (program, { sessionOf }) => {
     (await import("./views/search.ts")).addSearchCommands(program, sessionOf);
   },
+  trade: async (program, { sessionOf }) => {
+    (await import("./views/search.ts")).addMatchCommand(program, sessionOf);
+  },
+  production: async (program, { sessionOf }) => {
+    (await import("./views/search.ts")).addTraceCommand(program, sessionOf);
+  },
   integrations: async (program, { sessionOf }) => {
     (await import("./integrations/integrations.ts")).addIntegrationCommands(program, sessionOf);
     (await import("./units/unit-export.ts")).addDidDocumentCommands(program, sessionOf);

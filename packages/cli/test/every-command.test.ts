@@ -171,3 +171,13 @@ test("every operation's example succeeds, and an operation exits with 4 without 
   }
   expect(failures).toEqual([]);
 });
+
+test("each top-level command loads all of its subcommands by itself", async () => {
+  const pathsUnder = (root: Command, name: string) =>
+    terminalCommands(root)
+      .map(commandPath)
+      .filter((it) => it.split(" ")[1] === name && !it.startsWith("touchmark chain op "))
+      .toSorted();
+  for (const name of program.commands.map((it) => it.name()))
+    expect(pathsUnder(await parser(name), name), name).toEqual(pathsUnder(program, name));
+});

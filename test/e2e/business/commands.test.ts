@@ -59,15 +59,24 @@ test.each(SMOKE_COMMANDS)("%s prints %s", async (command, expected) => {
   expect(`${out}${err}`).toContain(expected);
 });
 
-test.each(["machine", "standard", "lot", "design", "kit", "licence", "order", "rfq", "bid", "job", "seal"])(
-  "a listed %s can be shown with a proof",
-  async (noun) => {
-    const [{ id }] = await rowsOf(`${noun} list --limit 1`);
-    // A design is shown as its newest version.
-    const subject = noun === "design" ? { record: { design: id } } : { id };
-    expect(await devnet.json(`${noun} show ${id}`)).toMatchObject({ ...subject, isProven: true });
-  },
-);
+test.each([
+  "production machine",
+  "certification standard",
+  "production lot",
+  "design",
+  "design kit",
+  "design licence",
+  "order",
+  "trade rfq",
+  "trade bid",
+  "production job",
+  "unit seal",
+])("a listed %s can be shown with a proof", async (noun) => {
+  const [{ id }] = await rowsOf(`${noun} list --limit 1`);
+  // A design is shown as its newest version.
+  const subject = noun === "design" ? { record: { design: id } } : { id };
+  expect(await devnet.json(`${noun} show ${id}`)).toMatchObject({ ...subject, isProven: true });
+});
 
 test("a digital thread prints as a tree", async () => {
   const [{ id }] = await rowsOf("unit list --status LIVE --limit 1");

@@ -182,7 +182,7 @@ test("the server exports the organisation's records to a key with the scope, and
   const placed = await touchmark(
     "cy",
     "order",
-    "place",
+    "create",
     "Guide roller",
     "--maker",
     "max",

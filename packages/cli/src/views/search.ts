@@ -99,7 +99,9 @@ export function addSearchCommands(program: Command, sessionOf: SessionOf): void 
     checkFilters(search, words, flags.makers === true);
     await (flags.makers === true ? showMakers(cli, flags) : showDesigns(cli, words.join(" "), flags));
   });
+}
 
+export function addMatchCommand(program: Command, sessionOf: SessionOf): void {
   const match = defineCommand(group(program, "trade rfq"), "match <rfq>", {
     summary: "List the makers that can bid on an RFQ, and why",
     examples: ['trade rfq match "Wheel hub" --all --as cy'],
@@ -107,7 +109,9 @@ export function addSearchCommands(program: Command, sessionOf: SessionOf): void 
     .option("--all", "Also list the makers that miss a criterion")
     .option("--limit <count>", "The most makers to show", DEFAULT_LIMIT);
   onRead(withCsv(match), sessionOf, showMatches);
+}
 
+export function addTraceCommand(program: Command, sessionOf: SessionOf): void {
   const trace = defineCommand(group(program, "production lot"), "trace <lot>", {
     summary: "List the units made from a lot, also after splits and merges",
     details: "In members mode, it lists the units that you hold or made.",

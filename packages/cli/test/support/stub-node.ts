@@ -43,7 +43,7 @@ if (verb === "init") {
   copyFileSync(key, join(home, "config/validator_key.json"));
   writeFileSync(join(home, "config/stub.json"), JSON.stringify({ portBase, peers: peer.length }));
   process.stdout.write(`${JSON.stringify({ home, chainId: "stub", key: "" })}\n`);
-} else if (verb === "node audit order") {
+} else if (verb === "audit order") {
   const { from, to, json } = values;
   process.stdout.write(`${JSON.stringify({ home, from, to, json })}\n`);
   process.exitCode = from === undefined ? 0 : 1;

@@ -85,7 +85,7 @@ export async function requireOrderFor(
   const message = `order ${shortId("ordr", id)} is ${order.status}, not ${action.in.join(" or ")}`;
   if (step !== undefined && action === ORDER_ACTIONS.cancel)
     throw new InputError(message, "The maker must now agree to a cancellation.", "WRONG_STATUS", {
-      fix: suggest("order.propose", idToText("ordr", id), { kind: "cancel" }),
+      fix: suggest("order.propose", idToText("ordr", id), { isCancellation: "true" }),
     });
   throw new InputError(message, "", "WRONG_STATUS", {
     fix:

@@ -147,7 +147,7 @@ export class World {
 
   private async addEncryptedFile(): Promise<void> {
     const run = (line: string) => this.devnet.json<World["encrypted"]>(`file ${line} --as cy`);
-    const { file } = await run(`put ${this.devnet.home}/genesis.json`);
+    const { file } = await run(`create ${this.devnet.home}/genesis.json`);
     this.encrypted = await run(`get ${file} --out ${scratchDirectory()}/copy`);
   }
 
