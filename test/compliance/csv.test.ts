@@ -117,14 +117,14 @@ test("every command that lists or prints a table accepts --csv", () => {
     (it) => !it.startsWith("devnet/demo/"),
   );
   // These print for commands that are declared in other files.
-  expect(undeclared).toEqual(["commands/list-csv.ts", "tasks/order-parts.ts"]);
+  expect(undeclared).toEqual(["chain/list-csv.ts", "devnet/command.ts", "session/invocation.ts", "trade/order-parts.ts"]);
 });
 
 test("--table selects one table, which has a header even if it is empty", async () => {
   const user = await new TestUser().start();
   onTestFinished(() => user.stop());
-  expect(parse((await user.run("peers", "--csv")).out)[0]).toContain("address");
-  expect(parse((await user.run("peers", "--csv", "--table", "bans")).out)[0]).toEqual([
+  expect(parse((await user.run("chain", "peers", "--csv")).out)[0]).toContain("address");
+  expect(parse((await user.run("chain", "peers", "--csv", "--table", "bans")).out)[0]).toEqual([
     "target",
     "reason",
     "until",

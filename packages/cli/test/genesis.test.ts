@@ -139,10 +139,10 @@ test("N-120 invalid input is rejected and leaves the genesis file unchanged", as
   await ceremony(file);
   const before = readFileSync(file, "utf8");
   const invalid: readonly (readonly [readonly string[], string])[] = [
-    [["new", file, "--name", "mint"], "already exists"],
-    [["new", `${file}2`, "--name", "Mint"], "GENESIS_INVALID"],
-    [["new", `${file}2`, "--name", "mint", "--currency", "EUR"], "EUR:2"],
-    [["new", `${file}2`, "--name", "mint", "--parameter", "quotaOp=5"], "did you mean quotaOps?"],
+    [["create", file, "--name", "mint"], "already exists"],
+    [["create", `${file}2`, "--name", "Mint"], "GENESIS_INVALID"],
+    [["create", `${file}2`, "--name", "mint", "--currency", "EUR"], "EUR:2"],
+    [["create", `${file}2`, "--name", "mint", "--parameter", "quotaOp=5"], "did you mean quotaOps?"],
     [
       ["add-participant", file, "--as", "x", "--name", "X", "--country", "DE", "--legal", "nowhere"],
       "touchmark key list",

@@ -125,7 +125,7 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
       out.list(["key", "status", "isInSet", "hasRecoveryKey", "participant"], rows, "No validators.");
       out.unproven();
     });
-  withExample(validators, "validators");
+  withExample(validators, "chain validators");
 
   const peers = withCsv(group(program, "chain").command("peers"), "peers", "bans")
     .description("List the node's peers with their roles and scores, and its bans")
@@ -141,7 +141,7 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
       if (banned.length > 0 || isCsv)
         out.list(["target", "reason", "until"], banned, "", { table: "bans", times: ["until"] });
     });
-  withExample(peers, "peers");
+  withExample(peers, "chain peers");
 
   const clocks = withCsv(group(program, "chain").command("clocks"))
     .description("Show each validator's clock offset from the node, in nanoseconds")
@@ -152,7 +152,7 @@ export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
         times: ["measuredAt"],
       });
     });
-  withExample(clocks, "clocks");
+  withExample(clocks, "chain clocks");
 }
 
 interface EventsOptions {

@@ -148,7 +148,7 @@ export class World {
   private async addEncryptedFile(): Promise<void> {
     const run = (line: string) => this.devnet.json<World["encrypted"]>(`file ${line} --as cy`);
     const { file } = await run(`create ${this.devnet.home}/genesis.json`);
-    this.encrypted = await run(`get ${file} --out ${scratchDirectory()}/copy`);
+    this.encrypted = await run(`download ${file} --out ${scratchDirectory()}/copy`);
   }
 
   /** Alice funds a programme, and Cy claims from it for a repair of its own unit. */
