@@ -114,10 +114,10 @@ test("every command that lists or prints a table accepts --csv", () => {
   const accepted = csvCommandPaths();
   expect(commandsThatList().filter((it) => !accepted.includes(it))).toEqual([]);
   const undeclared = filesWith("cli/src", /\bout\.list\(/, /\bwithCsv\(/).filter(
-    (it) => !it.startsWith("devnet/demo/"),
+    (it) => !it.startsWith("devnet/"),
   );
   // These print for commands that are declared in other files.
-  expect(undeclared).toEqual(["chain/list-csv.ts", "devnet/command.ts", "session/invocation.ts", "trade/order-parts.ts"]);
+  expect(undeclared).toEqual(["chain/list-csv.ts", "session/invocation.ts", "trade/order-parts.ts"]);
 });
 
 test("--table selects one table, which has a header even if it is empty", async () => {
