@@ -1,4 +1,5 @@
 /** A devnet in the test's process, with the devnet's participants and setup, and a clock that the test controls. */
+import { AsyncLocalStorage } from "node:async_hooks";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { genesisParameter, systemTimer } from "@touchmark/client";
@@ -17,6 +18,9 @@ const NO_OUTAGES = genesisParameter("outageGap", "36500d");
 
 /** A client subtracts real time from its wait for a design claim, but the chain's clock has not moved in that time. */
 const SLEEP_MS_MIN = Number(CLAIM_AGE_MIN / MILLISECOND);
+
+/** Set for the code that a story runs. */
+export const storyScope = new AsyncLocalStorage<true>();
 
 /** The stories of a worker run one after another, so they can use the same ports. */
 let claimedPorts: Promise<number> | undefined;
@@ -62,7 +66,7 @@ export class InProcessNetwork {
     onTestFinished(() => stopped.abort());
     const network = new InProcessNetwork(chain, new Actors(devnet, stopped.signal));
     network.skipSleeps();
-    await setUp(network.actors);
+    await storyScope.run(true, () => setUp(network.actors));
     return network;
   }
 
@@ -73,7 +77,10 @@ export class InProcessNetwork {
 
   /** A client that waits for a delay of the ledger, such as a proposal's, moves the clock instead. */
   private skipSleeps(): void {
+    const { sleep } = systemTimer;
     const spy = vi.spyOn(systemTimer, "sleep").mockImplementation(async (ms, signal) => {
+      // The worker's shared devnet runs in this process too, and its waits must not move the story's clock.
+      if (storyScope.getStore() === undefined) return await sleep(ms, signal);
       if (!signal.aborted) this.advance(Math.max(Math.ceil(ms), SLEEP_MS_MIN));
       await setImmediate();
     });

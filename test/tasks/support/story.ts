@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
 import { DevnetCli, scratchDirectory, wordsOf } from "../../support/devnet.ts";
 import { createSampleFiles } from "../../support/guides/sample-files.ts";
-import { InProcessNetwork } from "./network.ts";
+import { InProcessNetwork, storyScope } from "./network.ts";
 import { requireSignedOnce } from "./signed-once.ts";
 
 export interface StoryOptions {
@@ -47,7 +47,7 @@ export class Story extends DevnetCli {
   /** Creates the models, documents and images that the command names, unless they exist. */
   override attempt(line: string, options?: RunOptions): Promise<RunResult> {
     createSampleFiles("story", wordsOf(line));
-    return super.attempt(line, options);
+    return storyScope.run(true, () => super.attempt(line, options));
   }
 
   /** Removes and returns the node's internal errors, for a story that causes some on purpose. */
@@ -150,7 +150,7 @@ export function taskStories(
     for (const [title, body] of Object.entries(stories))
       test(title, async () => {
         const story = await Story.start(options);
-        await body(story);
+        await storyScope.run(true, () => body(story));
         for (const name of story.covered) covered.add(name);
       });
 

@@ -71,7 +71,7 @@ const LICENSED_FILE = fileFields({
   where: (it, viewer) => it.attachedTo !== undefined && isOwnEncrypted(it, viewer),
 });
 
-export function fileReport(file: Id<"file">, message: string): TaskReport {
+function fileReport(file: Id<"file">, message: string): TaskReport {
   return { message, next: [suggest("file.show", idToText("file", file))] };
 }
 
