@@ -115,3 +115,26 @@ export const getFileContent = get("/v1/files/{id}/content", {
     "NODE_BUSY",
   ],
 });
+
+export const EXCERPT_ENTRIES_MAX = 256;
+
+/** The largest value that a snapshot can hold, and so the largest in any state. */
+const EXCERPT_VALUE_BYTES_MAX = 32 * 1_024;
+
+export const excerptKeys = list(binary(PROOF_KEY_MIN, PROOF_KEY_MAX), 1, EXCERPT_ENTRIES_MAX);
+
+/** N-452: several entries of one state, each with its Merkle proof, and the certificate that signs the root. */
+export const stateExcerpt = tuple({
+  finality: finalityCertificate,
+  entries: list(
+    tuple({
+      key: binary(PROOF_KEY_MIN, PROOF_KEY_MAX),
+      value: optional(binary(0, EXCERPT_VALUE_BYTES_MAX)),
+      proof: stateProof,
+    }),
+    1,
+    EXCERPT_ENTRIES_MAX,
+  ),
+});
+
+export type StateExcerpt = ValueOf<typeof stateExcerpt>;

@@ -1,13 +1,11 @@
 /** N-151: proofs of state entries and of the contents of stored blocks. */
 
-import { finalityCertificate } from "@touchmark/consensus";
 import {
   binary,
   digestSchema,
   integer,
   list,
   type Nanos,
-  optional,
   tuple,
   txidSchema,
   type ValueOf,
@@ -22,33 +20,12 @@ import {
   RECEIPT_OUTCOME_FIELDS,
   receiptSummary,
   registry,
-  stateProof,
 } from "@touchmark/state";
 import { schemaBody } from "../declaration/body.ts";
 import { get, jsonResponse, post } from "../declaration/endpoint.ts";
 import { PAGE_MAX } from "../declaration/pages.ts";
 import { integerParameter, textParameter, txidParameter, writtenAs } from "../declaration/parameters.ts";
-import { PROOF_KEY_MAX, PROOF_KEY_MIN, proofResponse } from "./light.ts";
-
-export const EXCERPT_ENTRIES_MAX = 256;
-/** The largest value that a snapshot can hold, and so the largest in any state. */
-const EXCERPT_VALUE_BYTES_MAX = 32 * 1_024;
-export const excerptKeys = list(binary(PROOF_KEY_MIN, PROOF_KEY_MAX), 1, EXCERPT_ENTRIES_MAX);
-
-/** N-452: several entries of one state, each with its Merkle proof, and the certificate that signs the root. */
-export const stateExcerpt = tuple({
-  finality: finalityCertificate,
-  entries: list(
-    tuple({
-      key: binary(PROOF_KEY_MIN, PROOF_KEY_MAX),
-      value: optional(binary(0, EXCERPT_VALUE_BYTES_MAX)),
-      proof: stateProof,
-    }),
-    1,
-    EXCERPT_ENTRIES_MAX,
-  ),
-});
-export type StateExcerpt = ValueOf<typeof stateExcerpt>;
+import { EXCERPT_ENTRIES_MAX, excerptKeys, proofResponse, stateExcerpt } from "./light.ts";
 
 /** Enough for keys of 128 bytes in hex. */
 const KEYS_BYTES_MAX = EXCERPT_ENTRIES_MAX * 260;

@@ -13,7 +13,7 @@ import { suggest } from "../runtime/task.ts";
 import { participant, type RecordOptions, record } from "./records.ts";
 
 interface UnitOptions extends Omit<RecordOptions<"unit", PublicUnit>, "find"> {
-  /** `where` does not choose among units with one serial number. Set it if a stranger can make a unit fit. */
+  /** `where` does not choose among units with one serial number. Set it if any participant can make a unit fit. */
   readonly mustBeUnique?: boolean;
 }
 

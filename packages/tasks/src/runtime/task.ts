@@ -11,7 +11,7 @@ import { type Entries, TaskInput } from "./input.ts";
 import type { Run } from "./run.ts";
 import { withSavedNames } from "./saved-names.ts";
 
-/** What a user is told when a task has finished. */
+/** The result that a user sees when a task has finished. */
 export interface TaskReport {
   /** One or two sentences, such as "Sent 2.50 EUR to ben." */
   readonly message: string;

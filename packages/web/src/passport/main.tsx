@@ -35,6 +35,7 @@ function NodePassport(props: NodePassportProps) {
       <PassportRouter
         {...props}
         nodes={NODES}
+        loadDisclosurePage={async () => (await import("./disclosure-page.tsx")).DisclosurePage}
         file={file}
         onOpen={(id) => location.assign(id.startsWith("/") ? id : `/p/${id}`)}
       />

@@ -2,6 +2,7 @@
 import { LightApi } from "@touchmark/client";
 import { isDisclosureProof, LightClient, parseDisclosureId, refreshTrust } from "@touchmark/client/light";
 import { useMemo } from "preact/hooks";
+import type { DisclosurePage } from "./disclosure-page.tsx";
 import { IdLookup } from "./lookup.tsx";
 import { PassportPage } from "./passport-page.tsx";
 import { Checking, UnreadableResult } from "./result.tsx";
@@ -17,6 +18,8 @@ interface RouterProps {
   readonly nodes: readonly string[];
   readonly file: File | undefined;
   readonly onOpen: (id: string) => void;
+  /** The static passport imports this page directly. An inlined `import()` would keep unused code in its bundle. */
+  readonly loadDisclosurePage: () => Promise<typeof DisclosurePage>;
 }
 
 /** N-157: a node's page starts from the genesis, whose validators could forge a file after they have retired. */
@@ -27,10 +30,10 @@ function updateValidators({ kind, trusted }: Site): Promise<void> {
 }
 
 /** The code for disclosures loads only when there is one. Resolves to undefined for any other passport. */
-async function loadDisclosure({ id, file }: RouterProps) {
+async function loadDisclosure({ id, file, loadDisclosurePage }: RouterProps) {
   const proof = file && { json: await readProofFile(file) };
   if (parseDisclosureId(id) === undefined && !isDisclosureProof(proof?.json)) return undefined;
-  return { proof, Page: (await import("./disclosure-page.tsx")).DisclosurePage };
+  return { proof, Page: await loadDisclosurePage() };
 }
 
 export function PassportRouter(props: RouterProps) {

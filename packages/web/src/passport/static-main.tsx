@@ -13,6 +13,7 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { withTrustStore } from "../network/trust-store.ts";
 import { Notice } from "../ui/notice.tsx";
 import { applyTheme } from "../ui/theme.tsx";
+import { DisclosurePage } from "./disclosure-page.tsx";
 import { Frame } from "./frame.tsx";
 import { PassportRouter } from "./passport-router.tsx";
 import type { Site } from "./site.ts";
@@ -52,6 +53,7 @@ function StaticPassport({ config }: { readonly config: StaticPassportConfig }) {
     <>
       <PassportRouter
         site={siteOf(config)}
+        loadDisclosurePage={() => Promise.resolve(DisclosurePage)}
         {...{ id, subject, nodes, file }}
         onOpen={(text) => location.assign(`#${text}`)}
       />
