@@ -11,6 +11,7 @@ import { alterResponses, goTo, settled, visit } from "./support/browser.ts";
 import { button, card, press, upload } from "./support/controls.ts";
 import { clientOf, webDevnet } from "./support/devnet.ts";
 
+const PREVIEW_READS = "**/v1/proofs/entries";
 const { actors } = await webDevnet();
 
 /** Values by label. A label that ends in "…" is a list to choose from, and a buffer is a file. */
@@ -66,6 +67,8 @@ test("the proposal form asks to sign exactly what was entered, and opens a propo
   ];
   const page = await visit("/governance?show=parameters", "operator-0");
   await page.getByRole("row", { name: /Longest hold on money.*730 days/ }).waitFor();
+  // The ledger would refuse several of these proposals. Without a preview, each one still reaches its review.
+  await page.route(PREVIEW_READS, (route) => route.fulfill({ status: 404 }));
   await button(page, "New proposal").click();
   const review = page.locator(".action-dialog");
   for (const [kind, values, text] of cases.slice(0, sampleSize({ quick: 1, full: cases.length }))) {
@@ -76,6 +79,7 @@ test("the proposal form asks to sign exactly what was entered, and opens a propo
     await button(review, "Cancel").click();
     await review.waitFor({ state: "detached" });
   }
+  await page.unroute(PREVIEW_READS);
   const payment = { Recipient: "carol", Amount: "0.01 EUR" };
   await fillProposal(page, "Pay from the community fund", {
     ...payment,
