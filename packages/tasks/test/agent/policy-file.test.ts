@@ -14,13 +14,13 @@ test("a policy keeps amounts as text, and remembers where each value was written
 test.each([
   ["limits:\n  per-dy: 5", "p.yaml:2: limits.per-dy: unknown key", "Did you mean limits.per-day?"],
   ["limit:\n  per-day: 5", "p.yaml:1: limit: unknown key", "Did you mean limits?"],
-  ["limits: 5", "p.yaml:1: limits: expected lines", "--help"],
+  ["limits: 5", "p.yaml:1: limits: expected lines", "agent's help"],
   ["buyers: []", "p.yaml:1: buyers: expected a value", '"buyers: [cy]"'],
   ["buyers:", "p.yaml:1: buyers: expected a value", '"buyers: [cy]"'],
   ["limits:\n  per-day: [1, 2]", "p.yaml:2: limits.per-day: expected a value", 'under "limits:"'],
   ["pricing:\n  materials: PLA", "p.yaml:2: pricing.materials: expected a value", "25.00/kg"],
-  ["currency: EUR\ncurrency: USD", "p.yaml:2: Map keys must be unique", "--help"],
-  ["", "p.yaml: expected lines", "--help"],
+  ["currency: EUR\ncurrency: USD", "p.yaml:2: Map keys must be unique", "agent's help"],
+  ["", "p.yaml: expected lines", "agent's help"],
 ])("the policy %j is rejected with its place and a fix", (text, message, advice) => {
   expect(() => parsePolicyFile("p.yaml", text)).toThrow(
     expect.objectContaining({
