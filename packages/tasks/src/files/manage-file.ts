@@ -48,7 +48,7 @@ export async function ownEncryptedFile(client: TaskClient, id: Id<"file">): Prom
   );
 }
 
-/** A fee and a restriction apply only to licence holders, and only an attached file has any. */
+/** Fees and restrictions apply to licence holders, so the file must belong to a design or a kit. */
 async function requireLicensable(client: TaskClient, id: Id<"file">): Promise<void> {
   if ((await ownEncryptedFile(client, id)).record.attachedTo !== undefined) return;
   throw new InputError(

@@ -188,7 +188,7 @@ async function noRemedyError(
   const issuer = await participantName(client, waiting.record.issuer);
   if (kind !== undefined && kind !== "refund")
     return unavailable("there is no open offer of one", `Ask ${issuer} to offer one.`);
-  // The ledger deletes an empty or expired fund, so these cases cannot be told apart.
+  // The ledger deletes an empty or expired fund, so the client cannot distinguish these cases.
   if ((await client.get(recallFunds, waiting.id)) === undefined)
     return unavailable(
       "the recall's refund fund is used up, has expired or was never opened",
