@@ -76,7 +76,16 @@ export class Actors {
       (_, offset) => new Api({ url: apiUrl(devnet, (node + offset) % devnet.validators), credentials }),
     );
     const localKey = (publicKey: Uint8Array) => this.printerKey(publicKey);
-    return new TaskClient({ apis, trusted, key, localKey, signal, store, crypto: NATIVE_CRYPTO });
+    return new TaskClient({
+      apis,
+      trusted,
+      key,
+      localKey,
+      signal,
+      store,
+      crypto: NATIVE_CRYPTO,
+      preview: false,
+    });
   }
 }
 

@@ -65,7 +65,7 @@ class Gateway {
     this.signal = AbortSignal.any([options.signal, this.stopped.signal]);
     const log = options.logOf(LEDGER);
     const spool = directorySpool(join(options.config.buffer.directory, "spool"));
-    const clientOptions = { ...options.client, spool, signal: this.signal };
+    const clientOptions = { ...options.client, preview: false, spool, signal: this.signal };
     this.recorder = new Recorder(database, clientOptions, options.meterKeys, log);
     const store = {
       open: (name: string) => openOutbox(database, name),

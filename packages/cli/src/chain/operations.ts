@@ -4,7 +4,7 @@ import { Journal } from "@touchmark/client/native";
 import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
 import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
+import { ALREADY_SIGNED, DryRunStop, preview } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
 import { reportDryRun } from "../session/dry-run.ts";
@@ -112,7 +112,7 @@ export async function signAndSubmit(
     return await withInvocation(session, {}, async ({ client, out }) => {
       const from = { sender: hexToBytes(sender) ?? new Uint8Array(), for: signing.for };
       const result = isResent ? ALREADY_SIGNED : await preview(client, [op], from);
-      reportDryRun(out, session.isJson, { ops: [op], preview: result });
+      reportDryRun(out, session.isJson, await DryRunStop.after(client, [op], result));
     });
   }
   const services = { outbox, submitter: await session.submitter() };

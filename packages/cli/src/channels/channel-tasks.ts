@@ -1,6 +1,6 @@
 /** Adds the channel tasks. The CLI knows a channel by its saved name, and can read and write local files. */
 
-import { InputError, TransactionError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
 import { channels } from "@touchmark/state";
 import { type AnyTask, type Entries, performTask, TaskInput } from "@touchmark/tasks";
 import {
@@ -18,7 +18,6 @@ import type { Command } from "commander";
 import { rethrowInChannel } from "../session/channel-hints.ts";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
 import type { Invocation } from "../session/invocation.ts";
-import { refusalError } from "../session/refusals.ts";
 import type { SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { addTaskCommand, type LocalSteps } from "../session/task-command.ts";
@@ -53,7 +52,7 @@ async function perform(
   if (saved !== undefined && TRANSFERS.includes(task)) await requireFounders(main, saved);
   if (saved !== undefined && apiKeyFile !== undefined) await main.on(session.withApiKeyFile(apiKeyFile));
   const { report } = await performTask(main.client, task, entries, { channel: id }).catch(
-    async (error: unknown) => {
+    (error: unknown) => {
       if (task === settleChannel && error instanceof InputError && error.code === "ACCESS_DENIED")
         throw new InputError(
           error.message,
@@ -61,11 +60,7 @@ async function perform(
           error.code,
         );
       if (!SIGNED_IN_CHANNEL.includes(task)) throw error;
-      const explained =
-        error instanceof TransactionError
-          ? await refusalError(error, (await main.on(session)).client)
-          : error;
-      return rethrowInChannel(session)(explained);
+      return rethrowInChannel(session)(error);
     },
   );
   await main.report(report);

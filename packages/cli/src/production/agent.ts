@@ -92,7 +92,7 @@ export function addAgentCommands(program: Command, sessionOf: SessionOf): void {
     const machineKeys = await unlockMachines(cli, policy);
     if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
     const agent = await Agent.open(
-      { ...client.options, key: await client.signer(), preview: false },
+      { ...client.options, key: await client.signer() },
       {
         policy,
         machineKeys,

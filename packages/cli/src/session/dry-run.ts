@@ -1,6 +1,5 @@
 /** Prints the result of --dry-run. */
 
-import { previewError } from "@touchmark/client";
 import { toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
 import type { DryRunStop } from "@touchmark/tasks";
@@ -9,11 +8,7 @@ import { type Output, objectOf } from "../terminal/output.ts";
 export const DRY_RUN_FLAG = ["--dry-run", "Check the first transaction, and sign nothing"] as const;
 
 /** Throws the refusal, if there is one. */
-export function reportDryRun(
-  out: Output,
-  isJson: boolean,
-  { ops, preview }: Pick<DryRunStop, "ops" | "preview">,
-): void {
+export function reportDryRun(out: Output, isJson: boolean, { ops, preview, refusal }: DryRunStop): void {
   const operations = ops.map((it) => objectOf(toJson(registry.operationSchema, it)));
   const events = preview.kind === "ok" ? preview.events.map((it) => it.kind) : undefined;
   const reason = preview.kind === "unknown" ? preview.reason : undefined;
@@ -23,7 +18,7 @@ export function reportDryRun(
       out.note(`Operation ${kind}`);
       out.details(fields);
     }
-  if (preview.kind === "refused") throw previewError(ops, preview.refusal);
+  if (refusal !== undefined) throw refusal;
   out.note(
     events === undefined
       ? `Dry run: unknown. The result cannot be predicted, because ${reason}.`

@@ -4,7 +4,6 @@ import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { TransactionError } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { directorySpool, Journal, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
@@ -25,7 +24,6 @@ import { ProgressLine, paint } from "../terminal/terminal.ts";
 import { type ChipFlags, loadChips } from "./chips.ts";
 import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { savedChannelName } from "./find-channel.ts";
-import { refusalError } from "./refusals.ts";
 import type { Session, SessionOf } from "./session.ts";
 import { commandFor, shellComment } from "./suggestions.ts";
 
@@ -99,7 +97,6 @@ export class Invocation {
         remove: (name) => Promise.resolve(void this.finished.add(name)),
       },
       spool: directorySpool(this.spoolDirectory),
-      preview: true,
       dryRun: session.isDryRun,
       confirm: (summary) => this.confirm(summary),
       onProgress: (progress) => this.progress.show(progress),
@@ -344,8 +341,6 @@ export async function withInvocation<T>(
   const cli = await Invocation.open(session, flags);
   try {
     return await use(cli);
-  } catch (error) {
-    throw error instanceof TransactionError ? await refusalError(error, cli.client) : error;
   } finally {
     await cli.close();
   }

@@ -8,10 +8,9 @@ import {
 } from "@touchmark/client";
 import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
-import { StepReceipt } from "@touchmark/tasks";
+import { explainRefusal, StepReceipt } from "@touchmark/tasks";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";
-import { refusalError } from "./refusals.ts";
 import type { Session } from "./session.ts";
 
 export function outcomeRow({ txid, kind, code, title, height }: Outcome) {
@@ -56,8 +55,8 @@ async function failureOf(session: Session, outcome: Outcome): Promise<CliError> 
   const { kind, code = "FAILED" } = outcome;
   if (kind === "failed" && isSafeToSignAgain(outcome)) {
     const error = new TransactionError(outcome, await failureDetails(session.api, outcome));
-    const { message, advice } = await withInvocation(session, {}, (cli) => refusalError(error, cli.client));
-    return new CliError(code, EXIT.refused, message, `${advice}\n${adviceAfter(outcome)}`);
+    const { message, advice } = await withInvocation(session, {}, (cli) => explainRefusal(cli.client, error));
+    return new CliError(code, EXIT.refused, message, `${advice}\n${adviceAfter(outcome)}`, error);
   }
   const message = FAILURE_MESSAGES[kind] ?? "the transaction is invalid";
   return new CliError(code, EXIT.refused, message, adviceAfter(outcome));

@@ -1,5 +1,5 @@
 import { getProblem, urlOf } from "@touchmark/api";
-import { ApiError, ClientError, type ClientErrorCode, InputError } from "@touchmark/client";
+import { ApiError, ClientError, type ClientErrorCode, InputError, TransactionError } from "@touchmark/client";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
 import { DevnetError } from "@touchmark/devnet/errors";
 
@@ -138,13 +138,30 @@ const INPUT_EXITS: ReadonlyMap<string, ExitCode> = new Map([
   ["TAP_UNPROVEN", EXIT.notGenuine],
 ]);
 
+const FLAG_ADVICE: ReadonlyMap<string, string> = new Map([
+  ["NOT_YOURS", "Choose another key with --as."],
+  ["NOT_DELEGATED", "Leave out --for to act for yourself."],
+]);
+
+const NOT_SIGNED = "This transaction was not signed, because a preview found the refusal.";
+
+function withFlagAdvice({ code, advice }: InputError | TransactionError): string {
+  return `${advice} ${FLAG_ADVICE.get(code) ?? ""}`.trim();
+}
+
 /** Converts an expected failure for display. Returns undefined for an internal error. */
 export function toCliError(error: unknown): CliError | undefined {
   if (error instanceof CliError) return error;
-  if (error instanceof InputError) {
-    const advice =
-      error.code === "NOT_YOURS" ? `${error.advice} Choose another key with --as.`.trim() : error.advice;
-    return new CliError(error.code, INPUT_EXITS.get(error.code) ?? EXIT.refused, error.message, advice);
+  if (error instanceof InputError)
+    return new CliError(
+      error.code,
+      INPUT_EXITS.get(error.code) ?? EXIT.refused,
+      error.message,
+      withFlagAdvice(error),
+    );
+  if (error instanceof TransactionError) {
+    const advice = `${withFlagAdvice(error)}\n${error.outcome.txid === undefined ? NOT_SIGNED : ""}`.trim();
+    return new CliError(error.code, EXIT.refused, error.message, advice, error);
   }
   if (error instanceof ClientError) {
     const advice = CLIENT_ADVICE[error.code] ?? error.advice;

@@ -24,7 +24,7 @@ export class TransactionError extends Error {
   readonly operation: string | undefined;
   readonly details: FailureDetails["details"];
   /** What to do next. */
-  readonly advice: string;
+  advice: string;
   /** The task that removes the cause. */
   fix: Suggestion | undefined;
 

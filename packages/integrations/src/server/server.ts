@@ -53,7 +53,7 @@ async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
   // If signing in fails, reads must fail too. Anonymous reads would silently skip the organisation's events.
   const signedIn = apis.map(({ url }) => new Api({ url, credentials: { signer: key } }));
   const clientWith = (more: Partial<TaskClientOptions>) =>
-    new TaskClient({ ...options, apis: signedIn, key, signal, ...more });
+    new TaskClient({ ...options, apis: signedIn, key, signal, preview: false, ...more });
   const anonymous = new TaskClient({
     apis: apis.map(({ url }) => new Api({ url })),
     trusted,

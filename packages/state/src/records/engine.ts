@@ -88,7 +88,7 @@ export const engineManifest = {
     WRONG_STATUS: [
       27,
       "Not allowed in the record's current status",
-      "Use the `show` command or the API to check the record, then choose a step that fits its status.",
+      "Check the record, then choose a step that fits its status.",
     ],
     DEADLINE_PASSED: [28, "Deadline has passed", "Check the record's deadline, or choose a future time."],
     DEADLINE_OUT_OF_BOUNDS: [

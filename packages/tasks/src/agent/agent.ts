@@ -66,6 +66,7 @@ export class Agent {
   static async open(connection: TaskClientOptions, options: AgentOptions): Promise<Agent> {
     const { policy, store, machineKeys, onEvent } = options;
     const unattended = {
+      preview: false,
       confirm: undefined,
       review: undefined,
       onProgress: undefined,

@@ -139,7 +139,7 @@ async function publication(main: TaskClient, run: Run, prepared: PreparedDisclos
       "Include less, or write a proof file.",
     );
   await requirePublishable(main, verified);
-  await main.confirm(disclosureSummary(prepared, "everyone"));
+  await main.confirmNow(disclosureSummary(prepared, "everyone"));
   const file = await storeFile(
     main,
     { source: bytesSource(bytes), name: "disclosure.json", isPublic: true },

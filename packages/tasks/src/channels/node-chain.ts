@@ -65,7 +65,8 @@ export class NodeChain implements RelayChain {
     const { review, timeoutMs } = options;
     const ops = [op];
     if (options.dryRun === true)
-      throw new DryRunStop(
+      throw await DryRunStop.after(
+        this.client,
         ops,
         await preview(this.client, ops, { sender: await this.client.publicKey(), for: undefined }),
       );

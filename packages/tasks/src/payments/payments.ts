@@ -8,6 +8,7 @@ import { hashFile, storeDocuments, textFile } from "../files/order-documents.ts"
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { isAccessDenied } from "../runtime/ledger-reads.ts";
+import { missingFunds } from "../runtime/refusals.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 
@@ -25,16 +26,9 @@ export async function requireFunds(client: TaskClient, amount: number, currency:
     (error: unknown) => (isAccessDenied(error) ? amount : Promise.reject(error)),
   );
   if (free >= amount) return;
-  const { issuer, bridged } = await client.require(currencies, currency);
-  const source = bridged
-    ? "Deposit more to the channel."
-    : `Ask the currency's issuer, ${await participantName(client, issuer)}, for more.`;
-  throw new InputError(
-    `this needs ${await client.money(amount, currency)}, but you have ${await client.money(free, currency)} free`,
-    `${source} Money on hold cannot be spent.`,
-    "INSUFFICIENT_FUNDS",
-    bridged ? { fix: suggest("channel.deposit") } : {},
-  );
+  const [needed, available] = [await client.money(amount, currency), await client.money(free, currency)];
+  const { reason, advice, fix } = await missingFunds(client, currency, needed, available);
+  throw new InputError(reason, advice, "INSUFFICIENT_FUNDS", { fix });
 }
 
 export const transferMoney = task({

@@ -61,10 +61,12 @@ import {
   versionSchedule,
   versions,
 } from "@touchmark/state";
+import { Confirmations } from "./confirmations.ts";
 import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
 import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
+import { explainRefusal } from "./refusals.ts";
 import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
 import { getOrCreate, memoryStore } from "./store.ts";
 
@@ -135,7 +137,10 @@ export interface TaskClientOptions {
    * participant, such as a session's. If the step exceeds that key's scope, it is reviewed once more.
    */
   readonly review?: ((step: StepToSign) => Promise<AsyncSigner | undefined>) | undefined;
-  /** Runs each step on proven state first. A step that the ledger would refuse throws before it is signed. */
+  /**
+   * By default, a step that the ledger would refuse throws before it is confirmed and signed. With false, the
+   * executed transaction throws the same error.
+   */
   readonly preview?: boolean | undefined;
   /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
   readonly dryRun?: boolean | undefined;
@@ -181,6 +186,7 @@ export class TaskClient {
   readonly store: RunStore;
   private readonly submitter: Submitter;
   private readonly formats = new Map<string, CurrencyFormat>();
+  private readonly questions = new Confirmations();
   private account: Id<"acct"> | undefined;
   /** The height of the last step. Reads never return older state. */
   private minHeight = 0;
@@ -188,7 +194,7 @@ export class TaskClient {
   private recentKeys: readonly Uint8Array[] = [];
   /** Whether a step had already been signed by an earlier, interrupted call. */
   hasResumed = false;
-  /** How many summaries the user has been shown. */
+  /** How many summaries the tasks have asked the user to confirm. */
   confirmations = 0;
 
   constructor(options: TaskClientOptions) {
@@ -342,10 +348,22 @@ export class TaskClient {
       throw new DryRunStop([], { kind: "unknown", reason: `the next step is to ${action}` });
   }
 
-  /** Throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
+  /**
+   * Cancels the step unless the user agrees. Call it in a step's `build`, so that every signature is covered. The
+   * user then sees the summary after the preview.
+   */
   async confirm(summary: Summary): Promise<void> {
     this.confirmations++;
-    if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
+    await this.questions.ask(async () => {
+      if ((await this.options.confirm?.(summary)) === false)
+        throw new InputError("cancelled", "", "CANCELLED");
+    });
+  }
+
+  /** Like `confirm`, but always returns after the answer. It guards an effect that is not a step, such as an upload. */
+  async confirmNow(summary: Summary): Promise<void> {
+    await this.confirm(summary);
+    await this.questions.flush();
   }
 
   async chips(): Promise<readonly SealChip[]> {
@@ -439,9 +457,7 @@ export class TaskClient {
       throw new DryRunStop([], ALREADY_SIGNED);
     let chosen: AsyncSigner | undefined;
     const sign = async () => {
-      const ops = [await step.build()].flat();
-      requireValidOps(ops);
-      await this.previewStep(step, ops);
+      const ops = await this.prepareStep(step);
       chosen = await review?.({ ops, signer, refusal });
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
@@ -460,29 +476,50 @@ export class TaskClient {
     const mayTryOtherKey = chosen !== undefined && signer === undefined && refusal === undefined;
     if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome))
       return await this.submitStep(step, outcome.code);
-    if (outcome.kind !== "ok") throw new TransactionError(outcome, await failureDetails(this.api, outcome));
+    if (outcome.kind !== "ok")
+      throw await explainRefusal(
+        this,
+        new TransactionError(outcome, await failureDetails(this.api, outcome)),
+      );
     this.minHeight = Math.max(this.minHeight, outcome.height ?? 0);
     // Waits until the node that serves reads has the block.
     await this.get(parameters, PARAMETERS.window.number);
     return await StepReceipt.read(this.api, this.light, outcome.txid);
   }
 
-  private async previewStep(
-    { outbox, key, signer, skipsPreview }: StepRequest,
-    ops: readonly Op[],
-  ): Promise<void> {
-    const { dryRun, for: actor } = this.options;
-    if ((this.options.preview !== true || skipsPreview) && dryRun !== true) return;
-    const result = await preview(this, ops, {
-      sender: signer?.publicKey ?? (await this.publicKey()),
-      for: signer === undefined ? actor : undefined,
-      account: this.account,
-      likelyKeys: this.recentKeys,
+  /** Builds the step, previews it, and then shows its summaries. */
+  private async prepareStep({
+    outbox,
+    key,
+    signer,
+    skipsPreview,
+    build,
+  }: StepRequest): Promise<readonly Op[]> {
+    const { dryRun = false, for: actor } = this.options;
+    const buildOps = async () => {
+      const ops = [await build()].flat();
+      requireValidOps(ops);
+      return ops;
+    };
+    // The `build` of another step may have started this one, after a summary that covers both.
+    await this.questions.flush();
+    if (!dryRun && (this.options.preview === false || skipsPreview))
+      return await this.questions.during(buildOps);
+    const previewed = await this.questions.after(async () => {
+      const ops = await buildOps();
+      const result = await preview(this, ops, {
+        sender: signer?.publicKey ?? (await this.publicKey()),
+        for: signer === undefined ? actor : undefined,
+        account: this.account,
+        likelyKeys: this.recentKeys,
+      });
+      // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
+      if (!dryRun && result.kind === "refused" && (await outbox.get(key)) === undefined)
+        throw await explainRefusal(this, previewError(ops, result.refusal));
+      return { ops, result };
     });
-    if (dryRun === true) throw new DryRunStop(ops, result);
-    // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
-    if (result.kind === "refused" && (await outbox.get(key)) === undefined)
-      throw previewError(ops, result.refusal);
+    if (dryRun) throw await DryRunStop.after(this, previewed.ops, previewed.result);
+    return previewed.ops;
   }
 
   private requireKey(): AsyncSigner | LockedKey {

@@ -1,7 +1,9 @@
 /** A dry run stops before its first signature, and changes no stored data. */
 
-import type { RunStore } from "@touchmark/client";
+import { previewError, type RunStore, type TransactionError } from "@touchmark/client";
 import type { Op, Preview } from "@touchmark/state";
+import type { TaskClient } from "./client.ts";
+import { explainRefusal } from "./refusals.ts";
 import { memoryStore } from "./store.ts";
 
 /** Thrown by a client with the `dryRun` option when it reaches a transaction. */
@@ -9,11 +11,19 @@ export class DryRunStop extends Error {
   override readonly name = "DryRunStop";
   readonly ops: readonly Op[];
   readonly preview: Preview;
+  /** Set if the preview refuses the operations. */
+  readonly refusal: TransactionError | undefined;
 
-  constructor(ops: readonly Op[], preview: Preview) {
+  constructor(ops: readonly Op[], preview: Preview, refusal?: TransactionError) {
     super("the dry run stopped before its first signature");
     this.ops = ops;
     this.preview = preview;
+    this.refusal = refusal;
+  }
+
+  static async after(client: TaskClient, ops: readonly Op[], preview: Preview): Promise<DryRunStop> {
+    if (preview.kind !== "refused") return new DryRunStop(ops, preview);
+    return new DryRunStop(ops, preview, await explainRefusal(client, previewError(ops, preview.refusal)));
   }
 }
 

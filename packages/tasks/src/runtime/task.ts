@@ -6,8 +6,11 @@ import type { InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { assert, type Json, toJson } from "@touchmark/core";
 import type { TaskClient } from "./client.ts";
+import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
+import { keyText, shortIdText } from "./ids.ts";
 import { type Entries, TaskInput } from "./input.ts";
+import { unlessUnreadable } from "./refusals.ts";
 import type { Run } from "./run.ts";
 import { withSavedNames } from "./saved-names.ts";
 
@@ -123,6 +126,22 @@ function recordOf(declaration: AnyTask, values: UntypedValues): Readonly<Record<
   return field && id instanceof Uint8Array ? { [field.name]: `${toJson(field.control.entity.key, id)}` } : {};
 }
 
+/** The ledger often names only the status that it expected, so this names the status that the task's record has. */
+async function statusAdvice(
+  client: TaskClient,
+  declaration: AnyTask,
+  values: UntypedValues,
+): Promise<string | undefined> {
+  const field = recordFieldOf(declaration);
+  const id = field && values[field.name];
+  if (field === undefined || !(id instanceof Uint8Array)) return undefined;
+  const { entity } = field.control;
+  const { status }: Readonly<Record<string, unknown>> = Object(await client.get(entity, id));
+  return typeof status === "string"
+    ? `The ${entity.noun} ${shortIdText(keyText(entity, id))} is ${status}.`
+    : undefined;
+}
+
 async function signingClient(declaration: Untyped, input: TaskInput): Promise<TaskClient> {
   return (await declaration.signsOn?.(input.client, await input.all())) ?? input.client;
 }
@@ -146,10 +165,15 @@ async function runTask<T>(
       return await finish(await declaration.execute(client, values, run), values);
     });
   } catch (error) {
-    if (error instanceof InputError || error instanceof TransactionError) {
-      const fix = declaration.fixes?.[error.code];
-      if (fix !== undefined)
-        error.fix ??= { task: fix, record: Object.values(recordOf(declaration, values))[0] };
+    const failure = error instanceof DryRunStop ? error.refusal : error;
+    if (failure instanceof TransactionError && failure.code === "WRONG_STATUS")
+      failure.advice = (await unlessUnreadable(statusAdvice(client, declaration, values))) ?? failure.advice;
+    if (failure instanceof InputError || failure instanceof TransactionError) {
+      const name = declaration.fixes?.[failure.code];
+      const fix =
+        name === undefined ? undefined : suggest(name, Object.values(recordOf(declaration, values))[0]);
+      // The task's own fix is more specific than the one that explains a refusal of the ledger.
+      failure.fix = failure instanceof InputError ? (failure.fix ?? fix) : (fix ?? failure.fix);
     }
     throw error;
   }

@@ -149,7 +149,6 @@ class Task {
       chips: async () => (await import("./chips.ts")).chipsInReach(),
       localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),
       signal: this.stopped.signal,
-      preview: true,
       confirm: (summary) => signer.confirm(summary),
       review: async (step) => {
         const key = await signer.review(step, on);

@@ -97,11 +97,9 @@ export function ErrorNotice({ error, onRetry }: ErrorProps) {
       </Notice>
     );
   const advice = String(fieldOf(error, "advice") ?? "");
-  const details = Object.entries(fieldOf(error, "details") ?? {});
   return (
     <Notice tone="danger" title={capitalize(error instanceof Error ? error.message : String(error))}>
       <div class="stack-tight">
-        {details.length > 0 && <p>{details.map(([name, value]) => `${name}: ${value}`).join(", ")}</p>}
         {advice !== "" && (
           <p class="prose">
             <CodeText text={advice} />

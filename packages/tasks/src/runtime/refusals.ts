@@ -1,0 +1,119 @@
+/** Turns a refusal of the ledger, previewed or executed, into an error that a user can act on. */
+
+import { ApiError, ClientError, InputError, type Suggestion, type TransactionError } from "@touchmark/client";
+import { provenName } from "@touchmark/client/light";
+import { shortIdText } from "@touchmark/client/text";
+import { fromBech32m, type Id, idFromText, isRejection, Nanos } from "@touchmark/core";
+import { channelLink, currencies, registry, SINGLETON_KEY, TRADING_ROLES } from "@touchmark/state";
+import type { TaskClient } from "./client.ts";
+import { formatDeadline } from "./summary.ts";
+
+type Details = TransactionError["details"];
+
+/** A missing part is taken from the ledger's own title and advice. */
+interface Explanation {
+  readonly reason?: string;
+  readonly advice?: string;
+  readonly fix?: Suggestion | undefined;
+}
+
+/** If the details name a currency, these are amounts of it. */
+const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
+/** Unix nanoseconds between 2001 and 2128. */
+const TIME = /^[1-4]\d{18}$/;
+
+/** Rewrites the error's message, advice and fix, and returns the error. Its code and details stay as they are. */
+export async function explainRefusal(client: TaskClient, error: TransactionError): Promise<TransactionError> {
+  const details = (await unlessUnreadable(readableDetails(client, error.details))) ?? error.details;
+  const { reason, advice, fix } = (await unlessUnreadable(explanationOf(client, error, details))) ?? {};
+  const values = Object.entries(details).map(([name, value]) => `${name}: ${value}`);
+  const subject = error.operation === undefined ? "" : `the ledger refused ${error.operation}: `;
+  error.message =
+    subject + (reason ?? error.message + (values.length === 0 ? "" : ` (${values.join(", ")})`));
+  error.advice = advice ?? error.advice;
+  error.fix = fix;
+  return error;
+}
+
+/** The refusal matters more than a read that fails while it is explained. */
+export function unlessUnreadable<T>(read: Promise<T>): Promise<T | undefined> {
+  return read.catch((error: unknown) => {
+    if (error instanceof ApiError || error instanceof ClientError || error instanceof InputError)
+      return undefined;
+    throw error;
+  });
+}
+
+function nameOf(client: TaskClient, id: Id<"acct">): Promise<string> {
+  return provenName(client.light.chain, (space, key) => client.get(space, key), id);
+}
+
+async function readableDetails(client: TaskClient, { currency, ...rest }: Details): Promise<Details> {
+  const readable: Record<string, string> = {};
+  for (const [name, value] of Object.entries(rest)) {
+    const account = idFromText("acct", value);
+    if (!isRejection(account)) readable[name] = await nameOf(client, account);
+    else if (currency !== undefined && MONEY_DETAILS.includes(name) && /^\d{1,15}$/.test(value))
+      readable[name] = await client.money(Number(value), currency);
+    else if (TIME.test(value)) readable[name] = formatDeadline(Nanos.of(BigInt(value)));
+    else readable[name] = isRejection(fromBech32m(value)) ? value : shortIdText(value);
+  }
+  return readable;
+}
+
+async function explanationOf(
+  client: TaskClient,
+  { code, operation, details: { currency } }: TransactionError,
+  { participant, role, parameter, latest, amount, free }: Details,
+): Promise<Explanation> {
+  switch (code) {
+    case "NOT_YOURS": {
+      const who = registry.operations.find((it) => it.name === operation)?.who.replaceAll("`", "");
+      const acting = `You are acting as ${await nameOf(client, await client.me())}.`;
+      return { advice: who === undefined ? acting : `Who may do this: ${who}. ${acting}` };
+    }
+    case "ROLE_MISSING":
+      return participant === undefined || role === undefined ? {} : missingRole(participant, role);
+    case "INSUFFICIENT_FUNDS":
+      return currency === undefined || amount === undefined || free === undefined
+        ? {}
+        : await missingFunds(client, currency, amount, free);
+    case "NOT_DELEGATED": {
+      const by = client.options.for && (await nameOf(client, client.options.for));
+      return { fix: by === undefined ? undefined : { task: "participant.delegation.create", by } };
+    }
+    case "FEE_NOT_AGREED":
+      return { advice: "The fee has changed. Start again to see it. A machine key cannot pay a fee." };
+    case "DEADLINE_OUT_OF_BOUNDS":
+      return parameter && latest ? { advice: `Choose a time no later than ${latest}.` } : {};
+    case "CURRENCY_PAUSED":
+      if ((await client.get(channelLink, SINGLETON_KEY))?.isClosed !== true) return {};
+      return {
+        reason: "the channel is closed, so its money can no longer move",
+        advice: "Its pool is divided on the main chain.",
+      };
+    default:
+      return {};
+  }
+}
+
+function missingRole(participant: string, role: string): Explanation {
+  const reason = `${participant} does not have the role ${role}`;
+  if (![...TRADING_ROLES].some((it) => it === role))
+    return { reason, advice: "Use another key. Only a governance proposal can grant this role." };
+  const fix = { task: "participant.grant-role", values: { participant, roles: role }, by: "A registrar" };
+  return { reason, advice: "Use another key, or ask a registrar for the role.", fix };
+}
+
+/** `needed` and `free` are formatted amounts. */
+export async function missingFunds(client: TaskClient, currency: string, needed: string, free: string) {
+  const { issuer, bridged } = await client.require(currencies, currency);
+  const source = bridged
+    ? "Deposit more to the channel."
+    : `Ask the currency's issuer, ${await nameOf(client, issuer)}, for more.`;
+  return {
+    reason: `this needs ${needed}, but you have ${free} free`,
+    advice: `${source} Money on hold cannot be spent.`,
+    fix: bridged ? { task: "channel.deposit" } : undefined,
+  };
+}
