@@ -46,19 +46,26 @@ test("a dry run does not use up a --once key, and does not repeat a finished req
   expect(await devnet.run(`${pay} --dry-run`)).toContain("an earlier run has already signed");
 });
 
-test("a preview throws the same refusal as the ledger, before the step is reviewed and signed", async () => {
+test("a preview throws the same refusal as the ledger, before the step is confirmed, reviewed and signed", async () => {
   const { options } = await devnet.actors.as("cy");
   const to = devnet.actors.account("ben");
   const review = vi.fn(() => Promise.resolve(undefined));
+  const confirm = vi.fn(() => Promise.resolve(true));
+  const overdraw = (client: TaskClient) =>
+    client.submit("overdraw", {}, async () => {
+      await client.confirm({ title: "Overdraw", lines: [] });
+      return op("pay.transfer", { to, currency: "EUR", amount: Amount.of(10 ** 12) });
+    });
   const refusalOf = (preview: boolean) =>
-    new TaskClient({ ...options, preview, review })
-      .submit("overdraw", {}, () => op("pay.transfer", { to, currency: "EUR", amount: Amount.of(10 ** 12) }))
+    overdraw(new TaskClient({ ...options, preview, confirm, review }))
       .then(
         () => Promise.reject(new Error("the transfer succeeded")),
         (error: unknown) => (error instanceof TransactionError ? error : Promise.reject(error)),
       );
   const { code, message, operation, details, outcome } = await refusalOf(true);
   expect(outcome.txid).toBeUndefined();
+  expect(message).toMatch(/this needs [\d,.]+ EUR, but you have [\d,.]+ EUR free/);
+  expect(confirm).not.toHaveBeenCalled();
   expect(review).not.toHaveBeenCalled();
   expect(await refusalOf(false)).toMatchObject({
     code,

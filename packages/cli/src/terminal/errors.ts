@@ -140,6 +140,8 @@ const INPUT_EXITS: ReadonlyMap<string, ExitCode> = new Map([
 
 const FLAG_ADVICE: ReadonlyMap<string, string> = new Map([
   ["NOT_YOURS", "Choose another key with --as."],
+  ["MAIN_CHAIN_ONLY", "Leave out --channel."],
+  ["CHANNEL_ONLY", "Choose the channel with --channel NAME."],
   ["NOT_DELEGATED", "Leave out --for to act for yourself."],
 ]);
 

@@ -303,14 +303,14 @@ export const channelsManifest = {
     disclosure: "View the records that channels have published",
   },
   refusals: {
-    MAIN_CHAIN_ONLY: [2000, "Operation runs only on the main chain", "Send it without --channel."],
-    CHANNEL_ONLY: [2001, "Operation runs only in a channel", "Send it with --channel NAME."],
+    MAIN_CHAIN_ONLY: [2000, "Operation runs only on the main chain", "Send it to the main chain."],
+    CHANNEL_ONLY: [2001, "Operation runs only in a channel", "Send it to a channel."],
     NOT_A_MEMBER: [
       2002,
       "Participant is not a member of the channel",
-      "A new member must run `touchmark channel join`, and wait until the relayer has anchored its validator.",
+      "A new member must join the channel, and wait until the relayer has anchored its validator.",
     ],
-    CHANNEL_TERMS_INVALID: [2003, "Channel's terms are invalid", "See `reason` in the error details."],
+    CHANNEL_TERMS_INVALID: [2003, "Channel's terms are invalid", "Correct the terms."],
     CERTIFICATE_INVALID: [
       2004,
       "Finality certificate is not signed by the anchored validator set",
@@ -322,16 +322,16 @@ export const channelsManifest = {
     BRIDGED_CURRENCY: [
       2008,
       "A bridged currency is issued only on the main chain",
-      "Use `touchmark channel deposit` or `touchmark channel withdraw`.",
+      "Deposit to the channel, or withdraw from it.",
     ],
-    POOL_EXCEEDED: [
-      2009,
-      "Amount exceeds the channel's pool",
-      "Check the pool with `touchmark channel show`.",
-    ],
+    POOL_EXCEEDED: [2009, "Amount exceeds the channel's pool", "Check the channel's pool."],
     STILL_WAITING: [2010, "A waiting period has not ended", "Try again after the time in the error details."],
     NO_FORK: [2011, "Certificates do not conflict", "Submit two different results for one height."],
-    PAYOUTS_INVALID: [2012, "Payouts do not divide the pool", "See `reason` in the error details."],
+    PAYOUTS_INVALID: [
+      2012,
+      "Payouts do not divide the pool",
+      "Divide each whole pool among current and former members.",
+    ],
     RECOVERY_CONFLICT: [
       2013,
       "The main chain's recovery omits a block that this channel has relied on",

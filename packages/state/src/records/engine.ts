@@ -43,7 +43,7 @@ export const engineManifest = {
     EXPIRED: [
       4,
       "Transaction was ordered after `validUntil`",
-      "Sign a new transaction. If that one also expires, compare your clock with the chain's time in `touchmark chain status`.",
+      "Sign a new transaction. If that one also expires, compare your clock with the chain's time.",
     ],
     VALID_TOO_LONG: [5, "Validity period is too long", "Move `validUntil` closer to `at`."],
     QUOTA: [6, "Sender's quota is used up", "Wait up to 20 seconds and sign a new transaction."],
@@ -61,12 +61,12 @@ export const engineManifest = {
     DAILY_BUDGET: [
       18,
       "Sender's daily storage budget is used up",
-      "The budget refills continuously, so wait and sign a new transaction. See `touchmark participant storage`.",
+      "The budget refills continuously, so wait and sign a new transaction.",
     ],
     STATE_QUOTA: [
       19,
       "Participant's quota of ledger state is full",
-      "Ask the validators to raise it with `touchmark governance proposal create set-storage`.",
+      "Ask the validators to raise it with a proposal.",
     ],
     RESUMING: [
       98,

@@ -426,7 +426,7 @@ export const filesManifest = {
     MACHINE_STORAGE_QUOTA: [
       2160,
       "Machine has used up its share of the storage quota",
-      "The machine's owner must remove files, such as old telemetry, with `touchmark file remove`.",
+      "The machine's owner must remove files, such as old telemetry.",
     ],
   },
 } as const satisfies Manifest;

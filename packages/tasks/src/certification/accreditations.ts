@@ -15,14 +15,13 @@ import { field } from "../fields/field.ts";
 import { standardField } from "../fields/production.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName, resolve, resolveParticipant } from "../records/names.ts";
 import { findMine, findRelated, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { ownStandardField, requireOwnStandard } from "./standards.ts";
+import { ownStandardField } from "./standards.ts";
 
 export const createAccreditation = task({
   name: "certification.accreditation.create",
@@ -36,10 +35,9 @@ export const createAccreditation = task({
     validFor: field.duration("Valid for").default("365d"),
   },
   async execute(client, { validFor, ...key }, run) {
-    const receipt = await run.submitOnly(async () => {
-      await requireOwnStandard(client, key.standard);
-      return op("accreditation.grant", { ...key, until: client.after(validFor) });
-    });
+    const receipt = await run.submitOnly(() =>
+      op("accreditation.grant", { ...key, until: client.after(validFor) }),
+    );
     return { accreditation: receipt.id("accr", "accreditation.granted", "accreditation") };
   },
   report({ shown, result }) {
@@ -103,12 +101,10 @@ function sanction(action: "suspend" | "revoke", statuses: readonly Accreditation
     examples: ['ben --standard DEV-1 --reason "Failed the review" --as bureau'] as const,
     input,
     execute: (client: TaskClient, { accreditation, reason: text }: Values<typeof input>, run: Run) =>
-      submitWithDocument(client, run, textDocument(text), async (reason) => {
-        const { standard, status } = await client.require(accreditations, accreditation);
-        await requireActingAs(client, [(await client.require(standards, standard)).body], `${action} it`);
-        requireStatus(`accreditation ${shortId("accr", accreditation)}`, status, statuses, "");
-        return { readers: "public", ops: op(`accreditation.${action}`, { accreditation, reason }) };
-      }),
+      submitWithDocument(client, run, textDocument(text), (reason) => ({
+        readers: "public",
+        ops: op(`accreditation.${action}`, { accreditation, reason }),
+      })),
     fixes: { WRONG_STATUS: "certification.accreditation.show" },
   };
 }

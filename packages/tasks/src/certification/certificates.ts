@@ -1,24 +1,15 @@
 /** Certificates, which record that a design version, kit, lot, unit or machine passed or failed a standard. */
 
-import { type FieldsOf, InputError, op } from "@touchmark/client";
+import { type FieldsOf, op } from "@touchmark/client";
 import { measurementIn, shortId, storageUnitOf } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
-import {
-  type Certificate,
-  type CertificateSubject,
-  certificates,
-  kits,
-  lots,
-  machines,
-  standards,
-} from "@touchmark/state";
+import { type CertificateSubject, certificates, kits, lots, machines, standards } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField, measurementsField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import { requireActingAs } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -119,10 +110,6 @@ export const createCertificate = task({
   },
 });
 
-async function revokersOf(client: TaskClient, { issuer, standard }: Certificate) {
-  return [issuer, (await client.require(standards, standard)).body];
-}
-
 export const revokeCertificate = task({
   name: "certification.certificate.revoke",
   title: "Revoke the certificate",
@@ -132,18 +119,16 @@ export const revokeCertificate = task({
     certificate: field
       .record(certificates, {
         where: async (it, { client, isMe }) =>
-          it.revokedBy === undefined && (await revokersOf(client, it)).some(isMe),
+          it.revokedBy === undefined &&
+          (isMe(it.issuer) || isMe((await client.require(standards, it.standard)).body)),
       })
       .positional(),
     reason: field.text("Reason", "Anyone can read it"),
   },
   execute: (client, { certificate, reason: text }, run) =>
-    submitWithDocument(client, run, textDocument(text), async (reason) => {
-      const record = await client.require(certificates, certificate);
-      await requireActingAs(client, await revokersOf(client, record), "revoke this certificate");
-      if (record.revokedBy !== undefined)
-        throw new InputError("the certificate is already revoked", "", "WRONG_STATUS");
-      return { readers: "public", ops: op("certificate.revoke", { certificate, reason }) };
-    }),
+    submitWithDocument(client, run, textDocument(text), (reason) => ({
+      readers: "public",
+      ops: op("certificate.revoke", { certificate, reason }),
+    })),
   report: ({ result }) => ({ message: "Revoked the certificate.", fields: fileOutput(result) }),
 });

@@ -16,7 +16,7 @@ import { field } from "../fields/field.ts";
 import { measurementField, standardField } from "../fields/production.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { requireStatus } from "../records/checks.ts";
 import { findRelated } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values, Viewer } from "../runtime/field.ts";
@@ -31,9 +31,8 @@ const CERTIFIED: Statuses = ["ACTIVE", "SUSPENDED"];
 const AUDITABLE: Statuses = ["APPLIED", ...CERTIFIED];
 const fixes = { WRONG_STATUS: "certification.programme.show" };
 
-async function requireProgramme(client: TaskClient, id: Id<"prog">, statuses: Statuses) {
+async function withStandardsBody(client: TaskClient, id: Id<"prog">) {
   const programme = await client.require(programmes, id);
-  requireStatus(`programme ${shortId("prog", id)}`, programme.status, statuses, "");
   return { ...programme, body: (await client.require(standards, programme.standard)).body };
 }
 
@@ -104,7 +103,7 @@ export const createAudit = task({
   inbox: ["programme.audit"],
   async execute(client, { programme, verdict, report, readers = [] }, run) {
     const { receipt, file } = await submitWithDocument(client, run, report, async (digest) => {
-      const record = await requireProgramme(client, programme, AUDITABLE);
+      const record = await withStandardsBody(client, programme);
       await accreditedStandard(client, ["auditor"], record.standard);
       return {
         readers: [record.producer, record.body, record.certifier, ...readers],
@@ -166,7 +165,9 @@ export const certifyProgramme = task({
   inbox: ["programme.certify"],
   execute: (client, { programme, audit }, run) =>
     run.submitOnly(async () => {
-      const record = await requireProgramme(client, programme, ["APPLIED"]);
+      const record = await client.require(programmes, programme);
+      // A programme in another status has no usable audit, which would be a misleading error.
+      requireStatus(`programme ${shortId("prog", programme)}`, record.status, ["APPLIED"], "");
       await accreditedStandard(client, ["certifier"], record.standard);
       return op("programme.certify", {
         programme,
@@ -195,8 +196,7 @@ export const amendProgramme = task({
   },
   execute: (client, { programme, ...input }, run) =>
     run.submitOnly(async () => {
-      const record = await requireProgramme(client, programme, CERTIFIED);
-      await requireActingAs(client, [record.certifier, record.body], "amend this programme");
+      const record = await client.require(programmes, programme);
       const capacity = quantityIn(input.capacity, record.unit);
       const isIncrease = capacity > record.capacity;
       const audit = isIncrease ? (input.audit ?? (await usableAudit(client, programme, record))) : undefined;
@@ -219,8 +219,7 @@ function sanction(action: "suspend" | "revoke") {
     input,
     execute: (client: TaskClient, { programme, reason: text }: Values<typeof input>, run: Run) =>
       submitWithDocument(client, run, textDocument(text), async (reason) => {
-        const { producer, certifier, body } = await requireProgramme(client, programme, CERTIFIED);
-        await requireActingAs(client, [certifier, body], `${action} this programme`);
+        const { producer, certifier, body } = await withStandardsBody(client, programme);
         return {
           readers: [producer, certifier, body],
           ops: op(`programme.${action}`, { programme, reason }),
@@ -258,11 +257,7 @@ export const reinstateProgramme = task({
   summary: "Lift the suspension of a programme",
   examples: ["PETG --as certifier"],
   input: { programme: programmeField(["SUSPENDED"]) },
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      await requireProgramme(client, input.programme, ["SUSPENDED"]);
-      return op("programme.reinstate", input);
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("programme.reinstate", input)),
   report: ({ shown }) => `Reinstated the ${shown.programme} programme.`,
   fixes,
 });

@@ -1,31 +1,18 @@
 /** Standards and their editions. */
 
 import { InputError, op } from "@touchmark/client";
-import { type Id, idToText } from "@touchmark/core";
-import { type Standard, standardCodes, standards } from "@touchmark/state";
+import { idToText } from "@touchmark/core";
+import { standardCodes, standards } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { standardField } from "../fields/production.ts";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
-import type { TaskClient } from "../runtime/client.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 
 export const ownStandardField = standardField({
   where: (it, { isMe }) => isMe(it.body) && it.status !== "WITHDRAWN",
 });
-
-export async function requireOwnStandard(
-  client: TaskClient,
-  id: Id<"stnd">,
-  statuses: readonly Standard["status"][] = ["CURRENT", "SUPERSEDED"],
-): Promise<Standard> {
-  const standard = await client.require(standards, id);
-  await requireActingAs(client, [standard.body], `manage the standard ${standard.code}`);
-  requireStatus(standard.code, standard.status, statuses, "Choose another edition of the standard.");
-  return standard;
-}
 
 const AUDIT_AGE_HINT = "How long a passed audit can support a certification";
 const documentField = field.file("Document", "The text of the standard. It is public").optional();
@@ -53,7 +40,6 @@ export const createStandard = task({
   },
   execute: (client, { code, edition: version, auditMaxAge, document }, run) =>
     submitWithDocument(client, run, document, async (digest) => {
-      await requireOwnRole(client, "standards");
       if ((await client.get(standardCodes, code)) !== undefined)
         throw new InputError(
           `the standard ${code} exists`,
@@ -86,14 +72,8 @@ export const reviseStandard = task({
   },
   execute: (client, { standard, document, ...input }, run) =>
     submitWithDocument(client, run, document, async (digest) => {
-      await requireOwnRole(client, "standards");
-      const current = await requireOwnStandard(client, standard, ["CURRENT"]);
+      const current = await client.require(standards, standard);
       const { edition: version = current.version + 1, auditMaxAge = current.auditMaxAge } = input;
-      if (version <= current.version)
-        throw new InputError(
-          `${current.code} is already at edition ${current.version}`,
-          "Use a higher edition.",
-        );
       return { readers: "public", ops: op("standard.supersede", { standard, version, digest, auditMaxAge }) };
     }).then(published),
   report: ({ shown, result }) => reportEdition(`Published a new edition of ${shown.standard}.`, result),
@@ -107,7 +87,7 @@ export const retireStandard = task({
   input: { standard: ownStandardField.positional() },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { code, version } = await requireOwnStandard(client, input.standard);
+      const { code, version } = await client.require(standards, input.standard);
       const notes = ["No new programmes or certificates can use it. This cannot be undone."];
       await client.confirm({ title: `Retire edition ${version} of ${code}`, lines: [], notes });
       return op("standard.withdraw", input);

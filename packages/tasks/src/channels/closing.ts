@@ -3,12 +3,12 @@
 import { InputError, op } from "@touchmark/client";
 import { durationInWords, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { anchorExpiry, type Channel, channelAnchors, channels, type Op } from "@touchmark/state";
+import { type Channel, channels, type Op } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
-import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { channelField, mainChainOf } from "./channel-field.ts";
 import { Relayer } from "./relayer.ts";
@@ -28,9 +28,6 @@ async function poolLines(main: TaskClient, id: Id<"chan">, record: Channel): Pro
 
 async function closingVote(main: TaskClient, channel: Id<"chan">, approves: boolean): Promise<Op> {
   const record = await main.require(channels, channel);
-  requireChannelStatus(record, "OPEN", "CLOSING");
-  const members = record.members.map((it) => it.account);
-  await requireActingAs(main, members, `vote to close channel ${record.name}`);
   const me = await main.me();
   if (record.closeVotes.some((it) => equalBytes(it, me)) === approves)
     throw new InputError(
@@ -54,16 +51,6 @@ async function closingVote(main: TaskClient, channel: Id<"chan">, approves: bool
 /** H-11: starts the grace period of a channel that has stopped anchoring. */
 async function closureRequest(main: TaskClient, channel: Id<"chan">): Promise<Op> {
   const record = await main.require(channels, channel);
-  requireChannelStatus(record, "OPEN");
-  await requireActingAs(main, record.accounts, `request the closure of channel ${record.name}`);
-  const anchor = await main.get(channelAnchors, channel);
-  const until = anchor && anchorExpiry(record, anchor);
-  if (until !== undefined && main.now() <= until)
-    throw new InputError(
-      `the anchor timeout of channel ${record.name} has not passed`,
-      `Try again after ${formatDeadline(until)}, or ask every member to vote for the closure.`,
-      "STILL_WAITING",
-    );
   const grace = durationInWords(await main.parameter("channelGrace"));
   await main.confirm({
     title: `Request the closure of channel ${record.name}`,

@@ -2,7 +2,7 @@
 
 import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { formatMoney, parseMoney, timeToText } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import {
   type Channel,
   type ChannelPayouts,
@@ -12,12 +12,11 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
-import { requireActingAs } from "../records/checks.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { splitAmount } from "../runtime/input.ts";
-import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { channelClientOf, channelField, mainChainOf, memberField, onlyCurrencyOf } from "./channel-field.ts";
 import { relayClosure, requireChannelStatus } from "./closing.ts";
@@ -104,10 +103,10 @@ export const settleChannel = task({
       const record = await main.require(channels, id);
       requireChannelStatus(record, "CLOSED");
       await relayClosure(main, id);
-      const isRuling = await isArbiter(main, record);
+      const isRuling = channelRole(record, await main.me()) === "arbiter";
       const subject = { main, id, record, pools: await readChannelPools(main, id, record) };
       const payouts = (await payoutsOf(subject, division)).filter((it) => it.amount > 0);
-      await requireWholePool(subject, payouts);
+      requireWholePool(subject, payouts);
       const lines = payouts.map(async ({ account, amount, currency }) =>
         moneyLine(main, await participantName(main, account), amount, currency),
       );
@@ -138,20 +137,6 @@ export const settleChannel = task({
     };
   },
 });
-
-/** Throws unless the caller may divide the pool now. */
-async function isArbiter(main: TaskClient, record: Channel): Promise<boolean> {
-  const parties = [...record.members.map((it) => it.account), record.arbiter];
-  await requireActingAs(main, parties, `divide the pool of channel ${record.name}`);
-  if (channelRole(record, await main.me()) === "member") return false;
-  const agreeBy = record.closure?.agreeBy;
-  if (agreeBy === undefined || main.now() > agreeBy) return true;
-  throw new InputError(
-    "the members still have time to agree",
-    `As the arbiter, you can rule after ${formatDeadline(agreeBy)}.`,
-    "STILL_WAITING",
-  );
-}
 
 async function payoutsOf(subject: Subject, division: PoolDivision): Promise<ChannelPayouts> {
   const { main, id, pools } = subject;
@@ -204,26 +189,15 @@ async function payoutsByBalances({ main, id, record, pools }: Subject, client: T
   return payouts;
 }
 
-async function requireWholePool({ main, record, pools }: Subject, payouts: ChannelPayouts): Promise<void> {
-  const invalid = (message: string, advice: string) => new InputError(message, advice, "PAYOUTS_INVALID");
-  for (const [at, { account, currency }] of payouts.entries()) {
-    const name = await participantName(main, account);
-    if (!record.accounts.some((it) => equalBytes(it, account)))
-      throw invalid(`${name} has never been a member of the channel`, "Pay only current and former members.");
-    if (!pools.some((it) => it.currency.code === currency))
-      throw invalid(`the channel has no ${currency} pool`, "Use the channel's currencies.");
-    if (payouts.slice(0, at).some((it) => it.currency === currency && equalBytes(it.account, account)))
-      throw invalid(
-        `${name} is listed twice for ${currency}`,
-        "Give one amount for each member and currency.",
-      );
-  }
+/** The ledger's refusal does not name the amounts. */
+function requireWholePool({ pools }: Subject, payouts: ChannelPayouts): void {
   for (const { currency, amount } of pools) {
     const total = payouts.reduce((sum, it) => (it.currency === currency.code ? sum + it.amount : sum), 0);
     if (total !== amount)
-      throw invalid(
+      throw new InputError(
         `the amounts add up to ${formatMoney(total, currency)}, but the pool is ${formatMoney(amount, currency)}`,
         "Divide the whole pool of each currency.",
+        "PAYOUTS_INVALID",
       );
   }
 }

@@ -13,7 +13,7 @@ import {
   sentTransfers,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { MONEY_FIELDS, requireFunds } from "../payments/payments.ts";
+import { MONEY_FIELDS } from "../payments/payments.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
@@ -180,11 +180,7 @@ async function prepare(
   const [source, to] = [clients[from], otherChain(from)];
   const record = await clients.main.require(channels, id);
   requireTransferable(record, from, currency);
-  const max = await source.parameter("transferTermMax");
-  if (deadlineIn > max)
-    throw new InputError("the deadline is too late", `Choose at most ${durationInWords(max)}.`);
   const account = await memberAccount(clients, from, record);
-  await requireFunds(source, amount, currency);
   const read = clients[to].get.bind(clients[to]);
   const obstacle = await deliveryObstacle(read, to, id, { account, amount, currency });
   if (obstacle !== undefined)

@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { durationInWords, timeToText } from "@touchmark/client/text";
-import { Amount, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { Amount, type Id, idToText, must } from "@touchmark/core";
 import {
   type Contest,
   contests,
@@ -13,7 +13,6 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
-import { requireActingAs } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -50,14 +49,8 @@ export const createContest = task({
 
 async function confirmContest(client: TaskClient, id: Id<"vers">, owner: Id<"acct">) {
   const contester = await client.me();
-  const { status, dismissals, currency } = await client.require(designVersions, id);
+  const { dismissals, currency } = await client.require(designVersions, id);
   const title = await quotedTitle(client, id);
-  if (status === "CONTESTED")
-    throw new InputError(
-      `${title} is already contested`,
-      "Wait until the arbiter has decided.",
-      "WRONG_STATUS",
-    );
   if (!(await withProvenState(client, (state) => isIndependent(state, contester, owner, client.now()))))
     throw new InputError(
       `you are not independent of the owner of ${title}`,
@@ -106,7 +99,7 @@ export const ruleOnContest = task({
   async execute(client, { version, ruling, reasons }, run) {
     const upheld = ruling === "uphold";
     const { file } = await submitWithDocument(client, run, reasons, async (reason) => {
-      const contest = await requireOwnContest(client, version);
+      const contest = await requireContest(client, version);
       await confirmDecision(client, version, contest, upheld);
       return {
         readers: [contest.contester, await ownerOf(client, version), ...(await payeesOf(client, version))],
@@ -149,16 +142,6 @@ export async function describeContest(client: TaskClient, contest: Contest): Pro
   else if (ruling !== undefined && appeal === undefined) parts.push(`and open to an appeal until ${time}`);
   else parts.push(`and waiting for an arbiter until at least ${time}`);
   return parts.join(", ");
-}
-
-async function requireOwnContest(client: TaskClient, id: Id<"vers">): Promise<Contest> {
-  const contest = await requireContest(client, id);
-  if (contest.arbiter !== undefined && equalBytes(contest.arbiter, await client.me())) return contest;
-  throw new InputError(
-    `${await quotedTitle(client, id)} is contested ${await describeContest(client, contest)}`,
-    "Only its current arbiter can decide the contest.",
-    "NOT_YOURS",
-  );
 }
 
 async function confirmDecision(client: TaskClient, id: Id<"vers">, contest: Contest, upheld: boolean) {
@@ -210,15 +193,7 @@ export const appealContest = task({
       throw new InputError("the reasons are given twice", "Either write them, or attach a document.");
     const document = statement === undefined ? reasons : textDocument(statement);
     const { file } = await submitWithDocument(client, run, document, async (reason) => {
-      const contest = await requireContest(client, version);
-      const { contester, ruling, appeal } = contest;
-      if (ruling === undefined || appeal !== undefined)
-        throw new InputError(
-          `${await quotedTitle(client, version)} is contested ${await describeContest(client, contest)}`,
-          "Only the first ruling can be appealed, and only once.",
-          "WRONG_STATUS",
-        );
-      await requireActingAs(client, await losersOf(client, version, contest), "appeal this ruling");
+      const { contester } = await requireContest(client, version);
       return {
         readers: [contester, await ownerOf(client, version)],
         ops: op("design.appeal", { version, reason }),

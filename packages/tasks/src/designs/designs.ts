@@ -6,8 +6,7 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { designVersions, remixApprovals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { requireActingAs } from "../records/checks.ts";
-import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
+import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { designField, ownDesignField, versionReport } from "./design-fields.ts";
@@ -28,7 +27,7 @@ export const repriceDesign = task({
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      await requirePriceCovers(client, await requireOwnVersion(client, input.version), input.price);
+      await requirePriceCovers(client, await client.require(designVersions, input.version), input.price);
       return op("design.reprice", input);
     }),
   report: ({ input, shown }) =>
@@ -43,7 +42,7 @@ export const retireDesign = task({
   input: { version: ownDesignField() },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { seq } = await requireOwnVersion(client, input.version);
+      const { seq } = await client.require(designVersions, input.version);
       await client.confirm({
         title: `Retire version ${seq} of ${await quotedTitle(client, input.version)}`,
         lines: [],
@@ -74,19 +73,9 @@ export const approveRemix = task({
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { remix } = await requireOwnVersion(client, input.version);
-      const title = await quotedTitle(client, input.version);
-      if (remix === "open")
-        throw new InputError(`anyone may already remix ${title}`, "No approval is needed.", "WRONG_STATUS");
-      if (remix === "none")
-        throw new InputError(
-          `${title} does not allow remixes`,
-          "Publish a revision that allows remixes with your approval.",
-          "WRONG_STATUS",
-        );
       if ((await client.get(remixApprovals, input)) !== undefined)
         throw new InputError(
-          `${await participantName(client, input.designer)} may already remix ${title}`,
+          `${await participantName(client, input.designer)} may already remix ${await quotedTitle(client, input.version)}`,
           "No further approval is needed.",
           "DUPLICATE",
         );
@@ -150,16 +139,8 @@ export const confirmAuthorship = task({
   input: { version: designField((it, { isMe }) => it.unconfirmedAuthors.some(isMe)) },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { confirmedAuthors, unconfirmedAuthors, seq } = await client.require(
-        designVersions,
-        input.version,
-      );
+      const { confirmedAuthors, seq } = await client.require(designVersions, input.version);
       const title = `version ${seq} of ${await quotedTitle(client, input.version)}`;
-      await requireActingAs(
-        client,
-        [...confirmedAuthors, ...unconfirmedAuthors],
-        `be shown as an author of ${title}`,
-      );
       const me = await client.me();
       if (confirmedAuthors.some((it) => equalBytes(it, me)))
         throw new InputError(

@@ -10,7 +10,7 @@ import { documentDigest } from "../files/documents.ts";
 import type { HashedFile } from "../files/order-documents.ts";
 import { checkStorable, storeFile } from "../files/store-file.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
-import { participantName, resolve } from "../records/names.ts";
+import { resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 
@@ -123,30 +123,13 @@ export const OWN_KIT = field
   .record(kits, { where: (it, { isMe }) => it.status === "LIVE" && isMe(it.author) })
   .positional();
 
-export async function requireOwnKit(client: TaskClient, id: Id<"kit">) {
-  const kit = await client.require(kits, id);
-  if (!equalBytes(kit.author, await client.me()))
-    throw new InputError(
-      `the kit belongs to ${await participantName(client, kit.author)}`,
-      "Only its author can change it.",
-      "NOT_YOURS",
-    );
-  if (kit.status !== "LIVE")
-    throw new InputError("the kit is RETIRED", "A retired kit cannot change.", "WRONG_STATUS");
-  return kit;
-}
-
 export const repriceKit = task({
   name: "design.kit.reprice",
   title: "Change the fee",
   summary: "Change a kit's fee for new orders",
   examples: ['"Wheel hub" --fee 0.30 --as mia'],
   input: { kit: OWN_KIT, fee: field.money("Fee", "The new fee for each unit", { mayBeZero: true }) },
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      await requireOwnKit(client, input.kit);
-      return op("kit.reprice", input);
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("kit.reprice", input)),
   report: ({ input, shown }) => ({
     message: `The kit now costs ${shown.fee} per unit.`,
     next: [suggest("design.kit.show", idToText("kit", input.kit))],
@@ -161,7 +144,7 @@ export const retireKit = task({
   input: { kit: OWN_KIT },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { version } = await requireOwnKit(client, input.kit);
+      const { version } = await client.require(kits, input.kit);
       await client.confirm({
         title: `Retire your kit for ${await quotedTitle(client, version)}`,
         lines: [],

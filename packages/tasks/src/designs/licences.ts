@@ -15,15 +15,14 @@ import {
   participants,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { requireActingAs, requireOwnRole } from "../records/checks.ts";
-import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
+import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import type { BuildStep, Run } from "../runtime/run.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { designField, ownDesignField, ownerOf } from "./design-fields.ts";
-import { OWN_KIT, requireOwnKit } from "./kits.ts";
+import { OWN_KIT } from "./kits.ts";
 
 const UNITS_MAX = 1_000_000_000;
 
@@ -90,8 +89,7 @@ export const grantLicence = task({
     ...GRANT_TERMS,
   },
   execute: (client, { version, quota = 0, scrap = 0, tests = 0, validFor, ...limits }, run) =>
-    submitLicence(run, async () => {
-      await requireActingAs(client, [await ownerOf(client, version)], "grant this licence");
+    submitLicence(run, () => {
       if (quota + tests === 0)
         throw new InputError("the licence would allow no units", "Give a number of units, or of test units.");
       const subject = { kind: "version", id: version } as const;
@@ -113,8 +111,7 @@ export const grantKitLicence = task({
   examples: ['"Wheel hub" --to max --as mia'],
   input: { kit: OWN_KIT, grantee: GRANTEE, ...GRANT_TERMS },
   execute: (client, { kit, validFor, ...limits }, run) =>
-    submitLicence(run, async () => {
-      await requireOwnKit(client, kit);
+    submitLicence(run, () => {
       const allowance = { quota: 0, scrap: 0, tests: 0, until: client.after(validFor) };
       return op("licence.grant", { ...limits, ...allowance, subject: { kind: "kit", id: kit } });
     }),
@@ -145,10 +142,7 @@ export const grantRemanufacture = task({
     validFor: VALID_FOR.default("365d"),
   },
   execute: (client, { validFor, ...terms }, run) =>
-    submitLicence(run, async () => {
-      await requireOwnVersion(client, terms.version);
-      return op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) });
-    }),
+    submitLicence(run, () => op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) })),
   report: ({ input, shown, result }) =>
     licenceReport(
       result.licence,
@@ -183,7 +177,6 @@ export const takeLicence = task({
   },
   execute: (client, { validFor, ...terms }, run) =>
     submitLicence(run, async () => {
-      await requireOwnRole(client, "maker");
       await requireLicensedPolicy(client, terms.version, terms.quota);
       return op("licence.take", { ...terms, until: client.after(validFor) });
     }),
@@ -248,12 +241,7 @@ export const revokeLicence = task({
       .positional(),
     holder: HOLDER,
   },
-  execute: (client, { licence }, run) =>
-    run.submitOnly(async () => {
-      const { status } = await client.require(licences, licence);
-      if (status === "ACTIVE") return op("licence.revoke", { licence });
-      throw new InputError(`the licence is already ${status}`, "Nothing needs to be done.", "WRONG_STATUS");
-    }),
+  execute: (_, { licence }, run) => run.submitOnly(() => op("licence.revoke", { licence })),
   async report({ client, input }) {
     const { grantee, version } = await client.require(licences, input.licence);
     return {

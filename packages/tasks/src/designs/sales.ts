@@ -46,7 +46,7 @@ export const createDesignSale = task({
       const { design } = await client.require(designVersions, version);
       const { head } = await requireOwnDesign(client, design);
       const buyer = await participantName(client, to);
-      await client.confirm({
+      await client.confirmNow({
         title: `Offer ${await quotedTitle(client, head)} with all its versions to ${buyer}`,
         lines: [{ label: `${buyer} pays you`, value: await formatPrice(client, price) }],
         notes: [

@@ -1,6 +1,5 @@
 /** Operations that refer to a document, such as a report, by its digest. */
 
-import { requireValidOps } from "@touchmark/client";
 import { bytesSource, digestOfSource, type FileInput } from "@touchmark/client/files";
 import { type Digest, type Id, portableHasher, toId } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
@@ -48,17 +47,18 @@ export async function storeDocument(
   return toId("file", id);
 }
 
-/** Runs `plan`, which checks the request, then stores the document, and then submits the operations. */
+/** Runs `plan` and previews its operations, then stores the document, and then submits the operations. */
 export async function submitWithDocument(
   client: TaskClient,
   run: Run,
   document: FileInput | undefined,
-  plan: (digest: Digest) => Promise<DocumentPlan>,
+  plan: (digest: Digest) => DocumentPlan | Promise<DocumentPlan>,
 ): Promise<DocumentResult & { readonly receipt: StepReceipt }> {
   const digest = await documentDigest(document);
   const receipt = await run.submit("with document", async () => {
     const { readers, ops } = await plan(digest);
-    requireValidOps([ops].flat());
+    if (document !== undefined)
+      await client.checkBeforeUpload([ops].flat(), () => run.isSigned("with document"));
     await storeDocument(client, run, document, readers);
     return ops;
   });

@@ -9,7 +9,7 @@ import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { requireRegistrar, requireUnusedKey } from "./checks.ts";
+import { requireUnusedKey } from "./checks.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
 
 /** The caller has stored this key durably. Only its public part identifies the request. */
@@ -38,7 +38,6 @@ export const rotateKey = task({
       return client.warn(OLD_KEY_OPENS_FILES);
     }
     await run.submitOnly(async () => {
-      await requireUnusedKey(client, key);
       const title = `Replace the key of ${await participantName(client, me)}`;
       await client.confirm({
         title,
@@ -61,12 +60,8 @@ export const setRecoveryKey = task({
   input: { signer: newKeyField },
   execute: (client, { signer }, run) =>
     run.submitOnly(async () => {
-      const { publicKey: key } = signer;
-      await requireUnusedKey(client, key);
-      return op("participant.setRecoveryKey", {
-        key,
-        proof: await client.proofs.recoveryKey(signer, await client.me()),
-      });
+      const proof = await client.proofs.recoveryKey(signer, await client.me());
+      return op("participant.setRecoveryKey", { key: signer.publicKey, proof });
     }),
   async report({ client }) {
     const { pendingRecoveryKey } = await client.require(participants, await client.me());
@@ -99,15 +94,8 @@ export const recoverAccount = task({
     run.submitOnly(async () => {
       const { participant, key, proof } = request;
       verifyKeyRequest(client, request);
-      await requireRegistrar(client, await client.me());
       const { recovery } = await client.require(participants, participant);
       const name = await participantName(client, participant);
-      if (recovery !== undefined && (!recovery.objected || recovery.second !== undefined))
-        throw new InputError(
-          `a recovery of ${name} is already in progress`,
-          "It completes by itself unless the participant objects.",
-          "WRONG_STATUS",
-        );
       await client.confirm({
         title: `Give the account of ${name} to a new key${recovery === undefined ? "" : ", despite an objection"}`,
         lines: [{ label: "New key", value: bytesToHex(key) }],

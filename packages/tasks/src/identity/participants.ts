@@ -9,7 +9,6 @@ import { roleField } from "../fields/roles.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import { viewerOf } from "../runtime/input.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles } from "./checks.ts";
 
@@ -44,7 +43,6 @@ async function confirmRoles(
   verb: "grant" | "revoke",
 ) {
   requireTradingRoles(roles, verb);
-  await requireRegistrar(client, await client.me());
   const [record, name] = [
     await client.require(participants, participant),
     await participantName(client, participant),
@@ -110,17 +108,6 @@ export const revokeRoles = task({
 });
 
 /** I-5: only a participant's own registrar decides on its suspension. */
-async function requireOwnRegistrar(client: TaskClient, id: Id<"acct">, verb: "suspend" | "reinstate") {
-  const { registrar } = await client.require(participants, id);
-  if ((await viewerOf(client)).isMe(registrar)) return;
-  throw new InputError(
-    `you are not the registrar of ${await participantName(client, id)}`,
-    "A validator's operator can propose it.",
-    "NOT_YOURS",
-    { fix: suggest(`governance.proposal.create.${verb}`, idToText("acct", id)) },
-  );
-}
-
 export const suspendParticipant = task({
   name: "participant.suspend",
   title: "Suspend",
@@ -132,11 +119,11 @@ export const suspendParticipant = task({
   },
   execute: (client, { participant }, run) =>
     run.submitOnly(async () => {
-      await requireOwnRegistrar(client, participant, "suspend");
       const title = `Suspend ${await participantName(client, participant)}`;
       await client.confirm({ title, lines: [], notes: ["Its sessions end permanently."] });
       return op("participant.suspend", { participant });
     }),
+  fixes: { NOT_YOURS: "governance.proposal.create.suspend" },
   async report({ client, input: { participant } }) {
     const { suspendedUntil } = await client.require(participants, participant);
     return {
@@ -155,11 +142,8 @@ export const reinstateParticipant = task({
   input: {
     participant: managedParticipant((it, { isMe }) => it.status === "SUSPENDED" && isMe(it.registrar)),
   },
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      await requireOwnRegistrar(client, input.participant, "reinstate");
-      return op("participant.reinstate", input);
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("participant.reinstate", input)),
+  fixes: { NOT_YOURS: "governance.proposal.create.reinstate" },
   report: async ({ client, input }) => `Reinstated ${await participantName(client, input.participant)}.`,
 });
 
@@ -201,11 +185,7 @@ export const separateParticipants = task({
   summary: "End the affiliation of two participants, as a registrar",
   examples: ["alice bob --as registrar"],
   input: { participant: managedParticipant((it) => it.affiliates.length > 0), other: otherField },
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      await requireRegistrar(client, await client.me());
-      return op("participant.separate", input);
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("participant.separate", input)),
   report: async ({ client, input, shown }) => ({
     message: `${await participantName(client, input.participant)} and ${shown.other} are no longer affiliates.`,
     fields: { other: idToText("acct", input.other) },

@@ -1,26 +1,14 @@
 /** The work of a currency's issuer and attestor. */
 
 import { InputError, op } from "@touchmark/client";
-import { bytesToHex, Duration, equalBytes, idToText } from "@touchmark/core";
-import { type Currency, currencies, holds } from "@touchmark/state";
+import { bytesToHex, Duration, idToText } from "@touchmark/core";
+import { currencies, holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { hashFile, storeDocuments } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
-import type { TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { MONEY_FIELDS, requireFunds } from "./payments.ts";
-
-async function requireOffice(
-  client: TaskClient,
-  code: string,
-  office: "issuer" | "attestor",
-): Promise<Currency> {
-  const currency = await client.require(currencies, code);
-  if (equalBytes(currency[office], await client.me())) return currency;
-  const advice = `Only ${await participantName(client, currency[office])} can do this.`;
-  throw new InputError(`you are not the ${office} of ${code}`, advice, "NOT_YOURS");
-}
+import { MONEY_FIELDS } from "./payments.ts";
 
 export const attestReserves = task({
   name: "pay.currency.attest",
@@ -38,7 +26,6 @@ export const attestReserves = task({
   async execute(client, { amount, currency, expires, ...input }, run) {
     const report = await hashFile(input.report);
     await run.submit("attest", async () => {
-      await requireOffice(client, currency, "attestor");
       const max = await client.parameter("attestationMax");
       const until = client.after(expires ?? Duration.of(max - max / 10n));
       return op("currency.attest", { amount, currency, digest: report.digest, until });
@@ -60,7 +47,7 @@ export const mintMoney = task({
   input: { to: field.participant("Recipient", "The participant's name or id").positional(), ...MONEY_FIELDS },
   execute: (client, { to, amount, currency }, run) =>
     run.submitOnly(async () => {
-      const { supply, attested, attestedUntil, attestor } = await requireOffice(client, currency, "issuer");
+      const { supply, attested, attestedUntil, attestor } = await client.require(currencies, currency);
       const available = client.now() > attestedUntil ? 0 : Math.max(0, attested - supply);
       if (amount > available)
         throw new InputError(
@@ -92,8 +79,6 @@ export const burnMoney = task({
   input: MONEY_FIELDS,
   execute: (client, { amount, currency }, run) =>
     run.submitOnly(async () => {
-      await requireOffice(client, currency, "issuer");
-      await requireFunds(client, amount, currency);
       const lines = [await moneyLine(client, "Destroyed from your balance", amount, currency)];
       await client.confirm({ title: `Burn ${currency}`, lines });
       return op("currency.burn", { amount, currency });
@@ -118,14 +103,7 @@ export const honourRedemption = task({
   inbox: ["hold.honour"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { payer, left, currency, owner } = await client.require(holds, input.hold);
-      if (owner.kind !== "redemption")
-        throw new InputError(
-          "this hold is not a redemption",
-          "Use the id of a redemption from your inbox.",
-          "HOLD_OWNED",
-        );
-      await requireOffice(client, currency, "issuer");
+      const { payer, left, currency } = await client.require(holds, input.hold);
       await client.confirm({
         title: `Confirm that you have paid out ${await participantName(client, payer)}`,
         lines: [await moneyLine(client, "Destroyed on the ledger", left, currency)],
@@ -155,7 +133,6 @@ export const freezeBalance = task({
   async execute(client, { account, currency, ...input }, run) {
     const legalOrder = await hashFile(input.legalOrder);
     await run.submit("freeze", async () => {
-      await requireOffice(client, currency, "issuer");
       await client.confirm({
         title: `Freeze the ${currency} of ${await participantName(client, account)}`,
         lines: [],
@@ -176,11 +153,7 @@ export const unfreezeBalance = task({
   summary: "Allow debits of a frozen balance again, as the issuer",
   examples: ["ben EUR --as bank"],
   input: BALANCE_FIELDS,
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      await requireOffice(client, input.currency, "issuer");
-      return op("pay.unfreeze", input);
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("pay.unfreeze", input)),
   report: ({ shown, result }) => ({
     message: `Unfroze the ${shown.currency} of ${shown.account}.`,
     fields: { txid: bytesToHex(result.txid) },

@@ -1,7 +1,7 @@
 /** Money that a payer sets aside for a payee, until a releaser pays it or it expires. */
 
 import { InputError, op } from "@touchmark/client";
-import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
+import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
@@ -73,14 +73,8 @@ export const releaseHold = task({
   inbox: ["hold.post"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { payer, payee, releaser, left, currency } = await requirePaymentHold(client, input.hold);
+      const { payer, payee, left, currency } = await requirePaymentHold(client, input.hold);
       const { amount = left } = input;
-      if (!equalBytes(releaser, await client.me()))
-        throw new InputError(
-          `only ${await participantName(client, releaser)} can release this hold`,
-          "Check which participant you are acting as.",
-          "NOT_RELEASER",
-        );
       if (amount > left)
         throw new InputError(
           `the hold has only ${await client.money(left, currency)} left`,
@@ -114,7 +108,7 @@ export const cancelHold = task({
   inbox: ["hold.post"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { payer, left, currency } = await requirePaymentHold(client, input.hold);
+      const { payer, left, currency } = await client.require(holds, input.hold);
       const lines = [
         await moneyLine(client, `Back to ${await participantName(client, payer)}`, left, currency),
       ];

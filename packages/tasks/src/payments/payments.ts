@@ -39,7 +39,6 @@ export const transferMoney = task({
   input: { to: field.participant("Recipient", "The participant's name or id").positional(), ...MONEY_FIELDS },
   execute: (client, { to, amount, currency }, run) =>
     run.submitOnly(async () => {
-      await requireFunds(client, amount, currency);
       await client.confirm({
         title: `Transfer to ${await participantName(client, to)}`,
         lines: [await moneyLine(client, "You pay", amount, currency)],
@@ -76,7 +75,6 @@ export const redeemMoney = task({
       );
     const { issuer } = await client.require(currencies, currency);
     const receipt = await run.submit("redeem", async () => {
-      await requireFunds(client, amount, currency);
       const until = client.after(await client.parameter("redemptionTerm"));
       await client.confirm({
         title: `Redeem money with ${await participantName(client, issuer)}`,

@@ -1,7 +1,6 @@
 /** RW-1, RW-2, RW-6: opening a reward programme, claiming from it and deciding claims. */
 
 import { type FieldsOf, InputError, op } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
 import { type Amount, equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import {
   isIndependent,
@@ -20,7 +19,7 @@ import {
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { requireFunds } from "../payments/payments.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { requireStatus } from "../records/checks.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { type Found, participantName, resolve, resolvePreferred } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
@@ -268,9 +267,8 @@ export const claimRewards = task({
     );
     const receipt = await run.submitOnly(async () => {
       const reward = await client.require(rewards, input.reward);
-      const subject = `the programme ${JSON.stringify(reward.name)}`;
       requireStatus(
-        subject,
+        `the programme ${JSON.stringify(reward.name)}`,
         reward.status,
         ["OPEN"],
         "Claim from an open programme.",
@@ -313,12 +311,8 @@ const PENDING_CLAIM = field
   })
   .positional();
 
-/** Requires the claim to wait for the caller, and describes it. */
-async function lineOfClaimToDecide(client: TaskClient, id: Id<"rwcl">): Promise<SummaryLine> {
-  const { reward, claimant, work, amount, attestors, status } = await client.require(rewardClaims, id);
-  await requireActingAs(client, attestors, "decide this claim");
-  const fix = suggest("finance.reward.show", idToText("rwrd", reward));
-  requireStatus(`claim ${shortId("rwcl", id)}`, status, ["PENDING"], "Check the programme's claims.", fix);
+async function claimLine(client: TaskClient, id: Id<"rwcl">): Promise<SummaryLine> {
+  const { reward, claimant, work, amount } = await client.require(rewardClaims, id);
   const { name, currency } = await client.require(rewards, reward);
   const label = `${await participantName(client, claimant)}: ${await describeWork(client, work)} (${name})`;
   return await moneyLine(client, label, amount, currency);
@@ -335,7 +329,7 @@ export const acceptRewardClaims = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       requireOneTransaction(input.claims);
-      const lines = await Promise.all(input.claims.map((it) => lineOfClaimToDecide(client, it)));
+      const lines = await Promise.all(input.claims.map((it) => claimLine(client, it)));
       await client.confirm({ title: "Confirm that this work was done, and pay for it", lines });
       return input.claims.map((claim) => op("reward.approve", { claim }));
     }),
@@ -358,7 +352,7 @@ export const rejectRewardClaim = task({
     run.submitOnly(async () => {
       await client.confirm({
         title: "Reject this claim",
-        lines: [await lineOfClaimToDecide(client, input.claim)],
+        lines: [await claimLine(client, input.claim)],
         notes: ["The same work cannot be claimed again from this programme."],
       });
       return op("reward.reject", input);

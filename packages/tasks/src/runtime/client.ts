@@ -51,6 +51,7 @@ import {
   PARAMETERS,
   type ParameterName,
   type ParameterValue,
+  type Preview,
   parameters,
   pausedUpTo,
   pauses,
@@ -366,6 +367,13 @@ export class TaskClient {
     await this.questions.flush();
   }
 
+  /** Call it in a step's `build` before an upload. It previews the step, and then shows the waiting summaries. */
+  async checkBeforeUpload(ops: readonly Op[], isSigned: () => Promise<boolean>): Promise<void> {
+    requireValidOps(ops);
+    await this.requireNotRefused(ops, isSigned);
+    await this.questions.flush();
+  }
+
   async chips(): Promise<readonly SealChip[]> {
     return (await this.options.chips?.()) ?? [];
   }
@@ -488,38 +496,45 @@ export class TaskClient {
   }
 
   /** Builds the step, previews it, and then shows its summaries. */
-  private async prepareStep({
-    outbox,
-    key,
-    signer,
-    skipsPreview,
-    build,
-  }: StepRequest): Promise<readonly Op[]> {
-    const { dryRun = false, for: actor } = this.options;
+  private async prepareStep(step: StepRequest): Promise<readonly Op[]> {
+    const { outbox, key, signer, skipsPreview, build } = step;
     const buildOps = async () => {
-      const ops = [await build()].flat();
-      requireValidOps(ops);
-      return ops;
+      const built = [await build()].flat();
+      requireValidOps(built);
+      return built;
     };
     // The `build` of another step may have started this one, after a summary that covers both.
     await this.questions.flush();
-    if (!dryRun && (this.options.preview === false || skipsPreview))
-      return await this.questions.during(buildOps);
-    const previewed = await this.questions.after(async () => {
+    if (this.options.dryRun === true) {
+      const ops = await this.questions.during(buildOps);
+      throw await DryRunStop.after(this, ops, await this.preview(ops, signer));
+    }
+    if (this.options.preview === false || skipsPreview) return await this.questions.during(buildOps);
+    return await this.questions.after(async () => {
       const ops = await buildOps();
-      const result = await preview(this, ops, {
-        sender: signer?.publicKey ?? (await this.publicKey()),
-        for: signer === undefined ? actor : undefined,
-        account: this.account,
-        likelyKeys: this.recentKeys,
-      });
-      // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
-      if (!dryRun && result.kind === "refused" && (await outbox.get(key)) === undefined)
-        throw await explainRefusal(this, previewError(ops, result.refusal));
-      return { ops, result };
+      await this.requireNotRefused(ops, async () => (await outbox.get(key)) !== undefined, signer);
+      return ops;
     });
-    if (dryRun) throw await DryRunStop.after(this, previewed.ops, previewed.result);
-    return previewed.ops;
+  }
+
+  private async preview(ops: readonly Op[], signer: AsyncSigner | undefined): Promise<Preview> {
+    return await preview(this, ops, {
+      sender: signer?.publicKey ?? (await this.publicKey()),
+      for: signer === undefined ? this.options.for : undefined,
+      account: this.account,
+      likelyKeys: this.recentKeys,
+    });
+  }
+
+  private async requireNotRefused(
+    ops: readonly Op[],
+    isSigned: () => Promise<boolean>,
+    signer?: AsyncSigner,
+  ): Promise<void> {
+    const result = await this.preview(ops, signer);
+    // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
+    if (result.kind === "refused" && !(await isSigned()))
+      throw await explainRefusal(this, previewError(ops, result.refusal));
   }
 
   private requireKey(): AsyncSigner | LockedKey {

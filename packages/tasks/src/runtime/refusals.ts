@@ -22,6 +22,13 @@ const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
 /** Unix nanoseconds between 2001 and 2128. */
 const TIME = /^[1-4]\d{18}$/;
 
+/** The task or command that helps with a code. */
+const FIXES: ReadonlyMap<string, string> = new Map([
+  ["EXPIRED", "chain.status"],
+  ["DAILY_BUDGET", "participant.storage"],
+  ["MACHINE_STORAGE_QUOTA", "file.list"],
+]);
+
 /** Rewrites the error's message, advice and fix, and returns the error. Its code and details stay as they are. */
 export async function explainRefusal(client: TaskClient, error: TransactionError): Promise<TransactionError> {
   const details = (await unlessUnreadable(readableDetails(client, error.details))) ?? error.details;
@@ -64,7 +71,7 @@ async function readableDetails(client: TaskClient, { currency, ...rest }: Detail
 async function explanationOf(
   client: TaskClient,
   { code, operation, details: { currency } }: TransactionError,
-  { participant, role, parameter, latest, amount, free }: Details,
+  { participant, role, parameter, latest, until, amount, free }: Details,
 ): Promise<Explanation> {
   switch (code) {
     case "NOT_YOURS": {
@@ -82,6 +89,10 @@ async function explanationOf(
       const by = client.options.for && (await nameOf(client, client.options.for));
       return { fix: by === undefined ? undefined : { task: "participant.delegation.create", by } };
     }
+    case "STILL_WAITING":
+      return until === undefined ? {} : { advice: `Try again after ${until}.` };
+    case "STATE_QUOTA":
+      return { fix: { task: "governance.proposal.create.set-storage", by: "A validator's operator" } };
     case "FEE_NOT_AGREED":
       return { advice: "The fee has changed. Start again to see it. A machine key cannot pay a fee." };
     case "DEADLINE_OUT_OF_BOUNDS":
@@ -92,8 +103,10 @@ async function explanationOf(
         reason: "the channel is closed, so its money can no longer move",
         advice: "Its pool is divided on the main chain.",
       };
-    default:
-      return {};
+    default: {
+      const task = FIXES.get(code);
+      return { fix: task === undefined ? undefined : { task } };
+    }
   }
 }
 
