@@ -57,11 +57,10 @@ test("a preview throws the same refusal as the ledger, before the step is confir
       return op("pay.transfer", { to, currency: "EUR", amount: Amount.of(10 ** 12) });
     });
   const refusalOf = (preview: boolean) =>
-    overdraw(new TaskClient({ ...options, preview, confirm, review }))
-      .then(
-        () => Promise.reject(new Error("the transfer succeeded")),
-        (error: unknown) => (error instanceof TransactionError ? error : Promise.reject(error)),
-      );
+    overdraw(new TaskClient({ ...options, preview, confirm, review })).then(
+      () => Promise.reject(new Error("the transfer succeeded")),
+      (error: unknown) => (error instanceof TransactionError ? error : Promise.reject(error)),
+    );
   const { code, message, operation, details, outcome } = await refusalOf(true);
   expect(outcome.txid).toBeUndefined();
   expect(message).toMatch(/this needs [\d,.]+ EUR, but you have [\d,.]+ EUR free/);

@@ -185,9 +185,9 @@ test("members close the channel and divide its pool, also without its nodes", as
   await network.nodes.stop();
   expect(await fails("channel relay supply --once --as max", "cannot connect")).toBe(EXIT.unreachable);
   expect(await succeeds("channel show supply --as mia")).toMatch(/max: .*110\.00 EUR to max/);
-  await fails("channel settle supply --by-deposits --as arbiter -y", "the members still have time");
+  await fails("channel settle supply --by-deposits --as arbiter -y", "A waiting period has not ended");
   await fails("channel settle supply --pay mia=400 --as mia -y", "but the pool is 490.00 EUR");
-  await fails("channel settle supply --pay sue=490 --as mia -y", "sue has never been a member");
+  await fails("channel settle supply --pay sue=490 --as mia -y", "a payee has never been a member");
   expect(await succeeds("channel settle supply --pay mia=490EUR --as mia -y")).toContain("Recorded");
   expect(await runExample(settleChannel, network)).toContain("Paid out");
   expect([await balance("main", "mia"), await balance("main", "max")]).toEqual([

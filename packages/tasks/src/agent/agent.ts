@@ -4,7 +4,7 @@
  */
 
 import { getInbox, type InboxItem } from "@touchmark/api";
-import { InputError, TransactionError, type RunStore } from "@touchmark/client";
+import { InputError, type RunStore, TransactionError } from "@touchmark/client";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { needsRekey, shareKeyAgain } from "../files/rekey.ts";
 import { TaskClient, type TaskClientOptions } from "../runtime/client.ts";
@@ -38,7 +38,8 @@ interface Setback {
 }
 
 function describe(error: unknown): string {
-  if (error instanceof InputError || error instanceof TransactionError) return `${error.message}. ${error.advice}`.trim();
+  if (error instanceof InputError || error instanceof TransactionError)
+    return `${error.message}. ${error.advice}`.trim();
   return error instanceof Error ? error.message : String(error);
 }
 
