@@ -25,7 +25,7 @@ function payTwice(client: TaskClient, node: ProvableNode, second: () => number) 
     const salt = await run.remember("salt", () => crypto.getRandomValues(new Uint8Array(8)));
     await run.submit("first", () => node.transfer(1));
     await run.submit("second", async () => {
-      await client.confirm({ title: `salt ${salt}`, lines: [] });
+      await client.confirmNow({ title: `salt ${salt}`, lines: [] });
       return node.transfer(second());
     });
   });

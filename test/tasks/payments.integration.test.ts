@@ -12,7 +12,7 @@ taskStories("payments", {
     expect(await changes()).toEqual({ cy: -1_250, ben: 1_250, mia: 0 });
 
     const { hold = "" } = await story.example(payments.createHold);
-    expect(await story.failure(`pay hold release ${hold} --as mia`)).toContain("only ivo can release");
+    expect(await story.failure(`pay hold release ${hold} --as mia`)).toContain("not the hold's releaser");
     await story.example(payments.releaseHold, { "hold1…": hold });
     expect(await story.run(`pay hold show ${hold} --as mia`)).toContain("30.00 EUR");
     await story.example(payments.cancelHold, { "hold1…": hold });

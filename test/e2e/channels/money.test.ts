@@ -84,7 +84,7 @@ async function pendingCount(): Promise<number> {
 test("transfers that cannot succeed are rejected before any money moves", async () => {
   await fails("channel deposit supply 5 EUR --as sue -y", "NOT_A_MEMBER");
   await fails("channel deposit supply 99999 EUR --as mia -y", "you have 10000.00 EUR free");
-  await fails("channel deposit supply 5 EUR --deadline 99d --as mia -y", "Choose at most 7 days");
+  await fails("channel deposit supply 5 EUR --deadline 99d --as mia -y", "Choose a time no later than");
   await fails("channel deposit suply 5 EUR --as mia -y", "did you mean supply");
   await fails("channel withdraw supply 5 EUR --as mia -y", "Deposit more to the channel");
   expect(await balance("main", "mia")).toBe(START);
@@ -167,7 +167,7 @@ test("a vote to remove a member is recorded once", async () => {
 
 test("members close the channel and divide its pool, also without its nodes", async () => {
   await succeeds("pay transfer max 10 --channel supply --as mia -y");
-  await fails("channel close supply --request --as mia -y", "has not passed");
+  await fails("channel close supply --request --as mia -y", "Try again after");
   await fails("channel settle supply --by-deposits --as mia -y", "is OPEN, not CLOSED");
   expect(await succeeds("channel close supply --as mia -y")).toContain("Waiting for max");
   await succeeds("channel close supply --cancel --as mia");

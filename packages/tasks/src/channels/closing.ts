@@ -5,7 +5,7 @@ import { durationInWords, timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Channel, channels, type Op } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { requireStatus } from "../records/checks.ts";
+import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
@@ -28,6 +28,8 @@ async function poolLines(main: TaskClient, id: Id<"chan">, record: Channel): Pro
 
 async function closingVote(main: TaskClient, channel: Id<"chan">, approves: boolean): Promise<Op> {
   const record = await main.require(channels, channel);
+  // Only the parties may read the pool for the summary.
+  await requireActingAs(main, record.accounts, `vote to close channel ${record.name}`);
   const me = await main.me();
   if (record.closeVotes.some((it) => equalBytes(it, me)) === approves)
     throw new InputError(
@@ -51,6 +53,7 @@ async function closingVote(main: TaskClient, channel: Id<"chan">, approves: bool
 /** H-11: starts the grace period of a channel that has stopped anchoring. */
 async function closureRequest(main: TaskClient, channel: Id<"chan">): Promise<Op> {
   const record = await main.require(channels, channel);
+  await requireActingAs(main, record.accounts, `request the closure of channel ${record.name}`);
   const grace = durationInWords(await main.parameter("channelGrace"));
   await main.confirm({
     title: `Request the closure of channel ${record.name}`,

@@ -12,6 +12,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
+import { requireActingAs } from "../records/checks.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
@@ -103,6 +104,7 @@ export const settleChannel = task({
       const record = await main.require(channels, id);
       requireChannelStatus(record, "CLOSED");
       await relayClosure(main, id);
+      await requireActingAs(main, [...record.accounts, record.arbiter], `divide the pool of channel ${record.name}`);
       const isRuling = channelRole(record, await main.me()) === "arbiter";
       const subject = { main, id, record, pools: await readChannelPools(main, id, record) };
       const payouts = (await payoutsOf(subject, division)).filter((it) => it.amount > 0);

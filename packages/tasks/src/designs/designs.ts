@@ -6,7 +6,7 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { designVersions, remixApprovals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { quotedTitle } from "../records/design-lookup.ts";
+import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { designField, ownDesignField, versionReport } from "./design-fields.ts";
@@ -27,7 +27,7 @@ export const repriceDesign = task({
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      await requirePriceCovers(client, await client.require(designVersions, input.version), input.price);
+      await requirePriceCovers(client, await requireOwnVersion(client, input.version), input.price);
       return op("design.reprice", input);
     }),
   report: ({ input, shown }) =>
@@ -42,7 +42,7 @@ export const retireDesign = task({
   input: { version: ownDesignField() },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { seq } = await client.require(designVersions, input.version);
+      const { seq } = await requireOwnVersion(client, input.version);
       await client.confirm({
         title: `Retire version ${seq} of ${await quotedTitle(client, input.version)}`,
         lines: [],

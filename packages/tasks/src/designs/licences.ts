@@ -15,7 +15,7 @@ import {
   participants,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { quotedTitle } from "../records/design-lookup.ts";
+import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
@@ -142,7 +142,10 @@ export const grantRemanufacture = task({
     validFor: VALID_FOR.default("365d"),
   },
   execute: (client, { validFor, ...terms }, run) =>
-    submitLicence(run, () => op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) })),
+    submitLicence(run, async () => {
+ await requireOwnVersion(client, terms.version);
+ return op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) });
+}),
   report: ({ input, shown, result }) =>
     licenceReport(
       result.licence,
