@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { PLANTED_FAULTS } from "../src/planted-faults/planted-faults.ts";
@@ -10,8 +10,7 @@ import { ScenarioError } from "../src/scenario/tokens.ts";
 
 const DIRECTORY = join(import.meta.dirname, "scenarios");
 const ENDING = ".scenario";
-const NAMES = readdirSync(DIRECTORY)
-  .filter((file) => file.endsWith(ENDING))
+const NAMES = globSync(`**/*${ENDING}`, { cwd: DIRECTORY })
   .map((file) => file.slice(0, -ENDING.length))
   .sort();
 const TRACES = "abcdefghijklmnopqrstuvw";
@@ -44,9 +43,9 @@ describe.each(NAMES)("scenario %s", (name) => {
 });
 
 test("every trace in docs/spec/agreement.md has a scenario that declares a planted fault", () => {
-  const traceNames = NAMES.filter((name) => name.charAt(1) === "-");
-  expect(traceNames.map((name) => name.charAt(0)).join("")).toBe(TRACES);
+  const traceNames = NAMES.filter((name) => dirname(name) === "traces");
+  expect(traceNames.map((name) => basename(name).charAt(0)).join("")).toBe(TRACES);
   for (const name of traceNames) expect(load(name).expectedFailures.length, name).toBeGreaterThan(0);
   const spec = readFileSync(join(import.meta.dirname, "../../../docs/spec/agreement.md"), "utf8");
-  for (const name of traceNames) expect(spec, name).toContain(`\`${name}\``);
+  for (const name of traceNames) expect(spec, name).toContain(`\`${basename(name)}\``);
 });

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { PLANTED_FAULTS } from "../../src/planted-faults/planted-faults.ts";
@@ -30,7 +30,7 @@ const SPEC = join(import.meta.dirname, "../../../../docs/spec/agreement.md");
 
 /** The faults that a scenario declares with `fails with`. scenario-files.test.ts runs those scenarios. */
 function byScenario(): readonly string[] {
-  return readdirSync(SCENARIOS).flatMap((file) => {
+  return globSync("**/*.scenario", { cwd: SCENARIOS }).flatMap((file) => {
     const text = readFileSync(join(SCENARIOS, file), "utf8");
     return [...text.matchAll(/^fails with (?<name>[a-z-]+) by/gm)].flatMap((it) => it.groups?.["name"] ?? []);
   });

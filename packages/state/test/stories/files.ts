@@ -1,14 +1,17 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { globSync, readFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { assert, must } from "@touchmark/core";
 import { parseStory, type Story } from "./parse.ts";
 
-/** The file names of all stories. */
-export const STORIES: readonly string[] = readdirSync(import.meta.dirname)
-  .filter((it) => it.endsWith(".story"))
-  .sort();
+const PATHS = globSync("**/*.story", { cwd: import.meta.dirname });
+const PATH_BY_NAME = new Map(PATHS.map((it) => [basename(it), it]));
+assert(PATH_BY_NAME.size === PATHS.length, "no two stories have the same file name");
+
+/** The file names of all stories, without their directories. */
+export const STORIES: readonly string[] = [...PATH_BY_NAME.keys()].sort();
 
 export function readStoryText(file: string): string {
-  return readFileSync(join(import.meta.dirname, file), "utf8");
+  return readFileSync(join(import.meta.dirname, must(PATH_BY_NAME.get(file), `the story ${file}`)), "utf8");
 }
 
 /** With `stopAt`, the story ends before the first line that contains that text. */

@@ -1,4 +1,4 @@
-/** The stories in `stories/file-*.story` cover the attacks on files. */
+/** The stories in `stories/files` cover the attacks on files. */
 import { DAY, encode, isRejection, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { initialStateOf } from "../../../src/engine/genesis.ts";
