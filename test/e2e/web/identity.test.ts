@@ -1,5 +1,5 @@
 import { chmodSync } from "node:fs";
-import { newKey, parseKeyFile, signerOf } from "@touchmark/client/keys";
+import { encryptKeyFile, newKey, parseKeyFile, signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
 import { bytesToHex, must } from "@touchmark/core";
 import { participants } from "@touchmark/state";
@@ -14,12 +14,14 @@ import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
 import { goTo, openBrowser, openTab, recordRequests, visit } from "./support/browser.ts";
-import { button, fill, press, savedText, upload } from "./support/controls.ts";
+import { button, card, fill, press, savedText, upload } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 import { NEW_PASSPHRASE_FIELDS, PASSPHRASE, pressWithPassphrase } from "./support/membership.ts";
 
 const { url } = await webDevnet();
 const registrar = await clientOf("registrar");
+
+const SUBMISSION = /\/v1\/transactions(?:\?|$)/;
 
 /** Runs in the page. Returns each stored secret, and whether its session key is extractable. */
 const READ_STORED_KEYS = `(async () => {
@@ -30,8 +32,8 @@ const READ_STORED_KEYS = `(async () => {
   return keys.map((it) => [it.file.secret, it.session?.privateKey.extractable]);
 })()`;
 
-async function newRequest(name: string) {
-  const signer = () => Promise.resolve(signerOf(newKey()));
+async function newRequest(name: string, key = newKey()) {
+  const signer = () => Promise.resolve(signerOf(key));
   return await requestRegistration(registrar, {
     name,
     country: "DE",
@@ -92,6 +94,59 @@ test("a recovery key is registered only from the file that was downloaded", asyn
   expect(bytesToHex(key)).toBe(parseKeyFile(saved)?.publicKey);
 });
 
+test("a rotation stores the new key before it signs, and each interruption leaves a key that signs in", async () => {
+  const [name, old] = [uniqueName("Ola"), newKey()];
+  const { participant } = await approveRegistration(registrar, {
+    request: await newRequest(name, old),
+    roles: [],
+  });
+  const page = await openBrowser(url, "/sign-in");
+  const oldFile = upload("old.json", JSON.stringify(await encryptKeyFile(old, PASSPHRASE)));
+  await page.getByLabel("Backup file").setInputFiles(oldFile);
+  await page.getByLabel("Passphrase").fill(PASSPHRASE);
+  await button(page, "Restore and sign in").click();
+  await press(page, "Sign");
+  const currentKey = async () => bytesToHex((await registrar.require(participants, participant)).key);
+  const chooseNewKey = async () => {
+    await goTo(page, "/account");
+    await button(page, "Replace your key").click();
+    await fill(page, NEW_PASSPHRASE_FIELDS);
+    const saved = await savedText(button(page, "Download a new key"));
+    await page.getByLabel("Backup file").setInputFiles(upload("new.json", saved));
+    await page.getByLabel("Passphrase").fill(PASSPHRASE);
+    return must(parseKeyFile(saved), "a key file").publicKey;
+  };
+  const signIn = async (otherCard: string) => {
+    await card(page, otherCard).first().waitFor();
+    await expect.poll(() => card(page, `Continue as ${name}`).count()).toBe(1);
+    await pressWithPassphrase(page, "Sign in");
+    await button(page, `Account menu for ${name}`).waitFor();
+  };
+
+  // The page is reloaded while its transaction is on the way to the node.
+  const first = await chooseNewKey();
+  await page.route(SUBMISSION, () => undefined);
+  await button(page, "Continue").click();
+  await page.locator(".action-dialog").getByLabel("Passphrase").fill(PASSPHRASE);
+  expect(await page.evaluate(READ_STORED_KEYS)).toHaveLength(2);
+  const [lost] = await Promise.all([page.waitForRequest(SUBMISSION), button(page, "Sign").click()]);
+  await page.goto("/sign-in");
+  await page.unroute(SUBMISSION);
+  await signIn(`Unregistered key of ${name}`);
+
+  // The transaction arrives late, when no page waits for it.
+  await page.request.fetch(lost);
+  await expect.poll(currentKey).toBe(first);
+  await page.goto("/sign-in");
+  await signIn(`Old key of ${name}`);
+
+  const second = await chooseNewKey();
+  await pressWithPassphrase(page, "Continue");
+  await signIn(`Old key of ${name}`);
+  expect(await currentKey()).toBe(second);
+  expect(await page.evaluate(READ_STORED_KEYS)).toHaveLength(3);
+});
+
 test("an application that was altered cannot be approved", async () => {
   const request = { ...(await newRequest(uniqueName("Eve"))), name: "Trusted Tools" };
   const fields = new URLSearchParams({ application: JSON.stringify(keyRequestToJson(request)) });
@@ -114,7 +169,7 @@ test("a task waits for another tab, and resends the step that was signed before 
   const second = await visit("/registrar", "registrar");
   const first = await openTab("/registrar");
   // The first tab's transaction never reaches the node.
-  await first.route(/\/v1\/transactions(?:\?|$)/, () => undefined);
+  await first.route(SUBMISSION, () => undefined);
   await grantRole(first);
   const [lost] = await Promise.all([submission(first), button(first, "Sign").click()]);
   const signed = must(lost.postDataBuffer() ?? undefined, "a transaction");

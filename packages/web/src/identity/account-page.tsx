@@ -18,6 +18,7 @@ import { downloadBackup, Fingerprint } from "./key-parts.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
 import { RoleBadges, StatusBadge } from "./roles.tsx";
+import { RotateKeyButton } from "./rotate-key.tsx";
 import { SessionForm } from "./session-form.tsx";
 import { SessionList } from "./session-list.tsx";
 import { StorageCard } from "./storage-card.tsx";
@@ -41,6 +42,7 @@ function KeyCards({ stored }: { readonly stored: StoredKey }) {
           <Button icon={Download} onClick={() => downloadBackup(stored)}>
             Download a backup
           </Button>
+          <RotateKeyButton stored={stored} />
           <RemoveKeyButton stored={stored} />
         </div>
       </Card>
@@ -93,10 +95,6 @@ function Account({ me }: { readonly me: Me }) {
             Create a session key
           </NewKeyButton>
         </div>
-        <p class="muted small">
-          To replace your participant key, run <code>touchmark participant rotate</code> with a backup of it.
-          The command keeps the old key, which you need to rekey your encrypted files.
-        </p>
       </Card>
       <StorageCard me={me} />
     </>

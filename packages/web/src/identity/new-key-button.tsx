@@ -1,5 +1,5 @@
-import { encryptKeyFile, newKey } from "@touchmark/client/keys";
-import type { AnyTask } from "@touchmark/tasks";
+import { encryptKeyFile, type KeyFile, newKey } from "@touchmark/client/keys";
+import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { useState } from "preact/hooks";
 import { TaskForm } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
@@ -11,20 +11,33 @@ import { ErrorNotice } from "../ui/states.tsx";
 import { useBackupFields } from "./backup-fields.tsx";
 import { checkedPassphrase, NewPassphraseFields } from "./key-parts.tsx";
 
-function CreateKeyFile({ fileName, onDone }: { readonly fileName: string; readonly onDone: () => void }) {
+interface NewKeyButtonProps {
+  /** Its field `signer` takes the new key. */
+  readonly task: AnyTask;
+  readonly fileName: string;
+  readonly note?: string;
+  /** Stores the key in this browser, before the task starts. */
+  readonly keep?: (client: TaskClient, file: KeyFile) => Promise<void>;
+  readonly onDone?: () => void;
+  readonly children: string;
+}
+
+type StepProps = NewKeyButtonProps & { readonly onLeave: () => void };
+
+function CreateKeyFile({ fileName, note = "This browser keeps no copy.", onLeave }: StepProps) {
   const [passphrase, setPassphrase] = useState({ text: "", repeated: "" });
   const { submit, isBusy, error } = useSubmit(async () => {
     const file = await encryptKeyFile(newKey(), checkedPassphrase(passphrase));
     download(fileName, `${JSON.stringify(file, undefined, 2)}\n`);
-    onDone();
+    onLeave();
   });
   return (
     <Form onSubmit={submit}>
-      <p class="muted">The new key is saved as an encrypted file. This browser keeps no copy.</p>
+      <p class="muted">The new key is saved as an encrypted file. {note}</p>
       <NewPassphraseFields value={passphrase} onChange={setPassphrase} />
       {error !== undefined && <ErrorNotice error={error} />}
       <div class="dialog-actions">
-        <Button onClick={onDone}>I already have the file</Button>
+        <Button onClick={onLeave}>I already have the file</Button>
         <Button submit variant="primary">
           {isBusy ? "Working…" : "Download a new key"}
         </Button>
@@ -34,26 +47,28 @@ function CreateKeyFile({ fileName, onDone }: { readonly fileName: string; readon
 }
 
 /** Reading the key from its file proves that it is stored before anything names it. A retry uses the same file. */
-function UseKeyFile({ task, onClose }: { readonly task: AnyTask; readonly onClose: () => void }) {
+function UseKeyFile({ task, keep, onDone, onLeave }: StepProps) {
   const { fields, unlock } = useBackupFields();
-  const provide = async () => ({ signer: (await unlock()).unlocked });
+  const provide = async (client: TaskClient) => {
+    const { file, unlocked } = await unlock();
+    await keep?.(client, file);
+    return { signer: unlocked };
+  };
+  const finish = (): void => {
+    onLeave();
+    onDone?.();
+  };
   return (
-    <TaskForm task={task} provide={provide} onDone={onClose} onCancel={onClose}>
+    <TaskForm task={task} provide={provide} onDone={finish} onCancel={onLeave}>
       <p class="muted">Choose the file of the new key, and enter its passphrase.</p>
       {fields}
     </TaskForm>
   );
 }
 
-interface NewKeyButtonProps {
-  /** Its field `signer` takes the new key. */
-  readonly task: AnyTask;
-  readonly fileName: string;
-  readonly children: string;
-}
-
-/** Runs a task that registers a key which is used outside this browser. */
-export function NewKeyButton({ task, fileName, children }: NewKeyButtonProps) {
+/** Runs a task that registers a new key, once the user has its file. */
+export function NewKeyButton(props: NewKeyButtonProps) {
+  const { task, children } = props;
   const [step, setStep] = useState<"create" | "use">();
   const close = () => setStep(undefined);
   return (
@@ -62,9 +77,9 @@ export function NewKeyButton({ task, fileName, children }: NewKeyButtonProps) {
       {step && (
         <Dialog title={task.title} onClose={close}>
           {step === "create" ? (
-            <CreateKeyFile fileName={fileName} onDone={() => setStep("use")} />
+            <CreateKeyFile {...props} onLeave={() => setStep("use")} />
           ) : (
-            <UseKeyFile task={task} onClose={close} />
+            <UseKeyFile {...props} onLeave={close} />
           )}
         </Dialog>
       )}

@@ -1,7 +1,13 @@
+import { publicKeyOfFile } from "@touchmark/client/keys";
+import { bytesToHex } from "@touchmark/core";
+import { keys, participants } from "@touchmark/state";
 import { useLocation } from "preact-iso";
+import { useClient } from "../account/account.ts";
+import type { StoredKey } from "../account/database.ts";
 import { isApplicant, storedKeys } from "../account/stored-keys.ts";
 import { currentAddress } from "../network/address.ts";
 import { isInChannel } from "../network/chains.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
@@ -12,8 +18,35 @@ import { RestoreForm } from "./restore-form.tsx";
 import { SessionForm } from "./session-form.tsx";
 import "./identity.css";
 
+const KEY_NOTES = {
+  Old: "Keep it until you have renewed the key shares of your files, and replaced it in your channels.",
+  Unregistered: "If you started to replace your key with this one, keep it. That can still take effect.",
+};
+
 /** A path of this app. A second slash or a backslash would name another host. */
 const APP_PATH = /^\/(?![/\\])[!-~]*$/;
+
+/** During and after a rotation, the browser has several keys of a participant. The ledger says which one works. */
+function StoredKeyCard({ stored, onDone }: { readonly stored: StoredKey; readonly onDone: () => void }) {
+  const [client, { file, name }] = [useClient(), stored];
+  const readStatus = async () => {
+    const use = await client.get(keys, publicKeyOfFile(file));
+    if (use?.kind !== "participant") return "Unregistered";
+    return bytesToHex((await client.require(participants, use.id)).key) === file.publicKey
+      ? undefined
+      : "Old";
+  };
+  const status = valueOfLoad(useLoad(readStatus, [client, file.publicKey]));
+  return (
+    <Card
+      title={status === undefined ? `Continue as ${name}` : `${status} key of ${name}`}
+      description="The key is in this browser."
+      actions={<RemoveKeyButton stored={stored} />}
+    >
+      {status === undefined ? <SessionForm stored={stored} onDone={onDone} /> : <p>{KEY_NOTES[status]}</p>}
+    </Card>
+  );
+}
 
 export function SignInPage() {
   const { path, query, route } = useLocation();
@@ -36,14 +69,7 @@ export function SignInPage() {
           </Notice>
         )}
         {registered.map((stored) => (
-          <Card
-            key={stored.file.publicKey}
-            title={`Continue as ${stored.name}`}
-            description="The key is in this browser."
-            actions={<RemoveKeyButton stored={stored} />}
-          >
-            <SessionForm stored={stored} onDone={leave} />
-          </Card>
+          <StoredKeyCard key={stored.file.publicKey} stored={stored} onDone={leave} />
         ))}
         <Card key="restore" title="Restore a backup">
           <RestoreForm onDone={leave} />
