@@ -41,6 +41,24 @@ async function startVerifier(story: Story): Promise<string> {
   return `http://127.0.0.1:${port}/ntag`;
 }
 
+/**
+ * Interrupts the task's example at its transaction, and returns its output. The verifier signs that transaction, so
+ * the task has no step to resume. A retry must be refused, with the same tap and with a new one.
+ */
+async function interruptedTap(story: Story, task: AnyTask): Promise<string> {
+  const line = `${task.name.replaceAll(".", " ")} ${task.examples[0]}`;
+  const tap = async () => writeFileSync("tap.txt", await story.run("unit ntag tap tag.json"));
+  const refused = { executed: [], err: expect.stringContaining("WRONG_STATUS") };
+  await tap();
+  const { executed, out } = await story.runUntilExecuted(line);
+  expect(executed).toHaveLength(1);
+  expect(await story.runUntilExecuted(line)).toMatchObject(refused);
+  await tap();
+  expect(await story.runUntilExecuted(line)).toMatchObject(refused);
+  story.covered.add(task.name);
+  return out;
+}
+
 taskStories("units", {
   async "a recipient must name the maker if an offered unit has the serial number of another"(story) {
     await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
@@ -133,15 +151,11 @@ taskStories("units", {
     await story.run(`unit ntag create tag.json --uid 04DE5F1EACC040 --master-key master.key --url ${url}`);
     await story.example(units.registerTag);
     await story.example(units.attachTag);
-    // The verifier signs the transaction of a tap, and a tap is valid only once. These tasks have no step to resume.
-    const tap = async (task: AnyTask) => {
-      writeFileSync("tap.txt", await story.run("unit ntag tap tag.json"));
-      story.covered.add(task.name);
-      return await story.run(`${task.name.replaceAll(".", " ")} ${task.examples[0]}`);
-    };
-    expect(await tap(units.activateByTap)).toContain("Activated the seal.");
+    expect(await interruptedTap(story, units.activateByTap)).toContain("Activated the seal.");
     await story.run('order ship "Wheel hub" --as mia');
     await story.run('order receive "Wheel hub" --custody-only --as cy');
-    expect(await tap(units.receiveByTap)).toContain("The order is settled.");
+    const changes = await story.watchBalances("mia", "ada");
+    expect(await interruptedTap(story, units.receiveByTap)).toContain("The order is settled.");
+    expect(await changes()).toEqual({ mia: 985, ada: 100 });
   },
 });

@@ -8,7 +8,7 @@ import type { RunOptions, RunResult } from "../../../packages/cli/test/support/t
 import { DevnetCli, scratchDirectory, wordsOf } from "../../support/devnet.ts";
 import { createSampleFiles } from "../../support/guides/sample-files.ts";
 import { InProcessNetwork, storyScope } from "./network.ts";
-import { requireSignedOnce } from "./signed-once.ts";
+import { type Attempt, repeatUntilFinished } from "./signed-once.ts";
 
 export interface StoryOptions {
   /** The default is 1. The validators' operators are `operator-0`, `operator-1` and so on. */
@@ -19,8 +19,6 @@ type Fields = Record<string, string>;
 
 /** Time passes before each repetition, so that a resume key which depends on the time changes. */
 const RETRY_DELAY_MS = 1_000;
-const ATTEMPTS_MAX = 50;
-const RESUMED = "This request was started earlier";
 
 export class Story extends DevnetCli {
   /** The names of the tasks whose example has passed. */
@@ -101,26 +99,18 @@ export class Story extends DevnetCli {
    * repeats it until it finishes. Fails if a step is signed twice. Returns the result of --json.
    */
   async interrupted<T = Fields>(line: string, beforeRetry: () => void = () => undefined): Promise<T> {
-    const earlier: Transaction[] = [];
-    for (let attempts = 0; attempts < ATTEMPTS_MAX; attempts++) {
-      const { executed, code, out, err } = await this.runUntilExecuted(`${line} --json`);
-      const hasResumed = err.includes(RESUMED);
-      requireSignedOnce(line, { earlier, executed, hasResumed });
-      if (executed.length === 0) {
-        const which = attempts === 0 ? "" : `, repeated after ${attempts} interruption(s),`;
-        if (code !== 0) throw new Error(`touchmark ${line}${which}\nexited with ${code}:\n${out}${err}`);
-        if (attempts > 0 && !hasResumed)
-          throw new Error(`touchmark ${line}${which}\ndid not resume the interrupted request:\n${out}${err}`);
-        return JSON.parse(out.trim().split("\n").at(-1) ?? "");
+    const { out } = await repeatUntilFinished(line, (earlier) => {
+      if (earlier.length > 0) {
+        beforeRetry();
+        this.network.advance(RETRY_DELAY_MS);
       }
-      earlier.push(...executed);
-      beforeRetry();
-      this.network.advance(RETRY_DELAY_MS);
-    }
-    throw new Error(`touchmark ${line}\nhas not finished after ${ATTEMPTS_MAX} interruptions`);
+      return this.runUntilExecuted(`${line} --json`);
+    });
+    return JSON.parse(out.trim().split("\n").at(-1) ?? "");
   }
 
-  private async runUntilExecuted(line: string) {
+  /** Interrupts a command once a transaction has executed. */
+  async runUntilExecuted(line: string): Promise<Attempt> {
     const { chain } = this.network;
     const interrupt = new AbortController();
     const executed: Transaction[] = [];
