@@ -455,9 +455,6 @@ importers:
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state
-      '@touchmark/tasks':
-        specifier: workspace:*
-        version: link:../tasks
       jose:
         specifier: 6.3.1
         version: 6.3.1
@@ -502,6 +499,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/standards':
+        specifier: workspace:*
+        version: link:../standards
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state

@@ -1,7 +1,10 @@
+import { copyFileSync } from "node:fs";
+import { join } from "node:path";
 import * as production from "@touchmark/tasks/production";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
 
+const FLANGE_RESULTS = join(import.meta.dirname, "../../examples/integrations/qif/flange.qif");
 const PLAIN = { "--as": "--insecure-plain-keys --as" };
 
 taskStories("production", {
@@ -72,5 +75,24 @@ taskStories("production", {
     await story.interrupted('production job start "Wheel hub" --stock --qty 3 --as mia');
     await story.interrupted('production job finish "Wheel hub" --as mia');
     expect(await changes()).toEqual({ mia: -300 });
+  },
+
+  async "a QIF file is recorded once for each unit that it names"(story) {
+    copyFileSync(FLANGE_RESULTS, "results.qif");
+    await story.run(
+      'design create hub.stl --title "Wheel hub" --price 0 --policy open --qif results.qif --as ada',
+    );
+    await story.run('order create "Wheel hub" --qty 2 --maker mia --price 100.00 --inspector ivo --as cy');
+    for (const step of ["order accept", "production job start", "production job finish --qty 1"])
+      await story.run(`${step} "Wheel hub" --as mia`);
+    const line = "production job inspect --qif results.qif --maker mia --prefix WHEEL-HUB --as ivo";
+    expect(await story.failure(line)).toMatch(/Run `touchmark production job inspect .*--partial/);
+
+    await story.run('production job finish "Wheel hub" --as mia');
+    expect(await story.example(production.inspectJob)).toMatchObject({
+      file: expect.stringMatching(/^file1/),
+      units: [{ verdict: "PASS" }, { verdict: "FAIL" }],
+    });
+    expect(await story.run(line)).toContain("These results are already recorded.");
   },
 });

@@ -1,5 +1,6 @@
-const INSTALL =
-  "Get the package from another member, and run `touchmark channel module install PACKAGE` with the same --channel or --home.";
+import type { Suggestion } from "@touchmark/client";
+
+const INSTALL = "Get the package from another member, and install it for the same channel or node home.";
 
 /** The advice for each problem with a custom module. */
 const ADVICE = {
@@ -16,6 +17,7 @@ export class ModuleError extends Error {
   readonly code: keyof typeof ADVICE;
   /** What to do next. */
   readonly advice: string;
+  readonly fix: Suggestion | undefined;
 
   constructor(
     code: keyof typeof ADVICE,
@@ -24,5 +26,7 @@ export class ModuleError extends Error {
     super(cause instanceof Error ? `${message}: ${cause.message}` : message, { cause });
     this.code = code;
     this.advice = ADVICE[code];
+    const needsPackage = code === "MODULE_MISSING" || code === "MODULE_MISMATCH";
+    this.fix = needsPackage ? { task: "channel.module.install", record: "PACKAGE" } : undefined;
   }
 }

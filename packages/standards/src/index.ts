@@ -42,10 +42,8 @@ export { type MakerAddress, nameplateEnvironment } from "./passport/nameplate.ts
 export { type ProvenPassport, readProvenPassport } from "./passport/proven-passport.ts";
 export { CREDENTIAL_BYTES_MAX, verifyCredential } from "./passport/verify-credential.ts";
 export { warningCodes, warningText } from "./passport/warnings.ts";
-export { qifTolerances } from "./qif/qif-characteristics.ts";
-export { readQif } from "./qif/qif-document.ts";
 export { recordUri } from "./record-uri.ts";
-export { type Charge, readInvoiceCharge, readOrderCharge } from "./ubl/charge.ts";
+export type { Charge, LedgerParty } from "./ubl/charge.ts";
 export { ublInvoice } from "./ubl/invoice.ts";
 export { type Parties, parseParties } from "./ubl/parties.ts";
 export { childAt, descendants, malformedInput, parseXml, type XmlElement } from "./xml/xml-document.ts";

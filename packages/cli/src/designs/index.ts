@@ -29,7 +29,7 @@ type Flags = Readonly<Record<string, unknown>>;
 /** The tolerances of the QIF file, followed by those that the user listed. */
 async function qifTolerancesOf(cli: Invocation, entries: Entries, { qif, qifUnits }: Flags) {
   if (typeof qif !== "string") return undefined;
-  const { qifTolerances, readQif } = await import("@touchmark/standards");
+  const { qifTolerances, readQif } = await import("@touchmark/standards/qif");
   const units = typeof qifUnits === "string" ? qifUnits.split(",") : undefined;
   const { tolerances, warnings } = qifTolerances(await readQif(await fileInput(qif), units));
   for (const warning of warnings) cli.warn(warning);

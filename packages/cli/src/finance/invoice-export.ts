@@ -1,15 +1,10 @@
 /** `finance invoice export` and `order export`, which write EN 16931 invoices in UBL. */
 
 import { equalBytes, type Id } from "@touchmark/core";
-import {
-  type Charge,
-  parseParties,
-  readInvoiceCharge,
-  readOrderCharge,
-  ublInvoice,
-} from "@touchmark/standards";
+import { type Charge, parseParties, ublInvoice } from "@touchmark/standards";
 import { invoices, orders } from "@touchmark/state";
 import { resolvePreferred } from "@touchmark/tasks";
+import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/finance";
 import type { Command } from "commander";
 import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
 import type { SessionOf } from "../session/session.ts";

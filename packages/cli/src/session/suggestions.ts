@@ -1,6 +1,7 @@
 /** Prints the tasks that the SDK suggests as commands. */
 
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
+import { ModuleError } from "@touchmark/client/native";
 import { shortIdText } from "@touchmark/client/text";
 import { type AnyField, suggestedEntries } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
@@ -65,9 +66,10 @@ export async function suggestedCommand({ task: name, record, values = {} }: Sugg
 
 /** Adds the command that fixes an error to its advice. `cause` is the error that was thrown. */
 export async function withFix(error: CliError, cause: unknown, key: string | undefined): Promise<CliError> {
-  const fix = [cause, error.cause].find(
-    (it) => it instanceof InputError || it instanceof TransactionError,
-  )?.fix;
+  const fix =
+    cause instanceof ModuleError
+      ? cause.fix
+      : [cause, error.cause].find((it) => it instanceof InputError || it instanceof TransactionError)?.fix;
   if (fix === undefined) return error;
   const advice =
     `${error.advice}\n${fix.by === undefined ? "Run" : `${fix.by} must run`} \`touchmark ${await commandFor(fix, key)}\`.`.trim();

@@ -504,7 +504,8 @@ export async function runNode(
       return error instanceof NodeError ? EXIT[categoryOf(error.code)] : EXIT.setup;
     }
     if (error instanceof ModuleError) {
-      io.err(`${error.code}: ${error.message}. ${error.advice}\n`);
+      const command = error.fix && " Run `touchmark channel module install PACKAGE` with the same --home.";
+      io.err(`${error.code}: ${error.message}. ${error.advice}${command ?? ""}\n`);
       return EXIT.setup;
     }
     const stack = stackWithSources(`${error instanceof Error ? error.stack : error}`);

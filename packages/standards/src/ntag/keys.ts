@@ -43,6 +43,8 @@ export function parseMasterKey(fileName: string, text: string): Uint8Array {
   if (key?.length === BLOCK_BYTES) return key;
   throw new InputError(
     `${fileName} is not a master key: expected ${2 * BLOCK_BYTES} hex digits`,
-    "Create one with `touchmark unit ntag create-key FILE`.",
+    "Choose the right file, or create a new master key.",
+    "USAGE",
+    { fix: { task: "unit.ntag.create-key", record: "FILE" } },
   );
 }

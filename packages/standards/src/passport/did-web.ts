@@ -65,7 +65,7 @@ export async function resolveDid(did: string, fetcher: typeof fetch = fetch): Pr
   const unresolved = (detail: string) =>
     new InputError(
       `cannot get the DID document of ${did} from ${url}: ${detail}`,
-      "Try again later, or get the document from the issuer and pass it with --did-document.",
+      "Try again later, or get the document from the issuer and supply it as the DID document.",
       "DID_UNRESOLVED",
     );
   if (url === undefined) throw unresolved("it is not a did:web");

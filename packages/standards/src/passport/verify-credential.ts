@@ -33,7 +33,10 @@ function keyIdIn(jwt: string): string | undefined {
 async function verifySignature(jwt: string, resolve: VerifyOptions["resolve"]) {
   const keyId = keyIdIn(jwt);
   if (keyId === undefined)
-    throw invalid("the file is not a vc+jwt credential", "Pass a file from `touchmark unit export`.");
+    throw invalid(
+      "the file is not a vc+jwt credential",
+      "Use the credential that the unit's issuer exported.",
+    );
   const [did = ""] = keyId.split("#");
   if (didDocumentUrl(did) === undefined) throw invalid("the credential's key does not belong to a did:web");
   const key = assertionKey(await resolve(did), did, keyId);

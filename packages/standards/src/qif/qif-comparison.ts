@@ -1,13 +1,17 @@
 /** Compares one serial number's results in a QIF file with a design's characteristics. */
 import type { Characteristic } from "@touchmark/state";
-import type { MeasuredCharacteristic } from "@touchmark/tasks/production";
 import { ceil, floor, multiply } from "./fraction.ts";
 import { codeOf, factorTo, listNames, worstValue } from "./qif-characteristics.ts";
 import type { QifDocument, QifResult } from "./qif-document.ts";
 
+interface ComparedCharacteristic extends Characteristic {
+  readonly value: number;
+  readonly isWithin: boolean;
+}
+
 export interface QifComparison {
   /** In the order of the design's characteristics. Complete only if there are no problems. */
-  readonly results: readonly MeasuredCharacteristic[];
+  readonly results: readonly ComparedCharacteristic[];
   /** Why the results cannot be recorded. */
   readonly problems: readonly string[];
   readonly warnings: readonly string[];
@@ -23,7 +27,7 @@ export function compareWithDesign(
   design: readonly Characteristic[],
 ): QifComparison {
   const unused = new Map(document.characteristics.map((it) => [codeOf(it.name), it]));
-  const results: MeasuredCharacteristic[] = [];
+  const results: ComparedCharacteristic[] = [];
   const codes: Record<"missing" | "otherUnit" | "otherLimits" | "rounded", string[]> = {
     missing: [],
     otherUnit: [],
@@ -49,7 +53,9 @@ export function compareWithDesign(
   return {
     results,
     problems: [
-      ...(design.length === 0 ? ["the design has no tolerances. Its owner can add them with --qif"] : []),
+      ...(design.length === 0
+        ? ["the design has no tolerances. Its owner can add them from a QIF file in a new version"]
+        : []),
       ...listed("the file has no value for", codes.missing),
       ...listed("the design and the file measure different quantities for", codes.otherUnit),
     ],

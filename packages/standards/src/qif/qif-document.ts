@@ -105,7 +105,7 @@ class QifReader {
       }
     }
     const assumed = [...this.units.assumed].join(" and ");
-    const warning = `${source} does not state its units, so its values are read as ${assumed}. If that is wrong, use --qif-units.`;
+    const warning = `${source} does not state its units, so its values are read as ${assumed}. If that is wrong, give the QIF units.`;
     const characteristics = [...this.characteristics.values()];
     return {
       characteristics,

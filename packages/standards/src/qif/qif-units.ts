@@ -45,7 +45,7 @@ export class QifUnits {
     if (unknown !== undefined)
       throw new InputError(
         `unknown unit ${JSON.stringify(unknown)}`,
-        "Use um, mm, cm, m or in for lengths, and deg or rad for angles, as in --qif-units in,deg.",
+        "Use um, mm, cm, m or in for lengths, and deg or rad for angles, such as in,deg.",
       );
     this.source = source;
     this.declared = childAt(root, "FileUnits");

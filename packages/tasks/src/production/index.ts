@@ -6,4 +6,5 @@ export * from "./jobs.ts";
 export * from "./lots.ts";
 export * from "./machines.ts";
 export * from "./order-production.ts";
+export * from "./qif-import.ts";
 export * from "./serials.ts";

@@ -1,10 +1,14 @@
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { readInvoiceCharge } from "@touchmark/standards";
 import { invoices, receivables } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
-import { type InvoicePart, type InvoicePage as InvoiceView, readInvoicePage } from "@touchmark/tasks/finance";
+import {
+  type InvoicePart,
+  type InvoicePage as InvoiceView,
+  readInvoiceCharge,
+  readInvoicePage,
+} from "@touchmark/tasks/finance";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";

@@ -1,10 +1,10 @@
 /** The part of an order's page that shows its invoice or its advance. */
 
 import { type Id, idToText } from "@touchmark/core";
-import { readOrderCharge } from "@touchmark/standards";
 import { advances } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
+import { readOrderCharge } from "@touchmark/tasks/finance";
 import type { OrderPage } from "@touchmark/tasks/views";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";

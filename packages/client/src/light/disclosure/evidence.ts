@@ -91,7 +91,7 @@ function requireDisclosable({ excerpt, thread, include }: Evidence, subject: Dis
   if (!include.includes("units") && revealedRecalls(excerpt).some((it) => listsOtherUnits(it, subject)))
     throw new InputError(
       `a recall of this ${subject.kind} lists the ids of other units`,
-      "A disclosure cannot leave out a recall. Use --include units to reveal those ids.",
+      "A disclosure cannot leave out a recall. Include units to reveal those ids.",
     );
   if (thread.length > DISCLOSED_EVENTS_MAX)
     throw new InputError(
@@ -115,7 +115,7 @@ async function requireNoHiddenDefect(
   if (isSound(all)) return;
   throw new InputError(
     `the disclosure would hide that the ${subject.kind}'s result is "${resultOf(all)}"`,
-    "The cause is a lot or another unit. Reveal it with --include materials or --include units.",
+    "The cause is a lot or another unit. Include materials or units to reveal it.",
   );
 }
 

@@ -1,16 +1,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesSource } from "@touchmark/client/files";
+import { compareWithDesign, qifTolerances, readQif } from "@touchmark/standards/qif";
 import type { Characteristic } from "@touchmark/state";
 import { formatFailures, verdictOf } from "@touchmark/tasks/production";
 import { describe, expect, test } from "vitest";
-import { COVER_RESULTS, hasMachineData, PLATE_RESULTS } from "../../../../test/support/machine-data.ts";
-import { qifTolerances, readQif } from "../../src/index.ts";
-import { compareWithDesign } from "../../src/qif/qif-comparison.ts";
+import { COVER_RESULTS, hasMachineData, PLATE_RESULTS } from "../../support/machine-data.ts";
 
 /** In inches. The bore is 0.5 ± 0.002, and that of serial number 1 measures 0.5004. */
 const FLANGE = readFileSync(
-  join(import.meta.dirname, "../../../../examples/integrations/qif/flange.qif"),
+  join(import.meta.dirname, "../../../examples/integrations/qif/flange.qif"),
   "utf8",
 );
 const NO_UNITS = FLANGE.replace(/<FileUnits>.*<\/FileUnits>/s, "");

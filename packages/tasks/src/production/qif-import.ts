@@ -1,7 +1,8 @@
 /** Records the results of a QIF file as inspections of the units with the same serial numbers. */
 
-import { InputError } from "@touchmark/client";
+import { InputError, type Suggestion } from "@touchmark/client";
 import { bytesToHex, type Digest, equalBytes, type Id, idToText, utf8Length } from "@touchmark/core";
+import type * as Qif from "@touchmark/standards/qif";
 import {
   type Characteristic,
   designVersions,
@@ -11,31 +12,23 @@ import {
   publicUnits,
   unitSerials,
 } from "@touchmark/state";
-import {
-  type FieldContext,
-  field,
-  participantName,
-  type Run,
-  resolve,
-  suggest,
-  type TaskClient,
-  task,
-  type Values,
-  versionTitle,
-} from "@touchmark/tasks";
-import { documentDigest } from "@touchmark/tasks/files";
+import { field } from "../fields/field.ts";
+import { documentDigest, storeDocument } from "../files/documents.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import { participantName, resolve } from "../records/names.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { FieldContext, Values } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
 import {
   formatFailures,
   INSPECTOR_FIELDS,
   readInspections,
   recordInspectionReport,
-  serialPrefixOf,
   type UnitInspection,
   verdictOf,
-} from "@touchmark/tasks/production";
-import { listNames } from "./qif-characteristics.ts";
-import { compareWithDesign } from "./qif-comparison.ts";
-import { type QifDocument, type QifResult, readQif } from "./qif-document.ts";
+} from "./inspections.ts";
+import { serialPrefixOf } from "./serials.ts";
 
 const SERIAL_BYTES_MAX = 64;
 const RESULTS_MAX = 1_024;
@@ -83,9 +76,19 @@ interface ImportedInspection extends UnitInspection {
   readonly isNew: boolean;
 }
 
+function partialImport({ job, maker, prefix, qifUnits }: QifImportInput): Suggestion {
+  return suggest("production.job.inspect", job && idToText("job", job), {
+    ...(maker && { maker: idToText("acct", maker) }),
+    ...(prefix && { prefix }),
+    ...(qifUnits && { qifUnits }),
+    partial: "true",
+  });
+}
+
 async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
   const { qif: file, instrument, standard } = input;
-  const document = await readQif(file, input.qifUnits?.split(","));
+  const qif = await import("@touchmark/standards/qif");
+  const document = await qif.readQif(file, input.qifUnits?.split(","));
   const total = document.results.length + document.unidentifiedLines.length;
   if (total === 0 || total > RESULTS_MAX)
     throw new InputError(
@@ -93,7 +96,7 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
       `Use a QIF file with 1 to ${RESULTS_MAX} results.`,
     );
   const digest = await documentDigest(file);
-  const matcher = new Matcher(client, document, digest, await scopeOf(client, input));
+  const matcher = new Matcher(client, qif, document, digest, await scopeOf(client, input));
   for (const [done, result] of document.results.entries()) {
     client.progress({ message: "Matching serial numbers", done, total });
     await matcher.add(result);
@@ -106,10 +109,11 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
       [
         ...problems,
         inspections.length > 0
-          ? "To record the results that match, add --partial."
-          : "Name the job, as in `touchmark production job inspect JOB --qif FILE`, or check --maker and --prefix.",
+          ? "A partial import records the results that match."
+          : "Name the job, or check the maker and the prefix.",
       ].join("\n"),
       "MEASUREMENTS_MISMATCH",
+      { fix: inspections.length > 0 ? partialImport(input) : matcher.rework },
     );
   for (const warning of [...matcher.warnings, ...problems]) client.warn(warning);
   const pending = inspections.filter((it) => it.isNew);
@@ -119,8 +123,13 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
     instrument,
     standard,
   };
+  // An interrupted attempt has stored the report. Its inspections are no longer pending, so no step is resent.
+  const isResumed = await run.hasEffects();
+  if (isResumed) client.reportResumed();
   const stored =
-    pending.length === 0 ? { file: undefined } : await recordInspectionReport(client, run, report);
+    pending.length > 0
+      ? await recordInspectionReport(client, run, report)
+      : { file: await storeDocument(client, run, isResumed ? report.document : undefined, []) };
   return { ...stored, digest, inspections, problems };
 }
 
@@ -191,28 +200,33 @@ async function scopeOf(client: TaskClient, { job, maker, prefix }: QifImportInpu
 class Matcher {
   readonly inspections: ImportedInspection[] = [];
   readonly warnings: Set<string>;
+  /** Set if a unit must be reworked before its result can be recorded. */
+  rework: Suggestion | undefined;
   private readonly client: TaskClient;
-  private readonly document: QifDocument;
+  private readonly qif: typeof Qif;
+  private readonly document: Qif.QifDocument;
   private readonly digest: Digest;
   private readonly scope: Scope;
   private readonly designs = new Map<string, readonly Characteristic[]>();
   /** The file's serial numbers, by the problem that they have. */
   private readonly unmatched = new Map<string, string[]>();
 
-  constructor(client: TaskClient, document: QifDocument, digest: Digest, scope: Scope) {
+  constructor(client: TaskClient, qif: typeof Qif, document: Qif.QifDocument, digest: Digest, scope: Scope) {
     this.client = client;
+    this.qif = qif;
     this.document = document;
     this.digest = digest;
     this.scope = scope;
     this.warnings = new Set(document.warnings);
   }
 
-  async add(result: QifResult): Promise<void> {
+  async add(result: Qif.QifResult): Promise<void> {
     for (const problem of await this.match(result))
       this.unmatched.set(problem, [...(this.unmatched.get(problem) ?? []), result.serial]);
   }
 
   problems(): readonly string[] {
+    const { listNames } = this.qif;
     const lines = this.document.unidentifiedLines.map(String);
     return [
       ...(lines.length === 0
@@ -223,13 +237,13 @@ class Matcher {
   }
 
   /** Returns the problems of a result, or adds its inspection. */
-  private async match(result: QifResult): Promise<readonly string[]> {
+  private async match(result: Qif.QifResult): Promise<readonly string[]> {
     const { client, scope } = this;
     const found = await this.findUnit(result.serial);
     if (found === undefined) return [scope.notFound];
     const { unit, serial, quality, version } = found;
     if (this.inspections.some((it) => it.serial === serial)) return [`another result also matches ${serial}`];
-    const { results, problems, warnings } = compareWithDesign(
+    const { results, problems, warnings } = this.qif.compareWithDesign(
       this.document,
       result,
       await this.design(version),
@@ -238,8 +252,11 @@ class Matcher {
     const me = await client.me();
     const earlier = await readInspections(client, unit);
     const isNew = !earlier.some((it) => equalBytes(it.digest, this.digest) && equalBytes(it.inspector, me));
-    if (isNew && (quality === "FAIL" || quality === "CONCESSION"))
-      return ["the unit has failed another inspection. Its maker can run `touchmark unit rework`"];
+    if (isNew && (quality === "FAIL" || quality === "CONCESSION")) {
+      const by = await participantName(client, scope.maker);
+      this.rework ??= { ...suggest("unit.rework", idToText("unit", unit)), by };
+      return ["the unit has failed another inspection. Its maker can rework it"];
+    }
     for (const warning of warnings) this.warnings.add(warning);
     const verdict = verdictOf(results);
     const conflict =
