@@ -20,6 +20,12 @@ export const NATIVE_PACKAGES = [
 ];
 const SOURCE_URL = /new URL\("\.\/([\w-]+)\.ts", import\.meta\.url\)/g;
 
+/** Each chunk holds a module with everything that it imports. Loading a hundred small files is slower. */
+const CLI_CHUNKS = [
+  { name: "start", test: /cli[\\/]src[\\/]process\.ts$/, priority: 1 },
+  { name: "program", test: /cli[\\/]src[\\/]program\.ts$/ },
+];
+
 export interface BundleOptions {
   /** Source files relative to the repository, by the name of their bundle. The node's workers are added, except to the CLI alone. */
   readonly programs: Readonly<Record<string, string>>;
@@ -78,6 +84,7 @@ export async function bundle({ programs, directory, publishedAs }: BundleOptions
       dir: directory,
       entryFileNames: "[name].mjs",
       chunkFileNames: "[name]-[hash].mjs",
+      ...(isCliOnly && { codeSplitting: { groups: CLI_CHUNKS } }),
       // V8 keeps the source text in memory, with two bytes per character unless all of it is ASCII.
       // Names and line breaks are kept for stack traces and profiles.
       minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },

@@ -1,3 +1,4 @@
+import https from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -19,14 +20,14 @@ test("only the first node receives the API key", async () => {
     promptHidden: () => Promise.resolve(undefined),
     confirm: () => Promise.resolve(undefined),
   };
-  const fetch = vi.spyOn(globalThis, "fetch").mockRejectedValue(new Error("unreachable"));
-  onTestFinished(() => fetch.mockRestore());
+  const request = vi.spyOn(https, "request").mockImplementation(() => {
+    throw new Error("unreachable");
+  });
+  onTestFinished(() => request.mockRestore());
   const { apis } = new Session(io, { node: ["https://own.example", "https://rival.example"] });
   await Promise.allSettled(apis.map((it) => it.status()));
-  expect(
-    fetch.mock.calls.map(([url, init]) => [url, new Headers(init?.headers).get("authorization")]),
-  ).toEqual([
-    ["https://own.example/v1/status", `Bearer ${apiKey}`],
-    ["https://rival.example/v1/status", null],
+  expect(request.mock.calls.map(([url, options]) => [url, options.headers])).toEqual([
+    ["https://own.example/v1/status", { accept: expect.any(String), authorization: `Bearer ${apiKey}` }],
+    ["https://rival.example/v1/status", { accept: expect.any(String) }],
   ]);
 });

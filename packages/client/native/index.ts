@@ -21,6 +21,7 @@ export { moduleLabel, readSavedModules, requireListed, saveModule } from "./modu
 export { ModuleError } from "./module-error.ts";
 export { loadedModules, loadModules } from "./module-loader.ts";
 export { type ModulePackage, readModulePackage } from "./module-package.ts";
+export { nodeFetch } from "./node-fetch.ts";
 export { type NodeHost, nodeEnv, runNodeCommand, stopSignal } from "./node-process.ts";
 export { pathSource } from "./path-source.ts";
 export { saveStream } from "./save-stream.ts";

@@ -1,8 +1,9 @@
 import type { LightCrypto } from "@touchmark/client/light";
-import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 
 /** For light clients in Node. Every proven read verifies a quorum of signatures, which is slow in JavaScript. */
 export const NATIVE_CRYPTO = {
   hasher: nativeHasher,
   verifier: nativeVerifier,
+  isRegistrableKey: nativeIsRegistrableKey,
 } as const satisfies LightCrypto;

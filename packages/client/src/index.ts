@@ -25,7 +25,7 @@ export {
   genesisParameter,
 } from "./genesis/genesis-draft.ts";
 export { Api, type ApiOptions, type Credentials, type ListingOptions, type Wait } from "./http/api.ts";
-export type { TokenNeed, TokenSource } from "./http/authorizer.ts";
+export type { FetchResponse, TokenNeed, TokenSource } from "./http/authorizer.ts";
 export { BusyRetries, backoffMs, type RetryTimer, systemTimer } from "./http/backoff.ts";
 export { type FeedOptions, parseCursor, readEvents } from "./http/events.ts";
 export { type CallOptions, type Fetch, LightApi } from "./http/light-api.ts";

@@ -1,5 +1,6 @@
 import { createServer, type Server, type ServerResponse } from "node:http";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
+import { nodeFetch } from "../native/node-fetch.ts";
 import { Api } from "../src/http/api.ts";
 import { statusJson } from "./fake-nodes.ts";
 
@@ -14,91 +15,96 @@ afterEach(async () => {
   );
 });
 
-async function serve(handler: (response: ServerResponse) => void): Promise<Api> {
-  const server = createServer((_, response) => handler(response));
-  servers.push(server);
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = server.address();
-  const url = `http://127.0.0.1:${typeof address === "object" ? address?.port : 0}`;
-  return new Api({ url, timeoutMs: 300 });
-}
+describe.each([
+  ["the standard fetch", {}],
+  ["nodeFetch", { fetch: nodeFetch }],
+])("with %s", (_name, transport) => {
+  async function serve(handler: (response: ServerResponse) => void): Promise<Api> {
+    const server = createServer((_, response) => handler(response));
+    servers.push(server);
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    const address = server.address();
+    const url = `http://127.0.0.1:${typeof address === "object" ? address?.port : 0}`;
+    return new Api({ url, timeoutMs: 300, ...transport });
+  }
 
-const VALID = JSON.stringify(statusJson(5n));
-const JSON_HEAD = { "content-type": "application/json" };
+  const VALID = JSON.stringify(statusJson(5n));
+  const JSON_HEAD = { "content-type": "application/json" };
 
-test("N-81 a valid response is accepted", async () => {
-  const api = await serve((response) => response.writeHead(200, JSON_HEAD).end(VALID));
-  expect(await api.status()).toMatchObject({ chainId: "story-0011223344556677", horizon: 5n });
-});
-
-test.each<[string, string, (response: ServerResponse) => void]>([
-  [
-    "an extra field",
-    "RESPONSE_MALFORMED",
-    (it) => it.writeHead(200, JSON_HEAD).end(`{"more":1,${VALID.slice(1)}`),
-  ],
-  ["a missing field", "RESPONSE_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{}")],
-  ["invalid JSON", "RESPONSE_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{")],
-  [
-    "invalid UTF-8",
-    "RESPONSE_MALFORMED",
-    (it) => it.writeHead(200, JSON_HEAD).end(Buffer.from([0x22, 0xff, 0x22])),
-  ],
-  [
-    "an HTML page",
-    "RESPONSE_MALFORMED",
-    (it) => it.writeHead(200, { "content-type": "text/html" }).end(VALID),
-  ],
-  ["an error without problem details", "RESPONSE_MALFORMED", (it) => it.writeHead(404).end("nothing")],
-  [
-    "problem details without a code",
-    "RESPONSE_MALFORMED",
-    (it) => it.writeHead(404, { "content-type": "application/problem+json" }).end("{}"),
-  ],
-  ["a redirect", "NODE_UNREACHABLE", (it) => it.writeHead(302, { location: "http://127.0.0.1:1/" }).end()],
-  ["a closed connection", "NODE_UNREACHABLE", (it) => it.destroy()],
-  [
-    "a truncated body",
-    "NODE_UNREACHABLE",
-    (it) => it.writeHead(200, { ...JSON_HEAD, "content-length": 9_999 }).write(VALID, () => it.destroy()),
-  ],
-  ["silence", "NODE_TIMEOUT", () => undefined],
-  [
-    "an endless body",
-    "RESPONSE_TOO_LARGE",
-    (it) => {
-      it.writeHead(200, JSON_HEAD);
-      const more = () => void (it.destroyed || it.write("1".repeat(1_048_576), more));
-      more();
-    },
-  ],
-])("N-81 %s fails with %s", async (_, code, handler) => {
-  const api = await serve(handler);
-  const client = new Api({ url: api.url, timeoutMs: code === "NODE_TIMEOUT" ? 100 : 15_000 });
-  await expect(client.status()).rejects.toMatchObject({ code });
-});
-
-test("N-81 problem details become an ApiError with the code, status and Retry-After", async () => {
-  const api = await serve((response) => {
-    response.writeHead(503, { "content-type": "application/problem+json", "retry-after": "7" });
-    response.end(JSON.stringify({ code: "NODE_BUSY", title: "busy", detail: "later", advice: "wait" }));
+  test("N-81 a valid response is accepted", async () => {
+    const api = await serve((response) => response.writeHead(200, JSON_HEAD).end(VALID));
+    expect(await api.status()).toMatchObject({ chainId: "story-0011223344556677", horizon: 5n });
   });
-  const expected = {
-    code: "NODE_BUSY",
-    status: 503,
-    message: "busy: later",
-    retryAfterMs: 7_000,
-    isRetryable: true,
-  };
-  await expect(api.status()).rejects.toMatchObject(expected);
-});
 
-test("N-81 aborting a call fails with ABORTED", async () => {
-  const api = await serve(() => undefined);
-  const stop = new AbortController();
-  const call = api.status({ signal: stop.signal });
-  stop.abort();
-  await expect(call).rejects.toMatchObject({ code: "ABORTED" });
+  test.each<[string, string, (response: ServerResponse) => void]>([
+    [
+      "an extra field",
+      "RESPONSE_MALFORMED",
+      (it) => it.writeHead(200, JSON_HEAD).end(`{"more":1,${VALID.slice(1)}`),
+    ],
+    ["a missing field", "RESPONSE_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{}")],
+    ["invalid JSON", "RESPONSE_MALFORMED", (it) => it.writeHead(200, JSON_HEAD).end("{")],
+    [
+      "invalid UTF-8",
+      "RESPONSE_MALFORMED",
+      (it) => it.writeHead(200, JSON_HEAD).end(Buffer.from([0x22, 0xff, 0x22])),
+    ],
+    [
+      "an HTML page",
+      "RESPONSE_MALFORMED",
+      (it) => it.writeHead(200, { "content-type": "text/html" }).end(VALID),
+    ],
+    ["an error without problem details", "RESPONSE_MALFORMED", (it) => it.writeHead(404).end("nothing")],
+    [
+      "problem details without a code",
+      "RESPONSE_MALFORMED",
+      (it) => it.writeHead(404, { "content-type": "application/problem+json" }).end("{}"),
+    ],
+    ["a redirect", "NODE_UNREACHABLE", (it) => it.writeHead(302, { location: "http://127.0.0.1:1/" }).end()],
+    ["a closed connection", "NODE_UNREACHABLE", (it) => it.destroy()],
+    [
+      "a truncated body",
+      "NODE_UNREACHABLE",
+      (it) => it.writeHead(200, { ...JSON_HEAD, "content-length": 9_999 }).write(VALID, () => it.destroy()),
+    ],
+    ["silence", "NODE_TIMEOUT", () => undefined],
+    [
+      "an endless body",
+      "RESPONSE_TOO_LARGE",
+      (it) => {
+        it.writeHead(200, JSON_HEAD);
+        const more = () => void (it.destroyed || it.write("1".repeat(1_048_576), more));
+        more();
+      },
+    ],
+  ])("N-81 %s fails with %s", async (_, code, handler) => {
+    const api = await serve(handler);
+    const client = new Api({ url: api.url, timeoutMs: code === "NODE_TIMEOUT" ? 100 : 15_000, ...transport });
+    await expect(client.status()).rejects.toMatchObject({ code });
+  });
+
+  test("N-81 problem details become an ApiError with the code, status and Retry-After", async () => {
+    const api = await serve((response) => {
+      response.writeHead(503, { "content-type": "application/problem+json", "retry-after": "7" });
+      response.end(JSON.stringify({ code: "NODE_BUSY", title: "busy", detail: "later", advice: "wait" }));
+    });
+    const expected = {
+      code: "NODE_BUSY",
+      status: 503,
+      message: "busy: later",
+      retryAfterMs: 7_000,
+      isRetryable: true,
+    };
+    await expect(api.status()).rejects.toMatchObject(expected);
+  });
+
+  test("N-81 aborting a call fails with ABORTED", async () => {
+    const api = await serve(() => undefined);
+    const stop = new AbortController();
+    const call = api.status({ signal: stop.signal });
+    stop.abort();
+    await expect(call).rejects.toMatchObject({ code: "ABORTED" });
+  });
 });
 
 test.each(["127.0.0.1:7702", "ftp://node", "http://node/v1", "http://me@node", "http://node/?x=1"])(

@@ -1,15 +1,15 @@
-import { systemTimer } from "@touchmark/client";
+import { Api, systemTimer } from "@touchmark/client";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { scratchFile, sharedDevnet } from "../../support/devnet.ts";
 
 /** Makes the node report too few copies of every file, and skips the pause after each report. */
 function reportTooFewCopies(): void {
-  const realFetch = fetch;
   const sleep = vi.spyOn(systemTimer, "sleep");
-  vi.spyOn(globalThis, "fetch").mockImplementation((url, init) => {
-    if (!`${url}`.endsWith("/copies")) return realFetch(url, init);
+  const { unvalidated } = Api.prototype;
+  vi.spyOn(Api.prototype, "unvalidated").mockImplementation(function (this: Api, request) {
+    if (!request.path.endsWith("/copies")) return unvalidated.call(this, request);
     sleep.mockResolvedValueOnce();
-    return Promise.resolve(Response.json({ copies: 1, required: 2 }));
+    return Promise.resolve({ copies: 1, required: 2 });
   });
   onTestFinished(() => void vi.restoreAllMocks());
 }

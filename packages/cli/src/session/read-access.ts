@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { TokenResponse } from "@touchmark/api";
 import { Api, ApiError, type Credentials, type TokenNeed } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
-import { writeDurably } from "@touchmark/client/native";
+import { nodeFetch, writeDurably } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { Io } from "../terminal/io.ts";
@@ -51,7 +51,7 @@ export class ReadAccess {
     return urls.map((url, index) => {
       const credentials: Credentials =
         apiKey !== undefined && index === 0 ? { apiKey } : { tokens: (need) => this.token(api, need) };
-      const api: Api = new Api({ url, timeoutMs, credentials });
+      const api: Api = new Api({ url, timeoutMs, credentials, fetch: nodeFetch });
       return api;
     });
   }

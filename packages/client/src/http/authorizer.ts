@@ -10,17 +10,24 @@ export interface TokenNeed {
 /** Obtains a token for one node. Undefined continues anonymously. */
 export type TokenSource = (need: TokenNeed) => Promise<string | undefined>;
 
+/** The part of the standard `Response` that the client uses. Header names are lowercase. */
+export interface FetchResponse {
+  readonly status: number;
+  readonly headers: Pick<Headers, "get">;
+  readonly body: ReadableStream<Uint8Array> | null;
+}
+
 type Attempt<T> = (token: string | undefined) => Promise<T>;
 
 export const UNAUTHORIZED = 401;
 
 /** A node sends this header with every response that would be different for a signed-in caller. */
-function asksForToken({ headers }: Response): boolean {
-  return headers.has("www-authenticate");
+function asksForToken({ headers }: FetchResponse): boolean {
+  return headers.get("www-authenticate") !== null;
 }
 
 /** Releases the connection. */
-export async function discard(response: Response): Promise<void> {
+export async function discard(response: FetchResponse): Promise<void> {
   await response.body?.cancel().catch(() => undefined);
 }
 
@@ -40,7 +47,7 @@ export class Authorizer {
    * After a token is rejected, the request is first repeated anonymously. Public reads therefore keep working
    * for a key that has lost its access, and never need the key.
    */
-  async send<T extends { readonly response: Response }>(attempt: Attempt<T>): Promise<T> {
+  async send<T extends { readonly response: FetchResponse }>(attempt: Attempt<T>): Promise<T> {
     const withCurrent = this.token === undefined ? undefined : await this.tryToken(attempt, this.token);
     if (withCurrent !== undefined) return withCurrent;
     const anonymous = await attempt(undefined);
@@ -54,7 +61,7 @@ export class Authorizer {
   }
 
   /** Undefined if the node rejects the token. */
-  private async tryToken<T extends { readonly response: Response }>(
+  private async tryToken<T extends { readonly response: FetchResponse }>(
     attempt: Attempt<T>,
     token: string,
   ): Promise<T | undefined> {

@@ -29,9 +29,20 @@ import {
   type Schema,
 } from "@touchmark/core";
 import { ApiError, ClientError, parseProblemDetails } from "../errors.ts";
-import { discard } from "./authorizer.ts";
+import { discard, type FetchResponse } from "./authorizer.ts";
 
-export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
+interface FetchOptions {
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly signal: AbortSignal;
+  readonly body?: Uint8Array<ArrayBuffer> | string;
+}
+
+/** The part of the standard `fetch` that the client uses. It must not follow redirects or send cookies. */
+export type Fetch = (url: string, options: FetchOptions) => Promise<FetchResponse>;
+
+const standardFetch: Fetch = (url, options) =>
+  fetch(url, { ...options, redirect: "error", credentials: "omit", cache: "no-store" });
 
 export interface LightApiOptions {
   /** For example `http://127.0.0.1:7702`. */
@@ -76,7 +87,7 @@ export function requestOf(endpoint: Endpoint, input: object): Request {
 
 /** A response whose body has not been read yet. */
 export interface OpenResponse {
-  readonly response: Response;
+  readonly response: FetchResponse;
   /** Classifies a network failure as an abort, a timeout or a connection error. */
   readonly networkError: (cause: unknown) => ClientError;
 }
@@ -104,7 +115,7 @@ export class LightApi {
 
   constructor(options: LightApiOptions) {
     this.url = parseOrigin(options.url);
-    this.fetch = options.fetch ?? ((to, init) => fetch(to, init));
+    this.fetch = options.fetch ?? standardFetch;
     this.timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   }
 
@@ -165,7 +176,7 @@ export class LightApi {
     const open = await this.authorized(request, (token) => this.attempt(request, accepts, token));
     const { response } = open;
     const type = response.headers.get("content-type")?.split(";")[0]?.trim().toLowerCase();
-    if (!response.ok) throw await this.readError(open, type);
+    if (response.status >= 300) throw await this.readError(open, type);
     if (type !== accepts) {
       await discard(response);
       throw this.malformed(`${request.path}: unexpected content type ${describeType(type)}`);
@@ -192,7 +203,7 @@ export class LightApi {
       const code = signal.aborted ? "NODE_TIMEOUT" : "NODE_UNREACHABLE";
       return new ClientError(caller.aborted ? "ABORTED" : code, this.url, undefined, { cause });
     };
-    const init: RequestInit = {
+    const init: FetchOptions = {
       method,
       headers: {
         ...request.headers,
@@ -200,9 +211,6 @@ export class LightApi {
         ...(body === undefined ? {} : { "content-type": typeof body === "string" ? JSON_TYPE : BYTES_TYPE }),
         ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       },
-      redirect: "error",
-      credentials: "omit",
-      cache: "no-store",
       signal,
       ...(body === undefined ? {} : { body }),
     };

@@ -71,7 +71,7 @@ export const HEAD_KEY = storeKey(ledgerHead, SINGLETON_KEY);
 export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPTO): TrustPoint {
   const genesis = fromJson(genesisSchema, json);
   if (isRejection(genesis)) throw new ClientError("GENESIS_INVALID", "genesis", `${genesis}`);
-  const start = initialStateOf({ ...crypto, isRegistrableKey }, encode(genesisSchema, genesis));
+  const start = initialStateOf({ isRegistrableKey, ...crypto }, encode(genesisSchema, genesis));
   if (isRejection(start)) throw new ClientError("GENESIS_INVALID", "genesis", `${start}`);
   const { chainId, validators, time: confirmedAt, trustPeriod: period } = start;
   const expiry = { confirmedAt, period };

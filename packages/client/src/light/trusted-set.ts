@@ -30,6 +30,7 @@ import {
   type Hasher,
   type Height,
   isRejection,
+  type KeyCheck,
   MILLISECOND,
   MINUTE,
   Nanos,
@@ -52,6 +53,8 @@ import {
 export interface LightCrypto {
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
+  /** Overrides the check of the keys in a genesis. */
+  readonly isRegistrableKey?: KeyCheck;
   /** Overrides the clock, in milliseconds since 1970. */
   readonly now?: (() => number) | undefined;
 }
