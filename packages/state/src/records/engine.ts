@@ -43,7 +43,7 @@ export const engineManifest = {
     EXPIRED: [
       4,
       "Transaction was ordered after `validUntil`",
-      "Sign a new transaction. If that one also expires, compare your clock with the chain's time in `touchmark chain status`.",
+      "Sign a new transaction. If that one also expires, compare your clock with the chain's time.",
     ],
     VALID_TOO_LONG: [5, "Validity period is too long", "Move `validUntil` closer to `at`."],
     QUOTA: [6, "Sender's quota is used up", "Wait up to 20 seconds and sign a new transaction."],
@@ -61,12 +61,12 @@ export const engineManifest = {
     DAILY_BUDGET: [
       18,
       "Sender's daily storage budget is used up",
-      "The budget refills continuously, so wait and sign a new transaction. See `touchmark participant storage`.",
+      "The budget refills continuously, so wait and sign a new transaction.",
     ],
     STATE_QUOTA: [
       19,
       "Participant's quota of ledger state is full",
-      "Ask the validators to raise it with `touchmark governance proposal create set-storage`.",
+      "Ask the validators to raise it with a proposal.",
     ],
     RESUMING: [
       98,
@@ -88,7 +88,7 @@ export const engineManifest = {
     WRONG_STATUS: [
       27,
       "Not allowed in the record's current status",
-      "Use the `show` command or the API to check the record, then choose a step that fits its status.",
+      "Check the record, then choose a step that fits its status.",
     ],
     DEADLINE_PASSED: [28, "Deadline has passed", "Check the record's deadline, or choose a future time."],
     DEADLINE_OUT_OF_BOUNDS: [
