@@ -51,6 +51,7 @@ import {
   PARAMETERS,
   type ParameterName,
   type ParameterValue,
+  type Preview,
   parameters,
   pausedUpTo,
   pauses,
@@ -61,10 +62,12 @@ import {
   versionSchedule,
   versions,
 } from "@touchmark/state";
+import { Confirmations } from "./confirmations.ts";
 import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
 import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
+import { explainRefusal } from "./refusals.ts";
 import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
 import { getOrCreate, memoryStore } from "./store.ts";
 
@@ -135,7 +138,10 @@ export interface TaskClientOptions {
    * participant, such as a session's. If the step exceeds that key's scope, it is reviewed once more.
    */
   readonly review?: ((step: StepToSign) => Promise<AsyncSigner | undefined>) | undefined;
-  /** Runs each step on proven state first. A step that the ledger would refuse throws before it is signed. */
+  /**
+   * By default, a step that the ledger would refuse throws before it is confirmed and signed. With false, the
+   * executed transaction throws the same error.
+   */
   readonly preview?: boolean | undefined;
   /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
   readonly dryRun?: boolean | undefined;
@@ -181,6 +187,7 @@ export class TaskClient {
   readonly store: RunStore;
   private readonly submitter: Submitter;
   private readonly formats = new Map<string, CurrencyFormat>();
+  private readonly questions = new Confirmations();
   private account: Id<"acct"> | undefined;
   /** The height of the last step. Reads never return older state. */
   private minHeight = 0;
@@ -188,7 +195,7 @@ export class TaskClient {
   private recentKeys: readonly Uint8Array[] = [];
   /** Whether a step had already been signed by an earlier, interrupted call. */
   hasResumed = false;
-  /** How many summaries the user has been shown. */
+  /** How many summaries the tasks have asked the user to confirm. */
   confirmations = 0;
 
   constructor(options: TaskClientOptions) {
@@ -342,10 +349,29 @@ export class TaskClient {
       throw new DryRunStop([], { kind: "unknown", reason: `the next step is to ${action}` });
   }
 
-  /** Throws CANCELLED unless the user agrees. Call it in a step's `build`, so that every signature is covered. */
+  /**
+   * Cancels the step unless the user agrees. Call it in a step's `build`, so that every signature is covered. The
+   * user then sees the summary after the preview.
+   */
   async confirm(summary: Summary): Promise<void> {
     this.confirmations++;
-    if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
+    await this.questions.ask(async () => {
+      if ((await this.options.confirm?.(summary)) === false)
+        throw new InputError("cancelled", "", "CANCELLED");
+    });
+  }
+
+  /** Like `confirm`, but always returns after the answer. It guards an effect that is not a step, such as an upload. */
+  async confirmNow(summary: Summary): Promise<void> {
+    await this.confirm(summary);
+    await this.questions.flush();
+  }
+
+  /** Call it in a step's `build` before an upload. It previews the step, and then shows the waiting summaries. */
+  async checkBeforeUpload(ops: readonly Op[], isSigned: () => Promise<boolean>): Promise<void> {
+    requireValidOps(ops);
+    await this.requireNotRefused(ops, isSigned);
+    await this.questions.flush();
   }
 
   async chips(): Promise<readonly SealChip[]> {
@@ -439,9 +465,7 @@ export class TaskClient {
       throw new DryRunStop([], ALREADY_SIGNED);
     let chosen: AsyncSigner | undefined;
     const sign = async () => {
-      const ops = [await step.build()].flat();
-      requireValidOps(ops);
-      await this.previewStep(step, ops);
+      const ops = await this.prepareStep(step);
       chosen = await review?.({ ops, signer, refusal });
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
@@ -460,29 +484,57 @@ export class TaskClient {
     const mayTryOtherKey = chosen !== undefined && signer === undefined && refusal === undefined;
     if (mayTryOtherKey && SCOPE_REFUSALS.includes(outcome.code) && isSafeToSignAgain(outcome))
       return await this.submitStep(step, outcome.code);
-    if (outcome.kind !== "ok") throw new TransactionError(outcome, await failureDetails(this.api, outcome));
+    if (outcome.kind !== "ok")
+      throw await explainRefusal(
+        this,
+        new TransactionError(outcome, await failureDetails(this.api, outcome)),
+      );
     this.minHeight = Math.max(this.minHeight, outcome.height ?? 0);
     // Waits until the node that serves reads has the block.
     await this.get(parameters, PARAMETERS.window.number);
     return await StepReceipt.read(this.api, this.light, outcome.txid);
   }
 
-  private async previewStep(
-    { outbox, key, signer, skipsPreview }: StepRequest,
-    ops: readonly Op[],
-  ): Promise<void> {
-    const { dryRun, for: actor } = this.options;
-    if ((this.options.preview !== true || skipsPreview) && dryRun !== true) return;
-    const result = await preview(this, ops, {
+  /** Builds the step, previews it, and then shows its summaries. */
+  private async prepareStep(step: StepRequest): Promise<readonly Op[]> {
+    const { outbox, key, signer, skipsPreview, build } = step;
+    const buildOps = async () => {
+      const built = [await build()].flat();
+      requireValidOps(built);
+      return built;
+    };
+    // The `build` of another step may have started this one, after a summary that covers both.
+    await this.questions.flush();
+    if (this.options.dryRun === true) {
+      const ops = await this.questions.during(buildOps);
+      throw await DryRunStop.after(this, ops, await this.preview(ops, signer));
+    }
+    if (this.options.preview === false || skipsPreview) return await this.questions.during(buildOps);
+    return await this.questions.after(async () => {
+      const ops = await buildOps();
+      await this.requireNotRefused(ops, async () => (await outbox.get(key)) !== undefined, signer);
+      return ops;
+    });
+  }
+
+  private async preview(ops: readonly Op[], signer: AsyncSigner | undefined): Promise<Preview> {
+    return await preview(this, ops, {
       sender: signer?.publicKey ?? (await this.publicKey()),
-      for: signer === undefined ? actor : undefined,
+      for: signer === undefined ? this.options.for : undefined,
       account: this.account,
       likelyKeys: this.recentKeys,
     });
-    if (dryRun === true) throw new DryRunStop(ops, result);
+  }
+
+  private async requireNotRefused(
+    ops: readonly Op[],
+    isSigned: () => Promise<boolean>,
+    signer?: AsyncSigner,
+  ): Promise<void> {
+    const result = await this.preview(ops, signer);
     // If a concurrent call has signed this step, its own effect may be the cause of the refusal.
-    if (result.kind === "refused" && (await outbox.get(key)) === undefined)
-      throw previewError(ops, result.refusal);
+    if (result.kind === "refused" && !(await isSigned()))
+      throw await explainRefusal(this, previewError(ops, result.refusal));
   }
 
   private requireKey(): AsyncSigner | LockedKey {
