@@ -104,7 +104,11 @@ export const settleChannel = task({
       const record = await main.require(channels, id);
       requireChannelStatus(record, "CLOSED");
       await relayClosure(main, id);
-      await requireActingAs(main, [...record.accounts, record.arbiter], `divide the pool of channel ${record.name}`);
+      await requireActingAs(
+        main,
+        [...record.accounts, record.arbiter],
+        `divide the pool of channel ${record.name}`,
+      );
       const isRuling = channelRole(record, await main.me()) === "arbiter";
       const subject = { main, id, record, pools: await readChannelPools(main, id, record) };
       const payouts = (await payoutsOf(subject, division)).filter((it) => it.amount > 0);

@@ -143,9 +143,9 @@ export const grantRemanufacture = task({
   },
   execute: (client, { validFor, ...terms }, run) =>
     submitLicence(run, async () => {
- await requireOwnVersion(client, terms.version);
- return op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) });
-}),
+      await requireOwnVersion(client, terms.version);
+      return op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) });
+    }),
   report: ({ input, shown, result }) =>
     licenceReport(
       result.licence,
