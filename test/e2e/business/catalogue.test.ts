@@ -242,7 +242,7 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
     "--reasons",
     save("decision.txt", "Copied"),
   ];
-  expect(await errorAs("ben", ...decision)).toContain(`${arbiter} decides`);
+  expect(await errorAs("ben", ...decision)).toMatch(/NOT_YOURS.*The contest's arbiter.*design show vers1/s);
   await as(arbiter, ...decision);
   await vi.waitUntil(async () => (await as("cy", "design", "show", "Sheave")).record.wrongful, draw);
   for (const name of ["ada", arbiter])

@@ -1,5 +1,6 @@
 /** Deposits and withdrawals, from the first signature to the proven outcome. */
 
+import { requireFunds } from "../payments/payments.ts";
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
 import { durationInWords, timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Nanos, type Txid } from "@touchmark/core";
@@ -181,6 +182,7 @@ async function prepare(
   const record = await clients.main.require(channels, id);
   requireTransferable(record, from, currency);
   const account = await memberAccount(clients, from, record);
+  await requireFunds(source, amount, currency);
   const read = clients[to].get.bind(clients[to]);
   const obstacle = await deliveryObstacle(read, to, id, { account, amount, currency });
   if (obstacle !== undefined)

@@ -96,6 +96,7 @@ export const ruleOnContest = task({
     reasons: field.file("Reasons", "Your reasons, which both sides can read"),
   },
   inbox: ["contest.resolve"],
+  fixes: { NOT_YOURS: "design.show" },
   async execute(client, { version, ruling, reasons }, run) {
     const upheld = ruling === "uphold";
     const { file } = await submitWithDocument(client, run, reasons, async (reason) => {
@@ -188,6 +189,7 @@ export const appealContest = task({
     reasons: field.file("Document", "A document with your reasons, instead of the text").optional(),
   },
   inbox: ["contest.appeal"],
+  fixes: { NOT_YOURS: "design.show", WRONG_STATUS: "design.show" },
   async execute(client, { version, statement, reasons }, run) {
     if (statement !== undefined && reasons !== undefined)
       throw new InputError("the reasons are given twice", "Either write them, or attach a document.");
