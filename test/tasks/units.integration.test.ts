@@ -55,6 +55,22 @@ taskStories("units", {
     await story.run("unit accept WHEEL-HUB-1 --maker max --as cy");
   },
 
+  async "an owner sees which unit is chosen if another unit has the same serial number"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
+    for (const maker of ["mia", "max"]) {
+      await story.run(
+        `production job start "Wheel hub" --stock --qty 1 --machine ${maker}-printer --as ${maker}`,
+      );
+      await story.run(`production job finish "Wheel hub" --as ${maker}`);
+    }
+    const choice = /2 units have the serial number WHEEL-HUB-1\. This one is +unit1\w+, made by max/;
+    for (const step of ["pledge --to financier", "transfer --to cy", "flag"]) {
+      const line = `unit ${step} WHEEL-HUB-1 ${step === "flag" ? "lost " : ""}--as max`;
+      expect(await story.run(`${line} --dry-run`)).toMatch(choice);
+      expect(await story.run(`${line} --maker max --dry-run`)).not.toMatch(choice);
+    }
+  },
+
   async "an owner installs, pledges, flags, sells and retires a sealed unit"(story) {
     await makeForOrder(story, "--qty 2 --terms inspected --inspector ivo");
     await story.run("unit inspect WHEEL-HUB-1 WHEEL-HUB-2 --measure bore=8.02mm --as ivo");

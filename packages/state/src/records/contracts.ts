@@ -198,7 +198,11 @@ export const contractsManifest = {
       "Unit is under a service contract",
       "Cancel the offer, or wait until the contract is closed.",
     ],
-    CONTRACT_TERMS_INVALID: [1501, "Contract terms are inconsistent", "See `reason` in the error details."],
+    CONTRACT_TERMS_INVALID: [
+      1501,
+      "Contract terms are inconsistent",
+      "The price per period and the availability credit must not exceed the minimum, nor the minimum the cap.",
+    ],
     CONTRACT_UNDERFUNDED: [
       1502,
       "Funds do not cover the first period",
@@ -207,9 +211,13 @@ export const contractsManifest = {
     CONTRACT_READING_MISSING: [
       1503,
       "Contract's meter has no recent reading",
-      "Submit a signed reading. If the device was replaced, have a certifier certify the unit's totals.",
+      "Submit a signed reading. If the unit has no device, have a certifier bind one. If the device was replaced, have a certifier certify the unit's totals.",
     ],
-    AWARD_TOO_HIGH: [1504, "Award is above the limit", "See `max` in the error details."],
+    AWARD_TOO_HIGH: [
+      1504,
+      "Award is above the limit",
+      "Award at most the deposit, plus the cap for periods without readings.",
+    ],
     PROVIDER_HAS_CUSTODY: [
       1505,
       "Provider has custody of the unit",

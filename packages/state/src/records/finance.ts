@@ -183,12 +183,12 @@ export const financeManifest = {
   },
   refusals: {
     IN_DEFAULT: [1600, "Participant has an invoice in default", "Pay it before taking on new debt."],
-    RECEIVABLE_PLEDGED: [1601, "Receivable is pledged", "Redeem the pledge first."],
-    RECEIVABLE_OFFERED: [1602, "Receivable is already on offer", "Rescind that offer first."],
+    RECEIVABLE_PLEDGED: [1601, "Receivable is pledged", "Repay the loan first."],
+    RECEIVABLE_OFFERED: [1602, "Receivable is already on offer", "Cancel that offer first."],
     AMOUNT_NOT_COVERED: [
       1603,
       "Amount is more than what backs it",
-      "The price must not exceed the repayment, and neither may exceed `max` in the error details.",
+      "The price or loan must not exceed the repayment, nor either of them the face value or your share of the order.",
     ],
     TOO_MANY_PARTS: [1604, "Receivable cannot be split any further", "Offer all of it."],
     NO_RECOURSE: [

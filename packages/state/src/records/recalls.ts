@@ -237,7 +237,11 @@ export const recallsManifest = {
       "The recall has not reached this unit",
       "Check the unit's id, or extend the recall with `touchmark service recall extend`.",
     ],
-    RECALL_FUNDED: [1303, "Recall has an open refund fund", "Wait until the fund's deadline."],
+    RECALL_FUNDED: [
+      1303,
+      "Recall has an open refund fund",
+      "Wait until the fund's deadline, or ask a validator to propose the withdrawal.",
+    ],
     ALREADY_REMEDIED: [1304, "Unit has already had a remedy in this recall", "Check the unit's id."],
     REMEDY_NOT_OFFERED: [1305, "This remedy is not on offer", "Ask the recall's issuer to offer it."],
     REPLACEMENT_RECALLED: [1306, "Replacement is recalled too", "Offer a unit that no recall affects."],

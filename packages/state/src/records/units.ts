@@ -137,7 +137,11 @@ export const unitsManifest = {
   refusals: {
     UNIT_FLAGGED: [800, "Unit is flagged as stolen or lost", "Its owner must remove the flag first."],
     UNIT_PLEDGED: [801, "Unit is pledged as collateral", "The financier must release the pledge first."],
-    CUSTODY_MISMATCH: [802, "Units have different custodians", "Give both units to one custodian."],
+    CUSTODY_MISMATCH: [
+      802,
+      "Units have different custodians",
+      "Transfer custody first. Two units that are assembled need the same custodian.",
+    ],
     ASSEMBLY_TOO_DEEP: [803, "Assembly is nested too deeply", "Use fewer levels of parts."],
   },
 } as const satisfies Manifest;

@@ -1,6 +1,6 @@
 /** Returning the unit of a service contract, and disputes about its deposit. */
 
-import { InputError, op } from "@touchmark/client";
+import { op } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
 import { Amount, type Digest, type Id } from "@touchmark/core";
 import { awardLimit, type Contract, contracts, periodEnd } from "@touchmark/state";
@@ -16,13 +16,11 @@ import {
   acceptedAccount,
   type ContractParty,
   contractField,
-  requireContractFor,
+  requireContractIn,
   requireRecentTotal,
-  type StepRule,
+  SHOW_CONTRACT,
   withContractStatus,
 } from "./contracts.ts";
-
-const RETURN: StepRule = { action: "return the unit", by: ["customer"], statuses: ["ENDED"] };
 
 export const returnContractUnit = task({
   name: "trade.contract.return",
@@ -30,11 +28,11 @@ export const returnContractUnit = task({
   summary: "Declare that you have returned the unit after the term",
   details: "A metered contract needs a final reading from after the term first.",
   examples: ["BIKE-1 --as cy"],
-  input: { contract: contractField(RETURN) },
+  input: { contract: contractField(["customer"], ["ENDED"]) },
   inbox: ["contract.return"],
   execute: (client, { contract: id }, run) =>
     run.submitOnly(async () => {
-      const contract = await requireContractFor(client, id, RETURN);
+      const contract = await requireContractIn(client, id, ["ENDED"]);
       const { terms } = contract;
       const account = acceptedAccount(contract);
       const total = await requireRecentTotal(client, terms, periodEnd(terms, account, account.periods));
@@ -59,6 +57,7 @@ export const returnContractUnit = task({
       });
       return op("contract.return", { contract: id });
     }),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("Declared the return."),
 });
 
@@ -74,24 +73,22 @@ async function closingLines(client: TaskClient, contract: Contract, award: numbe
   ];
 }
 
-const CLOSE: StepRule = { action: "accept the return", by: ["provider"], statuses: ["RETURNED", "DISPUTED"] };
-
 export const closeContract = task({
   name: "trade.contract.close",
   title: "Accept the return",
   summary: "Accept the returned unit and release the deposit",
   examples: ["BIKE-1 --as mia"],
-  input: { contract: contractField(CLOSE, (it) => it.account?.returnedAt !== undefined) },
+  input: {
+    contract: contractField(
+      ["provider"],
+      ["RETURNED", "DISPUTED"],
+      (it) => it.account?.returnedAt !== undefined,
+    ),
+  },
   inbox: ["contract.close"],
   execute: (client, { contract: id }, run) =>
     run.submitOnly(async () => {
-      const contract = await requireContractFor(client, id, CLOSE);
-      if (acceptedAccount(contract).returnedAt === undefined)
-        throw new InputError(
-          "the customer has not returned the unit with a final reading",
-          "The arbiter decides on the deposit.",
-          "WRONG_STATUS",
-        );
+      const contract = await client.require(contracts, id);
       await client.confirm({
         title: `Accept the return of ${await unitSerial(client, contract.terms.unit)}`,
         lines: await closingLines(client, contract, 0, 0),
@@ -99,6 +96,7 @@ export const closeContract = task({
       });
       return op("contract.acceptReturn", { contract: id });
     }),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("Closed the contract."),
 });
 
@@ -119,12 +117,6 @@ async function submitWithReason(
   await storeDocuments(client, run, [file], [provider, customer, arbiter]);
 }
 
-const DISPUTE: StepRule = {
-  action: "open a dispute now",
-  by: ["provider", "customer"],
-  statuses: ["ENDED", "RETURNED"],
-};
-
 function disputant({ status }: Contract): ContractParty {
   return status === "RETURNED" ? "provider" : "customer";
 }
@@ -136,30 +128,31 @@ export const disputeContract = task({
   details: "The customer can dispute before the return, and the provider after it.",
   examples: ['BIKE-1 --reason "The frame is cracked" --as mia'],
   input: {
-    contract: contractField(DISPUTE, (it, { isMe }) => isMe(it.terms[disputant(it)])),
+    contract: contractField(["provider", "customer"], ["ENDED", "RETURNED"], (it, { isMe }) =>
+      isMe(it.terms[disputant(it)]),
+    ),
     reason: REASON,
   },
   inbox: ["contract.close"],
   execute: (client, input, run) =>
     submitWithReason(client, run, input, async (digest) => {
       const { contract: id } = input;
-      const by = disputant(await client.require(contracts, id));
-      const { terms } = await requireContractFor(client, id, { ...DISPUTE, by: [by] });
+      const contract = await client.require(contracts, id);
+      const { terms } = contract;
       const term = durationInWords(await client.parameter("rulingTerm"));
       await client.confirm({
         title: `Dispute the contract for ${await unitSerial(client, terms.unit)}`,
         lines: [await moneyLine(client, "The arbiter's fee, if you lose", terms.arbiterFee, terms.currency)],
         notes: [
           `${await participantName(client, terms.arbiter)} has ${term} to rule.`,
-          `Without a ruling, the deposit goes to the ${by === "provider" ? "customer" : "provider"}.`,
+          `Without a ruling, the deposit goes to the ${disputant(contract) === "provider" ? "customer" : "provider"}.`,
         ],
       });
       return op("contract.dispute", { contract: id, digest });
     }),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("Opened a dispute."),
 });
-
-const RULE: StepRule = { action: "rule on this contract", by: ["arbiter"], statuses: ["DISPUTED"] };
 
 export const ruleOnContract = task({
   name: "trade.contract.rule",
@@ -167,7 +160,7 @@ export const ruleOnContract = task({
   summary: "Rule on a disputed contract and close it",
   examples: ['BIKE-1 --winner provider --award 60 --reason "Cost of repair" --as arbiter'],
   input: {
-    contract: contractField(RULE),
+    contract: contractField(["arbiter"], ["DISPUTED"]),
     winner: field.choice("Winner", "The other party pays your fee", ["provider", "customer"]),
     award: field
       .money(
@@ -188,18 +181,11 @@ export const ruleOnContract = task({
   execute: (client, input, run) =>
     submitWithReason(client, run, input, async (digest) => {
       const { contract: id, winner, custody } = input;
-      const contract = await requireContractFor(client, id, RULE);
+      const contract = await requireContractIn(client, id, ["DISPUTED"]);
       const { terms } = contract;
-      const limit = awardLimit(contract);
-      const { award = winner === "provider" ? limit : Amount.of(0) } = input;
+      const { award = winner === "provider" ? awardLimit(contract) : Amount.of(0) } = input;
       const isReturned =
         custody === undefined ? acceptedAccount(contract).returnedAt !== undefined : custody === "provider";
-      if (award > limit)
-        throw new InputError(
-          `the award is above the limit of ${await client.money(limit, terms.currency)}`,
-          "The limit is the deposit, plus the cap for periods without readings.",
-          "AWARD_TOO_HIGH",
-        );
       const feeFrom = winner === "provider" ? "customer" : "provider";
       await client.confirm({
         title: `Rule for the ${winner} of ${await unitSerial(client, terms.unit)}`,
@@ -211,5 +197,6 @@ export const ruleOnContract = task({
       });
       return op("contract.rule", { contract: id, award, feeFrom, isReturned, digest });
     }),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("Your ruling closed the contract."),
 });

@@ -2,10 +2,9 @@
 
 import { InputError, op } from "@touchmark/client";
 import { fetchRightOfUse, type VerifiedRight, verifyRightOfUse } from "@touchmark/client/light";
-import { durationInWords, shortId } from "@touchmark/client/text";
-import { Amount, equalBytes, type Id, idToText, type Json, type Nanos, ZERO_DIGEST } from "@touchmark/core";
+import { shortId } from "@touchmark/client/text";
+import { Amount, type Id, idToText, type Json, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import {
-  arbiterRoster,
   CONTRACT_PERIODS_MAX,
   type Contract,
   type ContractAccount,
@@ -13,16 +12,10 @@ import {
   contractReadingOf,
   contracts,
   fundsNeeded,
-  hasRole,
-  isIndependent,
   METERS,
-  participants,
-  priceConflict,
   rightsOfUse,
-  SINGLETON_KEY,
   terminatesAtOnce,
   type Unit,
-  units,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
@@ -35,10 +28,9 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
-import { predictableOrder } from "../trade/order-terms.ts";
+import { chooseArbiter } from "../trade/arbiters.ts";
 import { describeContractTerms, nextContractTask, unitWarnings } from "./contract-page.ts";
 
 /** With one period of funds, a contract would be suspended after every settlement. */
@@ -51,16 +43,15 @@ export function resolveContract(client: TaskClient, text: string): Promise<Found
   return resolvePreferred(client, contracts, text, (it) => it.until !== undefined);
 }
 
-/** Who may take a step, and in which statuses. The task's field and its check both follow from it. */
-export interface StepRule {
-  /** Completes the sentence "only mia can ...". */
-  readonly action: string;
-  readonly by: readonly ContractParty[];
-  readonly statuses: readonly Contract["status"][];
-}
+type Statuses = readonly Contract["status"][];
 
+const RUNNING: Statuses = ["ACTIVE", "SUSPENDED"];
+export const SHOW_CONTRACT = { WRONG_STATUS: "trade.contract.show" };
+
+/** Takes a contract in one of these statuses, in which the viewer is one of these parties. */
 export function contractField(
-  { by, statuses }: StepRule,
+  by: readonly ContractParty[],
+  statuses: Statuses,
   fits: (contract: Contract, viewer: Viewer) => boolean = () => true,
 ) {
   return field
@@ -72,19 +63,14 @@ export function contractField(
     .positional();
 }
 
-export async function requireContractFor(
+/** For a step whose amounts can be computed only in these statuses. */
+export async function requireContractIn(
   client: TaskClient,
   id: Id<"ctrt">,
-  { action, by, statuses }: StepRule,
+  statuses: Statuses,
 ): Promise<Contract> {
   const contract = await client.require(contracts, id);
-  await requireActingAs(
-    client,
-    by.map((it) => contract.terms[it]),
-    action,
-  );
-  const fix = suggest("trade.contract.show", idToText("ctrt", id));
-  requireStatus(`contract ${shortId("ctrt", id)}`, contract.status, statuses, "Check its next step.", fix);
+  requireStatus(`contract ${shortId("ctrt", id)}`, contract.status, statuses, "Check its next step.");
   return contract;
 }
 
@@ -176,57 +162,13 @@ function pricesOf(input: Values<typeof PRICE_FIELDS>) {
   const zero = Amount.of(0);
   const { meter, usagePrice = zero, periodPrice = zero, minimum = periodPrice, cap = minimum } = input;
   const { availabilityCredit = zero, deposit = zero, arbiterFee = zero } = input;
-  const prices = { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit, arbiterFee };
-  const conflict =
-    meter !== undefined && input.cap === undefined ? "a metered contract needs a cap" : priceConflict(prices);
-  if (conflict === undefined) return prices;
-  throw new InputError(
-    `invalid prices: ${conflict}`,
-    "The price per period and the availability credit must not exceed the minimum, nor the minimum the cap.",
-    "CONTRACT_TERMS_INVALID",
-  );
-}
-
-async function chooseArbiter(client: TaskClient, sides: readonly Id<"acct">[]): Promise<Id<"acct">> {
-  const now = client.now();
-  const roster = await predictableOrder(client, (await client.get(arbiterRoster, SINGLETON_KEY)) ?? []);
-  const arbiter = await withProvenState(
-    client,
-    (state) =>
-      roster.find((id) => {
-        const record = state.get(participants, id);
-        const isActive = record?.status === "VERIFIED" && hasRole(record, "arbiter", now);
-        return isActive && sides.every((side) => isIndependent(state, id, side, now));
-      }),
-    { isDenialAbsent: true },
-  );
-  if (arbiter !== undefined) return arbiter;
-  throw new InputError(
-    "this network has no arbiter that is independent of both parties",
-    "Ask the validators to appoint another arbiter.",
-    "NOT_INDEPENDENT",
-  );
-}
-
-async function checkOffer(client: TaskClient, terms: ContractTerms): Promise<void> {
-  const { owner, serial, status } = await client.require(units, terms.unit);
-  requireStatus(`unit ${serial}`, status, ["LIVE"], "Offer a paid unit that is not installed in another.");
-  await requireActingAs(client, [owner], `offer a contract for ${serial}`);
-  const periodMin = await client.parameter("contractPeriodMin");
-  if (terms.period < periodMin)
+  if (meter !== undefined && input.cap === undefined)
     throw new InputError(
-      `the period is shorter than this network's minimum of ${durationInWords(periodMin)}`,
-      "Choose a longer period.",
-      "DEADLINE_OUT_OF_BOUNDS",
+      "a metered contract needs a cap",
+      "Give the highest charge for a period.",
+      "CONTRACT_TERMS_INVALID",
     );
-  const reading = await withProvenState(client, (state) => contractReadingOf(state, terms));
-  if (terms.meter !== undefined && reading === undefined)
-    throw new InputError(
-      `${serial} has no reliable reading of its ${terms.meter}`,
-      "Have a certifier bind a device or certify the totals, or offer a rental without a meter.",
-      "CONTRACT_READING_MISSING",
-    );
-  await requireFunds(client, terms.arbiterFee, terms.currency);
+  return { meter, usagePrice, periodPrice, minimum, cap, availabilityCredit, deposit, arbiterFee };
 }
 
 async function warningNotes(client: TaskClient, unit: Id<"unit">): Promise<readonly string[]> {
@@ -264,7 +206,6 @@ export const createContract = task({
       const arbiter = input.arbiter ?? (await chooseArbiter(client, [provider, customer]));
       const termsDigest = input.document === undefined ? ZERO_DIGEST : digest;
       const fields = { unit, customer, currency, period, periods, arbiter, termsDigest, ...pricesOf(input) };
-      await checkOffer(client, { ...fields, provider });
       await client.confirm({
         title: `Offer ${await participantName(client, customer)} the use of ${await unitSerial(client, unit)}`,
         lines: [await moneyLine(client, "Held for the arbiter's fee", fields.arbiterFee, currency)],
@@ -286,23 +227,14 @@ export function isFreeForContract({ status, contract, lien }: Unit): boolean {
   return status === "LIVE" && contract === undefined && lien === undefined;
 }
 
-const CANCEL: StepRule = { action: "cancel this offer", by: ["provider"], statuses: ["OFFERED"] };
-const REJECT: StepRule = { action: "reject this offer", by: ["customer"], statuses: ["OFFERED"] };
-
-function endOffer(client: TaskClient, contract: Id<"ctrt">, rule: StepRule, run: Run) {
-  return run.submitOnly(async () => {
-    await requireContractFor(client, contract, rule);
-    return op("contract.cancel", { contract });
-  });
-}
-
 export const cancelContract = task({
   name: "trade.contract.cancel",
   title: "Cancel the offer",
   summary: "Cancel a contract that you have offered",
   examples: ["BIKE-1 --as mia"],
-  input: { contract: contractField(CANCEL) },
-  execute: (client, { contract }, run) => endOffer(client, contract, CANCEL, run),
+  input: { contract: contractField(["provider"], ["OFFERED"]) },
+  execute: (_, input, run) => run.submitOnly(() => op("contract.cancel", input)),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("Cancelled the offer."),
 });
 
@@ -311,9 +243,10 @@ export const rejectContract = task({
   title: "Reject the offer",
   summary: "Reject a contract that is offered to you",
   examples: ["BIKE-1 --as cy"],
-  input: { contract: contractField(REJECT) },
+  input: { contract: contractField(["customer"], ["OFFERED"]) },
   inbox: ["contract.accept"],
-  execute: (client, { contract }, run) => endOffer(client, contract, REJECT, run),
+  execute: (_, input, run) => run.submitOnly(() => op("contract.cancel", input)),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("Rejected the offer."),
 });
 
@@ -322,7 +255,6 @@ function defaultFunds(terms: ContractTerms, account: ContractAccount | undefined
   return fundsNeeded(terms, account, Math.min(PREFUNDED_PERIODS_DEFAULT, account.periods - account.settled));
 }
 
-const ACCEPT: StepRule = { ...REJECT, action: "accept this offer" };
 const FUNDS_HINT = "The default covers up to three periods at the cap";
 
 export const acceptContract = task({
@@ -331,13 +263,13 @@ export const acceptContract = task({
   summary: "Accept a contract, pay its deposit and take custody of the unit",
   examples: ["BIKE-1 --funds 24 --as cy"],
   input: {
-    contract: contractField(ACCEPT),
+    contract: contractField(["customer"], ["OFFERED"]),
     amount: amountField("Funds", `The amount to prefund. ${FUNDS_HINT}`).flag("funds"),
   },
   inbox: ["contract.accept"],
   execute: (client, { contract, ...input }, run) =>
     run.submitOnly(async () => {
-      const { terms } = await requireContractFor(client, contract, ACCEPT);
+      const { terms } = await requireContractIn(client, contract, ["OFFERED"]);
       const { currency, cap, deposit, arbiterFee } = terms;
       const funds = input.amount ?? defaultFunds(terms, undefined);
       if (funds < cap)
@@ -368,11 +300,9 @@ export const acceptContract = task({
       });
       return op("contract.accept", { contract, funds, reading });
     }),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("The contract has started."),
 });
-
-const RUNNING: readonly Contract["status"][] = ["ACTIVE", "SUSPENDED"];
-const FUND: StepRule = { action: "add funds", by: ["customer"], statuses: RUNNING };
 
 export const fundContract = task({
   name: "trade.contract.fund",
@@ -380,20 +310,19 @@ export const fundContract = task({
   summary: "Add funds, which extends the right of use",
   examples: ["BIKE-1 --amount 36 --as cy"],
   input: {
-    contract: contractField(FUND),
+    contract: contractField(["customer"], RUNNING),
     amount: field.money("Funds", `The amount to add. ${FUNDS_HINT}`).optional(),
   },
   inbox: ["contract.fund"],
   execute: (client, { contract, ...input }, run) =>
     run.submitOnly(async () => {
-      const { terms, account } = await requireContractFor(client, contract, FUND);
+      const { terms, account } = await requireContractIn(client, contract, RUNNING);
       const amount = input.amount ?? defaultFunds(terms, account);
       if (amount === 0)
         throw new InputError(
           "there is nothing to add",
           "The next periods are covered. To add more, name an amount.",
         );
-      await requireFunds(client, amount, terms.currency);
       await client.confirm({
         title: `Add funds to the contract for ${await unitSerial(client, terms.unit)}`,
         lines: [await moneyLine(client, "You put in escrow", amount, terms.currency)],
@@ -401,26 +330,20 @@ export const fundContract = task({
       });
       return op("contract.fund", { contract, amount });
     }),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("Added the funds."),
 });
-
-const REPORT_OUTAGE: StepRule = { action: "report an outage", by: ["customer"], statuses: ["ACTIVE"] };
 
 export const reportOutage = task({
   name: "trade.contract.outage",
   title: "Report an outage",
   summary: "Report that the unit cannot be used, to earn the availability credit",
   examples: ["BIKE-1 --as cy"],
-  input: { contract: contractField(REPORT_OUTAGE, (it) => it.account?.outageSince === undefined) },
-  execute: (client, { contract }, run) =>
-    run.submitOnly(async () => {
-      await requireContractFor(client, contract, REPORT_OUTAGE);
-      return op("contract.reportOutage", { contract });
-    }),
+  input: { contract: contractField(["customer"], ["ACTIVE"], (it) => it.account?.outageSince === undefined) },
+  execute: (_, input, run) => run.submitOnly(() => op("contract.reportOutage", input)),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("Reported the outage."),
 });
-
-const END_OUTAGE: StepRule = { action: "end an outage", by: ["provider", "customer"], statuses: RUNNING };
 
 export const endOutage = task({
   name: "trade.contract.restore",
@@ -428,28 +351,14 @@ export const endOutage = task({
   summary: "Report that an outage is over",
   details: "A provider that has custody of the unit must hand it back first.",
   examples: ["BIKE-1 --as mia"],
-  input: { contract: contractField(END_OUTAGE, (it) => it.account?.outageSince !== undefined) },
+  input: {
+    contract: contractField(["provider", "customer"], RUNNING, (it) => it.account?.outageSince !== undefined),
+  },
   inbox: ["contract.restore"],
-  execute: (client, { contract }, run) =>
-    run.submitOnly(async () => {
-      const { terms } = await requireContractFor(client, contract, END_OUTAGE);
-      // Only the provider's read is certain to succeed, because the customer may have handed the unit over.
-      if (equalBytes(await client.me(), terms.provider)) {
-        const { custodian, serial } = await client.require(units, terms.unit);
-        if (custodian !== undefined && equalBytes(custodian, terms.provider))
-          throw new InputError(
-            `you have custody of ${serial}, so you cannot end its outage`,
-            "Hand it back to the customer first.",
-            "PROVIDER_HAS_CUSTODY",
-            { fix: suggest("unit.transfer", idToText("unit", terms.unit)) },
-          );
-      }
-      return op("contract.restore", { contract });
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("contract.restore", input)),
+  fixes: SHOW_CONTRACT,
   report: withContractStatus("The outage is over."),
 });
-
-const TERMINATE: StepRule = { ...END_OUTAGE, action: "end this contract" };
 
 /** SC-8: `isFinal` is false if the other party still has to agree. */
 export const terminateContract = task({
@@ -461,7 +370,8 @@ export const terminateContract = task({
   examples: ["BIKE-1 --as cy"],
   input: {
     contract: contractField(
-      TERMINATE,
+      ["provider", "customer"],
+      RUNNING,
       ({ account }, { isMe }) =>
         account !== undefined && account.settled + 1 < account.periods && !isMe(account.terminationBy),
     ),
@@ -469,7 +379,7 @@ export const terminateContract = task({
   inbox: ["contract.terminate"],
   async execute(client, { contract: id }, run) {
     const { events } = await run.submitOnly(async () => {
-      const contract = await requireContractFor(client, id, TERMINATE);
+      const contract = await requireContractIn(client, id, RUNNING);
       const isFinal = terminatesAtOnce(contract, await client.me(), client.now());
       await client.confirm({
         title: `End the contract for ${await unitSerial(client, contract.terms.unit)} with the current period`,
@@ -483,6 +393,7 @@ export const terminateContract = task({
     });
     return { isFinal: events.some((it) => it["endsAt"] !== undefined) };
   },
+  fixes: SHOW_CONTRACT,
   report: ({ client, input, result }) =>
     contractReport(
       client,

@@ -1,9 +1,10 @@
 /** Fields that name one unit, or several. */
 
 import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
 import { assert, type Id, idFromText, idToText, isRejection, utf8ToBytes } from "@touchmark/core";
 import { type Order, orders, type PublicUnit, type Unit, units } from "@touchmark/state";
-import { resolve } from "../records/names.ts";
+import { participantName, resolve } from "../records/names.ts";
 import { namedUnits, resolveUnit } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
@@ -45,12 +46,25 @@ export function unitField({ mustBeUnique, ...options }: UnitOptions = {}, maker?
   return record(namedUnits, {
     hint: "The unit's serial number, id, GTIN/SERIAL or Digital Link",
     ...options,
-    find: async (text, context, where) =>
-      await resolveUnit(context.client, text, {
-        ...(!mustBeUnique && { where }),
+    async find(text, context, fits) {
+      const { client } = context;
+      let namesakes = 0;
+      const found = await resolveUnit(client, text, {
         maker: maker && (await context.valueOf(maker)),
-      }),
-    display: async (id, { client }) => (await client.require(namedUnits, id)).serial,
+        where(it, id) {
+          namesakes++;
+          return mustBeUnique || fits(it, id);
+        },
+      });
+      // Any maker can copy a serial number, so the only unit that fits may not be the one that the user means.
+      if (namesakes > 1)
+        context.choices.push({
+          label: `${namesakes} units have the serial number ${found.record.serial}. This one is`,
+          value: `${shortId("unit", found.id)}, made by ${await participantName(client, found.record.maker)}`,
+        });
+      return found;
+    },
+    display: async (id, client ) => (await client.require(namedUnits, id)).serial,
   });
 }
 

@@ -2,8 +2,6 @@
 
 import { InputError, op } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
-import { shortId } from "@touchmark/client/text";
-import type { Id } from "@touchmark/core";
 import { idToText } from "@touchmark/core";
 import {
   ADVANCE_ORDER_STATUSES,
@@ -15,14 +13,10 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
-import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { requireOrderFor } from "../trade/order-checks.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
 import {
   describeCredit,
@@ -31,9 +25,8 @@ import {
   describeLateInterest,
 } from "../trade/order-summary.ts";
 import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
-import { requireFinancier, requireNoDefault } from "./debts.ts";
 
-const ADVANCE_REQUEST = { by: ["maker"], in: ADVANCE_ORDER_STATUSES } as const;
+const fixes = { WRONG_STATUS: "finance.advance.show" };
 
 export const createAdvance = task({
   name: "finance.advance.create",
@@ -48,7 +41,7 @@ export const createAdvance = task({
           isMe(terms.maker) &&
           !terms.paymentTerms &&
           !advance &&
-          ADVANCE_REQUEST.in.some((it) => it === status),
+          ADVANCE_ORDER_STATUSES.some((it) => it === status),
       })
       .positional(),
     financier: field.participant("Financier", undefined, "financier").flag("from"),
@@ -64,33 +57,20 @@ export const createAdvance = task({
   async execute(client, { order: id, financier, amount, repayment, lateInterest: bpsPerYear }, run) {
     const lateInterest = { ...DEFAULT_LATE_INTEREST, bpsPerYear };
     const receipt = await run.submitOnly(async () => {
-      const { terms, advance } = await requireOrderFor(client, id, ADVANCE_REQUEST);
+      const { terms } = await client.require(orders, id);
       const { currency } = terms;
-      if (terms.paymentTerms !== undefined)
-        throw new InputError(
-          "the order has payment terms, so your share is not in escrow",
-          "Once it settles, you can sell its receivable.",
-          "NOT_IN_ESCROW",
-        );
-      if (advance !== undefined)
-        throw new InputError("an order can have only one advance", "", "DUPLICATE", {
-          fix: suggest("finance.advance.show", idToText("advn", advance)),
-        });
-      const share = makerShare(terms);
-      if (amount > repayment || repayment > share)
-        throw new InputError(
-          `a repayment of ${await client.money(repayment, currency)} is out of range`,
-          `It must be at least the amount, and at most your share of ${await client.money(share, currency)}.`,
-          "AMOUNT_NOT_COVERED",
-        );
-      await Promise.all([requireFinancier(client, financier), requireNoDefault(client)]);
       const name = await participantName(client, financier);
       await client.confirm({
         title: `Ask ${name} for an advance on the order for ${await describeGoods(client, terms)}`,
         lines: [
           await moneyLine(client, "You receive now", amount, currency),
           await moneyLine(client, "Repaid from your share", repayment, currency),
-          await moneyLine(client, "Left for you at settlement", share - repayment, currency),
+          await moneyLine(
+            client,
+            "Left for you at settlement",
+            Math.max(0, makerShare(terms) - repayment),
+            currency,
+          ),
         ],
         notes: [
           `${name} can read the order. Once it has paid, you need its consent to change or cancel the order.`,
@@ -101,6 +81,7 @@ export const createAdvance = task({
     });
     return { advance: receipt.id("advn", "advance.requested", "advance") };
   },
+  fixes: { WRONG_STATUS: "order.show", DUPLICATE: "order.show" },
   report({ shown, result }) {
     const advance = idToText("advn", result.advance);
     return {
@@ -111,19 +92,10 @@ export const createAdvance = task({
   },
 });
 
-type Party = "maker" | "financier";
-
-function advanceField(party: Party, status: Advance["status"]) {
+function advanceField(party: "maker" | "financier", status: Advance["status"]) {
   return field
     .record(advances, { where: (it, { isMe }) => isMe(it[party]) && it.status === status })
     .positional();
-}
-
-async function requireAdvance(client: TaskClient, id: Id<"advn">, party: Party, status: Advance["status"]) {
-  const advance = await client.require(advances, id);
-  await requireActingAs(client, [advance[party]], "do this");
-  requireStatus(`advance ${shortId("advn", id)}`, advance.status, [status], "");
-  return advance;
 }
 
 export const acceptAdvance = task({
@@ -135,10 +107,8 @@ export const acceptAdvance = task({
   inbox: ["advance.fund"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const advance = await requireAdvance(client, input.advance, "financier", "REQUESTED");
-      const { order, maker, amount, repayment, currency } = advance;
+      const { order, maker, amount, repayment, currency } = await client.require(advances, input.advance);
       const { terms, status } = await client.require(orders, order);
-      requireStatus("the order", status, ADVANCE_ORDER_STATUSES, "A disputed order cannot be financed.");
       await requireFunds(client, amount, currency);
       const name = await participantName(client, maker);
       await client.confirm({
@@ -155,16 +125,9 @@ export const acceptAdvance = task({
       });
       return op("advance.fund", input);
     }),
+  fixes,
   report: "Paid the advance. The order repays you when it settles.",
 });
-
-function endRequest(party: Party) {
-  return (client: TaskClient, input: { readonly advance: Id<"advn"> }, run: Run) =>
-    run.submitOnly(async () => {
-      await requireAdvance(client, input.advance, party, "REQUESTED");
-      return op("advance.cancel", input);
-    });
-}
 
 export const cancelAdvance = task({
   name: "finance.advance.cancel",
@@ -172,7 +135,8 @@ export const cancelAdvance = task({
   summary: "Cancel your request for an advance",
   examples: ['"Wheel hub" --as mia'],
   input: { advance: advanceField("maker", "REQUESTED") },
-  execute: endRequest("maker"),
+  execute: (_, input, run) => run.submitOnly(() => op("advance.cancel", input)),
+  fixes,
   report: "Cancelled the request.",
 });
 
@@ -183,7 +147,8 @@ export const rejectAdvance = task({
   examples: ['"Wheel hub" --as financier'],
   input: { advance: advanceField("financier", "REQUESTED") },
   inbox: ["advance.fund"],
-  execute: endRequest("financier"),
+  execute: (_, input, run) => run.submitOnly(() => op("advance.cancel", input)),
+  fixes,
   report: "Rejected the request.",
 });
 
@@ -206,11 +171,7 @@ export const consentToChange = task({
   inbox: ["advance.consent"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const {
-        order: id,
-        repayment,
-        currency,
-      } = await requireAdvance(client, input.advance, "financier", "FUNDED");
+      const { order: id, repayment, currency } = await client.require(advances, input.advance);
       const [order, proposal] = await Promise.all([
         client.require(orders, id),
         client.get(orderProposals, id),
@@ -232,6 +193,7 @@ export const consentToChange = task({
       });
       return op("advance.consent", { ...input, proposal });
     }),
+  fixes,
   report: "Consented to the proposal. It takes effect when the other party approves it.",
 });
 
@@ -243,13 +205,7 @@ export const repayAdvance = task({
   input: { advance: advanceField("maker", "FUNDED") },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { financier, repayment, currency } = await requireAdvance(
-        client,
-        input.advance,
-        "maker",
-        "FUNDED",
-      );
-      await requireFunds(client, repayment, currency);
+      const { financier, repayment, currency } = await client.require(advances, input.advance);
       await client.confirm({
         title: `Repay the advance from ${await participantName(client, financier)}`,
         lines: [await moneyLine(client, "You pay", repayment, currency)],
@@ -257,5 +213,6 @@ export const repayAdvance = task({
       });
       return op("advance.repay", input);
     }),
+  fixes,
   report: "Repaid the advance.",
 });

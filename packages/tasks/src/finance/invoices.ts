@@ -1,10 +1,7 @@
 import { op } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
 import { Amount, idToText } from "@touchmark/core";
 import { amountDue, type Invoice, invoices } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { requireFunds } from "../payments/payments.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -29,12 +26,9 @@ export const payInvoice = task({
     const { invoice: id } = input;
     await run.submitOnly(async () => {
       const invoice = await client.require(invoices, id);
-      const { debtor, status, currency, dueAt } = invoice;
-      await requireActingAs(client, [debtor], "pay this invoice");
-      requireStatus(`invoice ${shortId("inv", id)}`, status, ["OPEN", "DEFAULTED"], "Nothing is owed.");
+      const { status, currency, dueAt } = invoice;
       const due = amountDue(invoice, await client.businessTime());
       const amount = Amount.of(Math.min(input.amount ?? due, due));
-      await requireFunds(client, amount, currency);
       const waits = status === "OPEN" && amount < due;
       await client.confirm({
         title: `Pay your invoice for ${await versionTitle(client, invoice.version)}`,
@@ -52,6 +46,7 @@ export const payInvoice = task({
     });
     return await client.require(invoices, id);
   },
+  fixes: { WRONG_STATUS: "finance.invoice.show" },
   async report({ client, input, result }) {
     const due = await client.money(amountDue(result, await client.businessTime()), result.currency);
     return {

@@ -4,10 +4,16 @@ import { firstClaim } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { Amount, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
-import { type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
+import {
+  hasRole,
+  type Invoice,
+  invoices,
+  participants,
+  type Receivable,
+  receivables,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
@@ -16,19 +22,16 @@ import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
-import { describeInvoice, requireFinancier, requireNoDefault } from "./debts.ts";
+import { describeInvoice } from "./debts.ts";
 
 /** Nobody else can accept or has lent against the receivable. */
 function isUnencumbered({ status, offer, pledge }: Receivable, now: Nanos): boolean {
   return status === "OPEN" && pledge === undefined && (offer === undefined || now > offer.until);
 }
 
-async function readTradable(client: TaskClient, id: Id<"rcv">) {
+async function readWithInvoice(client: TaskClient, id: Id<"rcv">) {
   const receivable = await client.require(receivables, id);
-  const invoice = await client.require(invoices, receivable.invoice);
-  const advice = "Only an invoice that has not matured can be sold or pledged.";
-  requireStatus(`invoice ${shortId("inv", receivable.invoice)}`, invoice.status, ["OPEN"], advice);
-  return { receivable, invoice };
+  return { receivable, invoice: await client.require(invoices, receivable.invoice) };
 }
 
 /** A field for a receivable that fits while its invoice has this status. */
@@ -69,35 +72,6 @@ async function dealLines(client: TaskClient, deal: Deal, priceLabel: string): Pr
   ];
 }
 
-async function checkOffer(client: TaskClient, id: Id<"rcv">, receivable: Receivable, deal: Deal) {
-  const { amount, price, repayment, currency } = deal;
-  const short = shortId("rcv", id);
-  if (receivable.pledge !== undefined)
-    throw new InputError(
-      `receivable ${short} is pledged to ${await participantName(client, receivable.pledge.financier)}`,
-      "Repay the loan first.",
-      "RECEIVABLE_PLEDGED",
-    );
-  if (!isUnencumbered(receivable, client.now()))
-    throw new InputError(
-      `receivable ${short} is already on offer`,
-      "Cancel that offer first.",
-      "RECEIVABLE_OFFERED",
-    );
-  const limits = [
-    ["amount", amount, "receivable", receivable.amount],
-    ["repayment", repayment ?? 0, "face value", amount],
-    ["price", price, repayment === undefined ? "face value" : "repayment", repayment ?? amount],
-  ] as const;
-  for (const [name, value, limit, max] of limits)
-    if (value > max)
-      throw new InputError(
-        `the ${name} of ${await client.money(value, currency)} is more than the ${limit}`,
-        `Choose at most ${await client.money(max, currency)}.`,
-        "AMOUNT_NOT_COVERED",
-      );
-}
-
 const OFFER_FIELDS = {
   receivable: receivableField("OPEN", (it, { isMe, now }) => isMe(it.holder) && isUnencumbered(it, now)),
   to: field.participant("Recipient", "Who may accept"),
@@ -118,30 +92,32 @@ interface Offer extends Values<typeof OFFER_FIELDS & typeof OFFER_OPTIONS> {
   readonly repayment?: Amount;
 }
 
+/** The ledger checks the role only when the pledge is accepted. */
+async function requireFinancier(client: TaskClient, id: Id<"acct">): Promise<void> {
+  if (hasRole(await client.require(participants, id), "financier", client.now())) return;
+  throw new InputError(
+    `${await participantName(client, id)} does not have the role financier`,
+    "Choose another lender, or ask a registrar to grant the role.",
+    "ROLE_MISSING",
+  );
+}
+
 /** Returns the receivable that is on offer, which is a new one if only a part is offered. */
 async function makeOffer(client: TaskClient, offer: Offer, run: Run) {
   const { receivable: id, to, price = Amount.of(0), repayment, recourse: hasRecourse } = offer;
   const receipt = await run.submitOnly(async () => {
-    const { receivable, invoice } = await readTradable(client, id);
-    await requireActingAs(client, [receivable.holder], "offer this receivable");
+    const { receivable, invoice } = await readWithInvoice(client, id);
     const terms = { amount: offer.amount ?? receivable.amount, price, repayment, hasRecourse };
     const deal = { ...terms, currency: invoice.currency };
-    await checkOffer(client, id, receivable, deal);
     if (repayment !== undefined) await requireFinancier(client, to);
-    if (hasRecourse) await requireNoDefault(client);
     const [name, expiry] = [await participantName(client, to), client.after(offer.expires)];
     const until = expiry < invoice.dueAt ? expiry : invoice.dueAt;
-    const kept = await moneyLine(
-      client,
-      "Face value that you keep",
-      receivable.amount - terms.amount,
-      deal.currency,
-    );
+    const kept = receivable.amount - terms.amount;
     await client.confirm({
       title: `Offer ${name} ${repayment === undefined ? "" : "a pledge of "}your part of ${await describeInvoice(client, invoice)}`,
       lines: [
         ...(await dealLines(client, deal, "You receive")),
-        ...(terms.amount < receivable.amount ? [kept] : []),
+        ...(kept > 0 ? [await moneyLine(client, "Face value that you keep", kept, deal.currency)] : []),
       ],
       notes: [
         `${name} can accept until ${formatDeadline(until)}.`,
@@ -223,7 +199,7 @@ export const acceptReceivable = task({
   inbox: ["receivable.accept"],
   execute: (client, { receivable: id, maxPrice }, run) =>
     run.submitOnly(async () => {
-      const { receivable, invoice } = await readTradable(client, id);
+      const { receivable, invoice } = await readWithInvoice(client, id);
       const { holder: from, amount, currency, offer } = receivable;
       if (offer === undefined || client.now() > offer.until)
         throw new InputError(
@@ -231,7 +207,6 @@ export const acceptReceivable = task({
           "Ask its holder for a new offer.",
           "WRONG_STATUS",
         );
-      await requireActingAs(client, [offer.to], "accept this offer");
       const { price, repayment, hasRecourse } = offer;
       if (maxPrice !== undefined && price > maxPrice)
         throw new InputError(
@@ -260,22 +235,13 @@ export const acceptReceivable = task({
   report: withInvoice("Accepted the offer."),
 });
 
-function endOffer(client: TaskClient, input: { readonly receivable: Id<"rcv"> }, run: Run) {
-  return run.submitOnly(async () => {
-    const { holder, offer } = await client.require(receivables, input.receivable);
-    if (offer === undefined) throw new InputError("the receivable is not on offer", "", "WRONG_STATUS");
-    await requireActingAs(client, [holder, offer.to], "end this offer");
-    return op("receivable.rescind", input);
-  });
-}
-
 export const cancelReceivableOffer = task({
   name: "finance.receivable.cancel-offer",
   title: "Cancel the offer",
   summary: "Cancel your offer of a receivable",
   examples: ['"Wheel hub" --as mia'],
   input: { receivable: receivableField("OPEN", (it, { isMe }) => it.offer !== undefined && isMe(it.holder)) },
-  execute: endOffer,
+  execute: (_, input, run) => run.submitOnly(() => op("receivable.rescind", input)),
   report: withInvoice("Cancelled the offer."),
 });
 
@@ -286,7 +252,7 @@ export const rejectReceivable = task({
   examples: ['"Wheel hub" --as financier'],
   input: { receivable: receivableField("OPEN", isOfferedToMe) },
   inbox: ["receivable.accept"],
-  execute: endOffer,
+  execute: (_, input, run) => run.submitOnly(() => op("receivable.rescind", input)),
   report: withInvoice("Rejected the offer."),
 });
 
@@ -302,10 +268,8 @@ export const redeemReceivable = task({
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { holder, pledge, currency } = await client.require(receivables, input.receivable);
+      const { pledge, currency } = await client.require(receivables, input.receivable);
       if (pledge === undefined) throw new InputError("the receivable is not pledged", "", "WRONG_STATUS");
-      await requireActingAs(client, [holder], "redeem this pledge");
-      await requireFunds(client, pledge.owed, currency);
       await client.confirm({
         title: `Repay ${await participantName(client, pledge.financier)} and end the pledge`,
         lines: [await moneyLine(client, "You pay", pledge.owed, currency)],
@@ -314,16 +278,6 @@ export const redeemReceivable = task({
     }),
   report: withInvoice("Repaid the loan. The receivable is no longer pledged."),
 });
-
-async function readDefaulted(client: TaskClient, id: Id<"rcv">, action: string) {
-  const receivable = await client.require(receivables, id);
-  const invoice = await client.require(invoices, receivable.invoice);
-  const claim = firstClaim(receivable);
-  await requireActingAs(client, [claim.claimant], action);
-  const advice = `You can ${action} only after a default.`;
-  requireStatus(`invoice ${shortId("inv", receivable.invoice)}`, invoice.status, ["DEFAULTED"], advice);
-  return { ...claim, invoice, holder: receivable.holder };
-}
 
 export const claimRecourse = task({
   name: "finance.receivable.claim",
@@ -340,7 +294,8 @@ export const claimRecourse = task({
   inbox: ["receivable.claim"],
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
-      const { seller, amount, invoice } = await readDefaulted(client, input.receivable, "claim recourse");
+      const { receivable, invoice } = await readWithInvoice(client, input.receivable);
+      const { seller, amount } = firstClaim(receivable);
       if (seller === undefined)
         throw new InputError(
           "you have no recourse for this receivable",
@@ -377,16 +332,15 @@ export const waiveReceivable = task({
   input: { receivable: receivableField("DEFAULTED", (it, { isMe }) => isMe(firstClaim(it).claimant)) },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { claimant, holder, amount, invoice } = await readDefaulted(
-        client,
-        input.receivable,
-        "waive the claim",
-      );
+      const { receivable, invoice } = await readWithInvoice(client, input.receivable);
+      const { claimant, amount } = firstClaim(receivable);
       await client.confirm({
         title: `Waive your claim on ${await describeInvoice(client, invoice)}`,
         lines: [await moneyLine(client, "You give up", amount, invoice.currency)],
         notes: [
-          equalBytes(claimant, holder) ? "You also give up interest and recourse." : "The pledge ends.",
+          equalBytes(claimant, receivable.holder)
+            ? "You also give up interest and recourse."
+            : "The pledge ends.",
           "This cannot be undone.",
         ],
       });

@@ -14,7 +14,6 @@ import {
   OPS_MAX,
   orders,
   type PublicUnit,
-  publicUnits,
   TRANSACTION_BYTES_MAX,
   units,
 } from "@touchmark/state";
@@ -25,6 +24,7 @@ import { selectedUnits, unitsFields } from "../fields/units.ts";
 import { type DocumentResult, documentDigest, storeDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
+import { namedUnits } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -143,7 +143,7 @@ async function mayInspect(
 type InspectedUnit = PublicUnit & { readonly id: Id<"unit"> };
 
 async function readUnit(client: TaskClient, id: Id<"unit">): Promise<InspectedUnit> {
-  return { id, ...((await client.get(publicUnits, id)) ?? (await client.require(units, id))) };
+  return { id, ...(await client.require(namedUnits, id)) };
 }
 
 async function readUnits(client: TaskClient, ids: readonly Id<"unit">[]) {

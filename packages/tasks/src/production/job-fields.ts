@@ -13,7 +13,8 @@ import { onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
-import { JOB_OPTIONS, type JobTarget, unplannedUnits } from "./job-plans.ts";
+import { unplannedUnits } from "../trade/orders.ts";
+import { JOB_OPTIONS, type JobTarget } from "./job-plans.ts";
 import { actingMachine } from "./machines.ts";
 
 type Statuses = readonly Job["status"][];

@@ -18,7 +18,6 @@ import {
   certificates,
   designVersions,
   JOB_UNITS_MAX,
-  jobs,
   kitSettings,
   kits,
   type Licence,
@@ -28,8 +27,6 @@ import {
   lots,
   type Machine,
   machines,
-  type Order,
-  orders,
   standards,
   type Version,
 } from "@touchmark/state";
@@ -43,6 +40,8 @@ import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest } from "../runtime/task.ts";
+import { requireOrderFor } from "../trade/order-checks.ts";
+import { unplannedUnits } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { planReservations, type Stock } from "./job-materials.ts";
 import { ownLotField } from "./lots.ts";
@@ -170,19 +169,6 @@ function unpublishedSettings(): Digest {
   return toDigest(crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)));
 }
 
-/** How many of an order's units are neither made nor covered by a job. */
-export async function unplannedUnits(
-  client: TaskClient,
-  { terms, units, jobs: open }: Order,
-): Promise<number> {
-  let missing = terms.qty - units.length;
-  for (const id of open) {
-    const { qty, made } = await client.require(jobs, id);
-    missing -= qty - made;
-  }
-  return missing;
-}
-
 /** Only a warning, because a lot can still be certified before the order ships. */
 async function warnOfUncertified(
   client: TaskClient,
@@ -201,14 +187,8 @@ async function warnOfUncertified(
 }
 
 async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr">): Promise<JobPlan> {
-  const order = await client.require(orders, id);
-  const { terms, status } = order;
-  const name = shortId("ordr", id);
-  await requireActingAs(client, [terms.maker], "make this order");
-  if (status !== "ACCEPTED" && status !== "MAKING")
-    throw new InputError(`order ${name} is ${status}, not ACCEPTED or MAKING`, "", "WRONG_STATUS", {
-      fix: suggest(status === "PLACED" ? "order.accept" : "order.show", idToText("ordr", id)),
-    });
+  const order = await requireOrderFor(client, id, { by: ["maker"], in: ["ACCEPTED", "MAKING"] });
+  const { terms } = order;
   const missing = await unplannedUnits(client, order);
   const qty = input.qty ?? missing;
   if (qty === 0 || qty > missing)

@@ -135,18 +135,8 @@ export const closeJob = task({
   details: END_DETAILS,
   examples: ['"Wheel hub" --as mia'],
   input: { job: jobField(UNFINISHED, (it) => it.made > 0) },
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      if ((await requireJob(client, input.job, UNFINISHED)).made > 0) return op("job.close", input);
-      throw new InputError(
-        `job ${shortId("job", input.job)} has made no units`,
-        "Finish the job to record them, or cancel it.",
-        "WRONG_STATUS",
-        {
-          fix: suggest("production.job.finish", idToText("job", input.job)),
-        },
-      );
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("job.close", input)),
+  fixes: { WRONG_STATUS: "production.job.show" },
   report: "Closed the job.",
 });
 
@@ -157,10 +147,7 @@ export const cancelJob = task({
   details: END_DETAILS,
   examples: ['"Wheel hub" --as mia'],
   input: { job: jobField(UNFINISHED) },
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      await requireJob(client, input.job, UNFINISHED);
-      return op("job.abort", input);
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("job.abort", input)),
+  fixes: { WRONG_STATUS: "production.job.show" },
   report: "Cancelled the job.",
 });

@@ -3,15 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId, storageUnitOf, timeFromText } from "@touchmark/client/text";
 import { addNanos, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
-import {
-  type Entity,
-  type Lot,
-  lots,
-  type PublicLot,
-  programmes,
-  publicLots,
-  standards,
-} from "@touchmark/state";
+import { type Lot, lots, type PublicLot, programmes, publicLots, standards } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
@@ -19,8 +11,8 @@ import { TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
-import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
-import { resolveAnyLot } from "../records/production-names.ts";
+import { requireActingAs } from "../records/checks.ts";
+import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
@@ -95,7 +87,6 @@ export const createLot = task({
   input: LOT_FIELDS,
   async execute(client, input, run) {
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
-      await requireOwnRole(client, "supplier");
       const programme = await programmeFor(client, input);
       const unit = programme?.record.unit ?? storageUnitOf(input.quantity.unit || "pcs");
       const quantity = quantityIn(input.quantity, unit);
@@ -141,13 +132,6 @@ const offeredLotField = field
   .record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) })
   .positional();
 
-async function requireOwnLot(client: TaskClient, id: Id<"lot">, ...statuses: readonly Lot["status"][]) {
-  const [lot, name] = [await client.require(lots, id), `lot ${shortId("lot", id)}`];
-  await requireActingAs(client, [lot.owner], `change ${name}`);
-  requireStatus(name, lot.status, statuses, "");
-  return lot;
-}
-
 function requireFree({ left, reserved, unit }: Lot, quantity: number): void {
   if (quantity <= left - reserved) return;
   throw new InputError(
@@ -170,7 +154,7 @@ export const splitLot = task({
   },
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
-      const record = await requireOwnLot(client, input.lot, "OPEN");
+      const record = await client.require(lots, input.lot);
       const quantities = input.quantities.map((it) => quantityIn(it, record.unit));
       requireFree(
         record,
@@ -218,10 +202,9 @@ export const mergeLots = task({
     document: field.file("Document", "A record of the mixing. It is stored encrypted").optional(),
   },
   async execute(client, input, run) {
-    const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
-      if (input.lots.length < 2)
+    const { receipt, file } = await submitWithDocument(client, run, input.document, (digest) => {
+ if (input.lots.length < 2)
         throw new InputError("a merge needs at least two lots", "Give the id of each lot.");
-      for (const id of input.lots) await requireOwnLot(client, id, "OPEN");
       return { readers: [], ops: op("lot.merge", { lots: input.lots, digest }) };
     });
     return { lot: receipt.id("lot", "lot.merged", "lot"), file };
@@ -243,7 +226,7 @@ export const writeOffLot = task({
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const record = await requireOwnLot(client, input.lot, "OPEN", "BLOCKED");
+      const record = await client.require(lots, input.lot);
       const quantity = quantityIn(input.quantity, record.unit);
       requireFree(record, quantity);
       return op("lot.lose", { lot: input.lot, quantity });
@@ -269,7 +252,7 @@ export const transferLot = task({
   async execute(client, input, run) {
     const { quantity } = input;
     const check = async () => {
-      const record = await requireOwnLot(client, input.lot, "OPEN");
+      const record = await client.require(lots, input.lot);
       const offered = quantity === undefined ? record.left : quantityIn(quantity, record.unit);
       requireFree(record, offered);
       if (equalBytes(input.to, record.owner))
@@ -306,7 +289,6 @@ export const acceptLot = task({
   execute: (client, { lot }, run) =>
     run.submitOnly(async () => {
       const { offer, owner, left, unit, class: material } = await client.require(lots, lot);
-      await requireActingAs(client, [offer?.to], `accept lot ${shortId("lot", lot)}`);
       await confirmPurchase(client, `${formatMeasurement(left, unit)} of ${material}`, owner, offer?.price);
       return op("lot.accept", { lot, quantity: left, price: offer?.price });
     }),
@@ -357,9 +339,8 @@ function certifiedLotField(isBlocked: boolean) {
     const { certifier, standard } = await client.require(programmes, lot.programme);
     return isMe(certifier) || (isBlocked && isMe((await client.require(standards, standard)).body));
   };
-  const entity: Entity<Id<"lot">, PublicLot> = { ...publicLots, noun: "lot", path: "lots", idKind: "lot" };
   return field
-    .record(entity, {
+    .record(namedLots, {
       hint,
       where,
       find: (text, { client }, fits) => resolveAnyLot(client, text, { where: fits }),

@@ -4,25 +4,17 @@ import { InputError, op, requireValidOps } from "@touchmark/client";
 import { recipientFromText, recipientToText } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
-import { durationToText, equalBytes, type Id, idToText, SIGNATURE_BYTES } from "@touchmark/core";
-import {
-  hasRole,
-  keys,
-  type Machine,
-  machineSerials,
-  machines,
-  participants,
-  type Role,
-} from "@touchmark/state";
+import { equalBytes, type Id, idToText, SIGNATURE_BYTES } from "@touchmark/core";
+import { keys, type Machine, machineSerials, machines, participants, type Role } from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { CERTIFICATE_FIELDS, issueCertificate } from "../certification/certificates.ts";
 import { field } from "../fields/field.ts";
 import { machineField } from "../fields/production.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import { requireActingAs } from "../records/checks.ts";
+import { requireActingAs, viewerHasRole } from "../records/checks.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Values, Viewer } from "../runtime/field.ts";
+import type { Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
@@ -158,7 +150,6 @@ export const updateMachine = task({
       if (Object.values(profile).every((it) => it === undefined))
         throw new InputError("nothing to change", "Give a process, a material, a tag, a site or a region.");
       const current = await client.require(machines, machine);
-      await requireActingAs(client, [current.owner], `update the machine ${current.serial}`);
       return op("machine.update", { machine, ...profileFields(profile, current) });
     }),
   report: ({ shown }) => `Updated ${shown.machine}.`,
@@ -272,9 +263,9 @@ export const cancelMachineTransfer = task({
 
 /** A machine that a participant with this role can assess. */
 function assessedMachineField(role: Role) {
-  const where = async (it: Machine, { client, now }: Viewer) =>
-    it.status !== "RETIRED" && hasRole(await client.require(participants, await client.me()), role, now);
-  return machineField({ where }).positional();
+  return machineField({
+    where: (it, viewer) => it.status !== "RETIRED" && viewerHasRole(viewer, role),
+  }).positional();
 }
 
 const validForField = field.duration("Valid for").default("365d");
@@ -293,14 +284,7 @@ export const calibrateMachine = task({
   execute: (client, { machine, validFor, ...input }, run) =>
     submitWithDocument(client, run, input.report, async (digest) => {
       const standard = await accreditedStandard(client, ["auditor"], input.standard);
-      const { owner, serial, calibratedUntil } = await client.require(machines, machine);
-      const [until, max] = [client.after(validFor), await client.parameter("calibrationMax")];
-      if (validFor > max || until <= (calibratedUntil ?? 0n))
-        throw new InputError(
-          `cannot calibrate ${serial} for ${durationToText(validFor)}`,
-          `Choose a period that outlasts its current calibration, and is at most ${durationToText(max)}.`,
-          "DEADLINE_OUT_OF_BOUNDS",
-        );
+      const [{ owner }, until] = [await client.require(machines, machine), client.after(validFor)];
       return { readers: [owner], ops: op("machine.calibrate", { machine, standard, until, digest }) };
     }),
   report: ({ shown, result }) => ({

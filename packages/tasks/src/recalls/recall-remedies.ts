@@ -19,14 +19,12 @@ import {
 import { field } from "../fields/field.ts";
 import { unitField, unitFields } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
-import { requireActingAs } from "../records/checks.ts";
-import { readOutermost } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { OWN_RECALL, requireOwnRecall } from "./recalls.ts";
+import { OWN_RECALL } from "./recalls.ts";
 
 export const acknowledgeRecallField = field.flag(
   "Acknowledge a recall",
@@ -97,7 +95,6 @@ export const offerRemedy = task({
     if ([repair, replacement, refund].filter(Boolean).length !== 1)
       throw new InputError("name one remedy", "Offer a repair, a replacement or a refund.");
     await run.submitOnly(async () => {
-      await requireOwnRecall(client, recall, "offer a remedy");
       const remedy: Remedy | undefined = repair
         ? { kind: "repair", report: await documentDigest(repair) }
         : replacement
@@ -238,13 +235,7 @@ export const acceptRemedy = task({
   inbox: ["unit.recalled"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const record = await client.require(units, input.unit);
-      const { serial } = record;
-      await requireActingAs(
-        client,
-        [(await readOutermost(client, record)).owner],
-        `accept a remedy for ${serial}`,
-      );
+      const { serial } = await client.require(units, input.unit);
       const { recall, remedy } = await chooseRemedy(client, input, serial);
       const notes = [CONSEQUENCES[remedy.kind], "A unit gets one remedy per recall."];
       await client.confirm({

@@ -3,11 +3,9 @@
 import { getRecallSteps, type RecallSteps } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
 import { shortId, timeFromText, timeToText } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
+import { type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
 import {
   certificates,
-  designs,
-  designVersions,
   jobs,
   lots,
   type Op,
@@ -16,7 +14,6 @@ import {
   publicUnits,
   RECALL_REASON_BYTES_MAX,
   RECALL_UNITS_MAX,
-  type Recall,
   type RecallSource,
   recallFunds,
   recalls,
@@ -26,9 +23,8 @@ import { machineField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
 import { documentDigest } from "../files/documents.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import { participantName, resolve } from "../records/names.ts";
+import { resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -66,17 +62,6 @@ export interface Extension {
   readonly links: number;
   /** The installed parts whose assemblies it updated. */
   readonly parts: number;
-}
-
-/** RC-1: without a certificate, only the design's owner can recall a version. */
-async function requireDesignOwner(client: TaskClient, version: Id<"vers">): Promise<void> {
-  const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
-  if (equalBytes(owner, await client.me())) return;
-  throw new InputError(
-    `only the design's owner ${await participantName(client, owner)} or its certifier can recall every unit of ${await versionTitle(client, version)}`,
-    "As a maker, recall your own job or units. As a certifier, name your certificate.",
-    "NOT_YOURS",
-  );
 }
 
 const EXAMPLE = '"May crack in frost"';
@@ -181,7 +166,6 @@ export const createRecall = task({
         "State the defect and what holders should do in one or two sentences.",
       );
     const receipt = await run.submit("create", async () => {
-      if (source.kind === "version" && own.length === 0) await requireDesignOwner(client, source.id);
       const notes = [`The passport of every affected unit will say: ${reason}`];
       await client.confirm({
         title: `Recall ${await describeRecallSource(client, source)}`,
@@ -270,19 +254,6 @@ export async function followRecallSteps(
   }
 }
 
-/** The recall, which must be open and the caller's own. `action` completes the sentence "only sue can ...". */
-export async function requireOwnRecall(client: TaskClient, id: Id<"rcll">, action: string): Promise<Recall> {
-  const recall = await client.require(recalls, id);
-  requireStatus(
-    `recall ${shortId("rcll", id)}`,
-    recall.status,
-    ["OPEN"],
-    "A cancelled recall cannot be reopened.",
-  );
-  await requireActingAs(client, [recall.issuer], action);
-  return recall;
-}
-
 export const OWN_RECALL = field
   .record(recalls, { where: (it, { isMe }) => it.status === "OPEN" && isMe(it.issuer) })
   .positional();
@@ -302,14 +273,7 @@ export const fundRecall = task({
   },
   execute: (client, { recall, currency, perUnit, units, expires }, run) =>
     run.submitOnly(async () => {
-      await requireOwnRecall(client, recall, "fund this recall");
       const before = await client.get(recallFunds, recall);
-      if (before !== undefined && (before.currency !== currency || before.perUnit !== perUnit))
-        throw new InputError(
-          `the open fund pays ${await client.money(before.perUnit, before.currency)} per unit`,
-          "Use the same amount to add to it.",
-          "TERMS_CHANGED",
-        );
       const wanted = client.after(expires);
       const until = before !== undefined && before.until > wanted ? before.until : wanted;
       const lines = [
@@ -334,14 +298,7 @@ export const cancelRecall = task({
   input: { recall: OWN_RECALL },
   async execute(client, { recall }, run) {
     await run.submit("cancel", async () => {
-      const { source } = await requireOwnRecall(client, recall, "cancel this recall");
-      const fund = await client.get(recallFunds, recall);
-      if (fund !== undefined && fund.until > client.now())
-        throw new InputError(
-          `the recall has promised refunds until ${timeToText(fund.until)}`,
-          "Wait until then, or ask a validator to propose the withdrawal.",
-          "RECALL_FUNDED",
-        );
+      const { source } = await client.require(recalls, recall);
       const title = `Cancel the recall of ${await describeRecallSource(client, source)}`;
       await client.confirm({
         title,

@@ -4,6 +4,7 @@ import { InputError, type Suggestion } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { hasRole, participants, type Role } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import type { Viewer } from "../runtime/field.ts";
 import { participantName } from "./names.ts";
 
 /** `subject` names the record, for example "lot lot1k3v9x2mq". */
@@ -45,4 +46,8 @@ export async function requireOwnRole(client: TaskClient, role: Role): Promise<vo
     "Use another key, or ask a registrar for the role. Some roles need a governance proposal.",
     "ROLE_MISSING",
   );
+}
+
+export async function viewerHasRole({ client, now }: Viewer, role: Role): Promise<boolean> {
+  return hasRole(await client.require(participants, await client.me()), role, now);
 }

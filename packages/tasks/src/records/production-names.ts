@@ -75,14 +75,21 @@ export async function resolveUnit(
   );
 }
 
+/** The public records of lots, with the noun that messages use. */
+export const namedLots: Entity<Id<"lot">, PublicLot> = {
+  ...publicLots,
+  noun: "lot",
+  path: "lots",
+  idKind: "lot",
+};
+
 /** Finds a lot by its public record, as a certifier must: it may not read who owns the lot. */
 export async function resolveAnyLot(
   client: TaskClient,
   text: string,
   preference?: Preference<"lot", PublicLot>,
 ): Promise<Found<"lot", PublicLot>> {
-  const entity: Entity<Id<"lot">, PublicLot> = { ...publicLots, noun: "lot", path: "lots", idKind: "lot" };
-  return await resolve(client, entity, text, preference).catch((error: unknown) => {
+  return await resolve(client, namedLots, text, preference).catch((error: unknown) => {
     if (!(error instanceof InputError) || error.code !== "NOT_FOUND") throw error;
     const advice = `${error.advice}\nIf the node restricts reading, another participant's lot needs its full id.`;
     throw new InputError(error.message, advice, error.code);

@@ -3,7 +3,7 @@ import type { FileInput } from "@touchmark/client/files";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
 import type { Entity, Role } from "@touchmark/state";
-import type { TaskClient } from "./client.ts";
+import type { SummaryLine, TaskClient } from "./client.ts";
 
 /** What a user enters for a field. A checkbox that is set has the text "true". */
 export type Entry = string | FileInput;
@@ -51,6 +51,8 @@ export interface FieldContext {
   currency(): Promise<CurrencyFormat>;
   /** Looks up a name. While the task is unfinished, a retry gets the first answer, whatever the name means by then. */
   lookUp(name: string, find: () => Promise<string>): Promise<string>;
+  /** The records that fields have chosen among several with one name. The user confirms them before the first signature. */
+  readonly choices: SummaryLine[];
 }
 
 export interface FieldKind<V> {

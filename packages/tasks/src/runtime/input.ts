@@ -45,6 +45,7 @@ export class TaskInput implements FieldContext {
   readonly client: TaskClient;
   /** What each name was resolved to. */
   readonly names: Map<string, string>;
+  readonly choices: SummaryLine[] = [];
   private readonly fields: Fields;
   private readonly given: Untyped;
   /** Undefined for a call of the SDK, whose types enforce the required fields. */

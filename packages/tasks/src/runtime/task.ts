@@ -159,7 +159,8 @@ async function runTask<T>(
       const confirmations = client.confirmations;
       // A node can hide currencies from its list, so the user must see the one that the amounts were read in.
       run.afterBuild = async () => {
-        const lines = client.confirmations === confirmations ? await input.amountsInListedCurrency() : [];
+        const amounts = client.confirmations === confirmations ? await input.amountsInListedCurrency() : [];
+        const lines = [...input.choices.splice(0), ...amounts];
         if (lines.length > 0) await client.confirm({ title: declaration.title, lines });
       };
       return await finish(await declaration.execute(client, values, run), values);

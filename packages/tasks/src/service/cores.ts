@@ -1,26 +1,23 @@
 /** Core deposits (RM-5, RM-6). The offer of a unit can ask for one, and the buyer pays it on accepting. */
 
-import { InputError, op } from "@touchmark/client";
-import { durationInWords, shortId } from "@touchmark/client/text";
+import { op } from "@touchmark/client";
+import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { type CoreDeposit, coreDeposits, designVersions, units } from "@touchmark/state";
+import { type CoreDeposit, coreDeposits, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
-import { noteDocument, noteFields } from "../files/notes.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { requireLive } from "../records/live-units.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { requireInHand } from "./remanufacture.ts";
-import { resolveByUnit, rulingFields, storedFile } from "./unit-cases.ts";
+import { resolveByUnit, rulingFields } from "./unit-cases.ts";
 
-interface DepositInput {
-  readonly deposit: Id<"core">;
-}
+const fixes = { WRONG_STATUS: "service.core.show" };
 
 /** Finds a deposit by its id, or by the serial number of the unit that was sold or returned. */
 export function resolveCoreDeposit(
@@ -41,17 +38,6 @@ function depositField(where: (deposit: CoreDeposit, viewer: Viewer) => boolean) 
     .positional();
 }
 
-async function requireDeposit(
-  client: TaskClient,
-  { deposit: id }: DepositInput,
-  ...allowed: readonly CoreDeposit["status"][]
-): Promise<CoreDeposit> {
-  const record = await client.require(coreDeposits, id);
-  const fix = suggest("service.core.show", idToText("core", id));
-  requireStatus(`deposit ${shortId("core", id)}`, record.status, allowed, "", fix);
-  return record;
-}
-
 export const returnCore = task({
   name: "service.core.return",
   title: "Return a used unit",
@@ -67,16 +53,9 @@ export const returnCore = task({
   inbox: ["core.return"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { buyer, seller, sold, design, amount, currency } = await requireDeposit(client, input, "HELD");
-      await requireActingAs(client, [buyer], "return a core for this deposit");
+      const { seller, sold, amount, currency } = await client.require(coreDeposits, input.deposit);
       const unit = input.core ?? sold;
-      const { serial, version } = await requireInHand(client, unit, "return");
-      if (!equalBytes((await client.require(designVersions, version)).design, design))
-        throw new InputError(
-          `${serial} is of another design`,
-          "Return a unit of the design that you bought.",
-          "CORE_MISMATCH",
-        );
+      const { serial } = await requireLive(client, unit);
       const [name, term] = await Promise.all([
         participantName(client, seller),
         client.parameter("coreReviewTerm"),
@@ -92,6 +71,7 @@ export const returnCore = task({
       });
       return op("core.return", { deposit: input.deposit, unit });
     }),
+  fixes,
   async report({ client, input }) {
     const { seller, sold } = await client.require(coreDeposits, input.deposit);
     const name = await participantName(client, seller);
@@ -112,14 +92,7 @@ export const refundCoreDeposit = task({
   inbox: ["core.review"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { buyer, seller, core, amount, currency } = await requireDeposit(
-        client,
-        input,
-        "HELD",
-        "RETURNED",
-        "DISPUTED",
-      );
-      await requireActingAs(client, [seller], "refund this deposit");
+      const { buyer, seller, core, amount, currency } = await client.require(coreDeposits, input.deposit);
       const offer = core && (await getIfReadable(client, units, core))?.offer;
       // The buyer can replace its offer with one that has a price.
       const isOffered =
@@ -141,6 +114,7 @@ export const refundCoreDeposit = task({
         core && isOffered ? [op("unit.accept", { unit: core, what: "custody", price: undefined })] : [];
       return [...custody, op("core.refund", input)];
     }),
+  fixes,
   async report({ client, input }) {
     const { amount, currency, buyer, core } = await client.require(coreDeposits, input.deposit);
     return {
@@ -163,13 +137,13 @@ export const disputeCore = task({
   inbox: ["core.review"],
   execute: (client, input, run) =>
     submitWithDocument(client, run, noteDocument(input), async (digest) => {
-      const { buyer, seller } = await requireDeposit(client, input, "RETURNED");
-      await requireActingAs(client, [seller], "dispute this core");
+      const { buyer } = await client.require(coreDeposits, input.deposit);
       return { readers: [buyer], ops: op("core.dispute", { deposit: input.deposit, digest }) };
     }),
+  fixes,
   report: ({ input, result }) => ({
     message: "Disputed the core. An arbiter will be drawn.",
-    fields: storedFile(result),
+    fields: fileOutput(result),
     next: [suggest("service.core.show", idToText("core", input.deposit))],
   }),
 });
@@ -187,15 +161,15 @@ export const ruleOnCore = task({
   execute: (client, input, run) =>
     submitWithDocument(client, run, noteDocument(input), async (digest) => {
       const [deposit, upheld] = [input.deposit, input.decision === "uphold"];
-      const { buyer, seller, dispute, amount, currency } = await requireDeposit(client, input, "DISPUTED");
-      await requireActingAs(client, [dispute?.arbiter], "rule on this core");
+      const { buyer, seller, amount, currency } = await client.require(coreDeposits, input.deposit);
       const label = `${await participantName(client, upheld ? seller : buyer)} receives`;
       const lines = [{ label, value: await client.money(amount, currency) }];
       await client.confirm({ title: `${upheld ? "Uphold" : "Dismiss"} the dispute`, lines });
       return { readers: [buyer, seller], ops: op("core.rule", { deposit, upheld, digest }) };
     }),
+  fixes,
   report: ({ input, result }) => ({
     message: input.decision === "uphold" ? "The seller received the deposit." : "The buyer was refunded.",
-    fields: storedFile(result),
+    fields: fileOutput(result),
   }),
 });

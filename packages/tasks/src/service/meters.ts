@@ -21,12 +21,11 @@ import {
 import { field } from "../fields/field.ts";
 import { unitFields } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
-import { noteDocument, noteFields } from "../files/notes.ts";
-import { requireOwnRole } from "../records/checks.ts";
+import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { requireOwnRole, viewerHasRole } from "../records/checks.ts";
 import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { storedFile, viewerHasRole } from "./unit-cases.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */
 export type SignedReading = FieldsOf<"meter.submit">;
@@ -278,7 +277,7 @@ export const certifyTotals = task({
     }),
   report: ({ input, shown, result }) => ({
     message: `Certified ${shown.unit} at ${formatTotals(input.totals)}.`,
-    fields: storedFile(result),
+    fields: fileOutput(result),
     next: [suggest("service.meter.show", idToText("unit", input.unit))],
   }),
 });

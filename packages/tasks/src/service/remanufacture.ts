@@ -10,7 +10,6 @@ import {
   licences,
   type MaterialQuantity,
   type PublicUnit,
-  publicUnits,
   type Role,
   remanufactureQuotaAt,
   servicePlans,
@@ -26,16 +25,17 @@ import { priceField } from "../fields/transfer.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { isUsableLicence } from "../files/file-access.ts";
+import { fileOutput } from "../files/notes.ts";
 import { chooseInstrument, compareWithTolerances, formatTolerance } from "../production/inspections.ts";
-import { requireActingAs, requireOwnRole } from "../records/checks.ts";
+import { viewerHasRole } from "../records/checks.ts";
 import { requireLive } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
+import { namedUnits } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { type AnyTask, suggest, task } from "../runtime/task.ts";
-import { chooseArbiters } from "../trade/order-terms.ts";
-import { storedFile, viewerHasRole } from "./unit-cases.ts";
+import { chooseArbiters } from "../trade/arbiters.ts";
 
 /** Like the passport's, with participants as names. */
 export async function laterLifeOf(client: TaskClient, unit: Id<"unit">): Promise<LaterLife<string>> {
@@ -44,24 +44,6 @@ export async function laterLifeOf(client: TaskClient, unit: Id<"unit">): Promise
     (id) => participantName(client, id),
     unit,
   );
-}
-
-/** The unit, which the caller must own and hold. `verb` says what the caller wants to do with it. */
-export async function requireInHand(client: TaskClient, id: Id<"unit">, verb: string): Promise<Unit> {
-  const unit = await requireLive(client, id);
-  const { serial, owner, custodian, offer } = unit;
-  await requireActingAs(client, [owner], `${verb} ${serial}`);
-  const isOffered = offer !== undefined && offer.until >= client.now();
-  if (custodian === undefined || !equalBytes(custodian, await client.me()))
-    throw new InputError(
-      `you own ${serial}, but do not hold it`,
-      "Its holder must transfer custody to you first.",
-      "CUSTODY_MISMATCH",
-      { fix: suggest("unit.accept", idToText("unit", id)) },
-    );
-  if (!isOffered) return unit;
-  const fix = suggest("unit.cancel-transfer", idToText("unit", id));
-  throw new InputError(`${serial} is on offer`, "Cancel the offer first.", "WRONG_STATUS", { fix });
 }
 
 /** The fields for a unit that the viewer owns and holds, and on which its role lets it work. */
@@ -189,8 +171,7 @@ export const remanufactureUnit = task({
   },
   execute: (client, input, run) =>
     submitWithDocument(client, run, input.report, async (digest) => {
-      const unit = await requireInHand(client, input.unit, "remanufacture");
-      await requireOwnRole(client, "maker");
+      const unit = await requireLive(client, input.unit);
       const { characteristics } = await client.require(designVersions, unit.version);
       const results = compareWithTolerances(characteristics, input.measurements ?? []);
       const failed = results.find((it) => !it.isWithin);
@@ -219,7 +200,7 @@ export const remanufactureUnit = task({
     }),
   report: ({ input, shown, result }) => ({
     message: `Remanufactured ${shown.unit}.`,
-    fields: storedFile(result),
+    fields: fileOutput(result),
     next: [suggest("unit.transfer", idToText("unit", input.unit))],
   }),
 });
@@ -237,7 +218,7 @@ function refurbishment(
     execute: (client, { unit: id, ...input }, run) =>
       submitWithDocument(client, run, input.report, async (digest) => {
         // A service organisation may not read the unit's private record.
-        const unit = (await client.get(publicUnits, id)) ?? (await client.require(units, id));
+        const unit = await client.require(namedUnits, id);
         const warranty = await warrantyTermsOf(client, unit, work, input);
         const notes = ["The passport will show this work permanently."];
         await client.confirm({
@@ -249,7 +230,7 @@ function refurbishment(
       }),
     report: ({ input, shown, result }) => ({
       message: `${shown.unit} is labelled as ${work}.`,
-      fields: storedFile(result),
+      fields: fileOutput(result),
       next: [suggest("unit.show", idToText("unit", input.unit))],
     }),
   });
@@ -293,15 +274,7 @@ export const recycleUnit = task({
   },
   async execute(client, input, run) {
     const { receipt, file } = await submitWithDocument(client, run, input.report, async (digest) => {
-      const { serial, children } = await requireInHand(client, input.unit, "recycle");
-      await requireOwnRole(client, "supplier");
-      if (children.length > 0)
-        throw new InputError(
-          `${serial} still has installed parts`,
-          "Remove each part first.",
-          "UNIT_HAS_PARTS",
-          { fix: suggest("unit.remove") },
-        );
+      const { serial } = await requireLive(client, input.unit);
       const shares = await recyclableMaterial(client, input.unit);
       const limits = shares.map((it) => `${it.class}=${formatMeasurement(it.quantity, it.in)}`).join(", ");
       const yields = (input.yields ?? []).map(({ name, measurement }) => {
@@ -332,7 +305,7 @@ export const recycleUnit = task({
     const lots = result.lots.map((it) => idToText("lot", it));
     return {
       message: `Recycled ${shown.unit}.`,
-      fields: { lots, ...storedFile(result) },
+      fields: { lots, ...fileOutput(result) },
       next: lots.map((it) => suggest("production.lot.show", it)),
     };
   },

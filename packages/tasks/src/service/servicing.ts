@@ -8,7 +8,6 @@ import {
   type Certificate,
   certificates,
   designs,
-  designVersions,
   METER_TOTAL_MAX,
   METERS,
   machines,
@@ -27,7 +26,7 @@ import { standardField } from "../fields/production.ts";
 import { selectedUnits, unitField, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
 import { documentDigest, storeDocument, submitWithDocument } from "../files/documents.ts";
-import { requireActingAs } from "../records/checks.ts";
+import { fileOutput } from "../files/notes.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findMine, findRelated } from "../records/related.ts";
 import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
@@ -42,7 +41,6 @@ import {
   type SignedReading,
   signReadingNow,
 } from "./meters.ts";
-import { storedFile } from "./unit-cases.ts";
 
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {
@@ -166,8 +164,6 @@ export const declareServicePlan = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const { version, unmeteredMax, conditions = [], standard, warranty } = input;
-      const { owner } = await client.require(designs, (await client.require(designVersions, version)).design);
-      await requireActingAs(client, [owner], "declare the service plan");
       if ((await client.get(servicePlans, version)) !== undefined)
         throw new InputError(
           "this version already has a service plan",
@@ -326,7 +322,7 @@ export const recordService = task({
   },
   report: ({ input, shown, result }) => ({
     message: `Recorded the ${input.work} of ${shown.unit}.`,
-    fields: { service: idToText("srvc", result.service), ...storedFile(result) },
+    fields: { service: idToText("srvc", result.service), ...fileOutput(result) },
     next: [suggest("service.history", idToText("unit", input.unit))],
   }),
 });
@@ -356,7 +352,7 @@ export const reportDamage = task({
     message: recordOnly
       ? `Recorded the report on ${shown.unit}.`
       : `${shown.unit} now requires an inspection.`,
-    fields: storedFile(result),
+    fields: fileOutput(result),
     next: recordOnly ? [] : [suggest("service.record", idToText("unit", unit), { work: "inspection" })],
   }),
 });

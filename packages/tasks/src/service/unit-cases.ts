@@ -1,16 +1,14 @@
 /** The lookups and fields that core deposits and warranty claims share. */
 
 import { InputError } from "@touchmark/client";
-import { type Digest, equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
-import { fileDigests, hasRole, type ListedEntity, participants, type Role } from "@touchmark/state";
+import { type Digest, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";
+import { fileDigests, type ListedEntity } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { DocumentResult } from "../files/documents.ts";
 import { noteFields } from "../files/notes.ts";
 import { type Found, resolve } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Viewer } from "../runtime/field.ts";
 import { keyText } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 
@@ -63,13 +61,4 @@ export function rulingFields(upheld: string, dismissed: string) {
     decision: field.choice("Decision", hint, ["uphold", "dismiss"], { isFlags: true }),
     ...noteFields("Your reasons"),
   };
-}
-
-/** The field of a report that names the stored document. */
-export function storedFile({ file }: DocumentResult) {
-  return { file: file && idToText("file", file) };
-}
-
-export async function viewerHasRole({ client, now }: Viewer, role: Role): Promise<boolean> {
-  return hasRole(await client.require(participants, await client.me()), role, now);
 }

@@ -1,7 +1,6 @@
 /** Warranty claims (RM-12 to RM-14). The other side and the warranty's arbiters can read every document. */
 
 import { InputError, op, type Suggestion } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   isClaimable,
@@ -16,17 +15,14 @@ import { field } from "../fields/field.ts";
 import { priceField } from "../fields/transfer.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
-import { noteDocument, noteFields } from "../files/notes.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
+import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { resolveByUnit, rulingFields, storedFile } from "./unit-cases.ts";
+import { resolveByUnit, rulingFields } from "./unit-cases.ts";
 
-interface ClaimInput {
-  readonly claim: Id<"wclm">;
-}
+const fixes = { WRONG_STATUS: "service.warranty.show" };
 
 /** Finds a claim by its id, or by its unit's serial number. */
 export function resolveWarrantyClaim(
@@ -49,16 +45,6 @@ function claimField(where: (claim: WarrantyClaim, viewer: Viewer) => boolean) {
 
 function showClaim(claim: Id<"wclm">): Suggestion {
   return suggest("service.warranty.show", idToText("wclm", claim));
-}
-
-async function requireClaim(
-  client: TaskClient,
-  { claim: id }: ClaimInput,
-  ...allowed: readonly WarrantyClaim["status"][]
-): Promise<WarrantyClaim> {
-  const record = await client.require(warrantyClaims, id);
-  requireStatus(`claim ${shortId("wclm", id)}`, record.status, allowed, "", showClaim(id));
-  return record;
 }
 
 async function priceLines(client: TaskClient, label: string, price: Price): Promise<readonly SummaryLine[]> {
@@ -127,7 +113,7 @@ export const createWarrantyClaim = task({
     const { warrantor } = await client.require(warrantyClaims, result.claim);
     return {
       message: `Sent the claim for ${shown.unit} to ${await participantName(client, warrantor)}.`,
-      fields: { claim: idToText("wclm", result.claim), ...storedFile(result) },
+      fields: { claim: idToText("wclm", result.claim), ...fileOutput(result) },
       next: [showClaim(result.claim)],
     };
   },
@@ -160,8 +146,7 @@ export const answerWarrantyClaim = task({
     const document =
       remedy === "none" || (input.note ?? input.report) !== undefined ? noteDocument(input) : undefined;
     return submitWithDocument(client, run, document, async (digest) => {
-      const { warrantor, claimant, arbiters, fee } = await requireClaim(client, input, "OPEN");
-      await requireActingAs(client, [warrantor], "answer this claim");
+      const { claimant, arbiters, fee } = await client.require(warrantyClaims, input.claim);
       const name = await participantName(client, claimant);
       const lines = [
         ...(await priceLines(client, `You pay ${name}`, refund)),
@@ -175,9 +160,10 @@ export const answerWarrantyClaim = task({
       };
     });
   },
+  fixes,
   report: ({ input: { claim, answer }, result }) => ({
     message: answer === "reject" ? "Rejected the claim." : `Answered the claim with a ${REMEDIES[answer]}.`,
-    fields: storedFile(result),
+    fields: fileOutput(result),
     next: [{ ...suggest("service.warranty.close", idToText("wclm", claim)), by: "the claimant" }],
   }),
 });
@@ -194,12 +180,8 @@ export const closeWarrantyClaim = task({
     ),
   },
   inbox: ["warranty.review"],
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      const { claimant } = await requireClaim(client, input, "OPEN", "ANSWERED");
-      await requireActingAs(client, [claimant], "close this claim");
-      return op("warranty.close", input);
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("warranty.close", input)),
+  fixes,
   report: async ({ client, input }) =>
     `Closed the claim as ${(await client.require(warrantyClaims, input.claim)).status}.`,
 });
@@ -214,13 +196,13 @@ export const disputeWarrantyAnswer = task({
   inbox: ["warranty.review"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { claimant, fee } = await requireClaim(client, input, "ANSWERED");
-      await requireActingAs(client, [claimant], "dispute this answer");
+      const { fee } = await client.require(warrantyClaims, input.claim);
       const lines = await priceLines(client, "Held for the arbiter's fee", fee);
       const notes = ["You get it back unless the arbiter rules against you."];
       if (lines.length > 0) await client.confirm({ title: "Take the claim to the arbiter", lines, notes });
       return op("warranty.dispute", input);
     }),
+  fixes,
   async report({ client, input }) {
     const [arbiter] = (await client.require(warrantyClaims, input.claim)).arbiters;
     const message =
@@ -244,8 +226,7 @@ export const ruleOnWarrantyClaim = task({
   execute: (client, input, run) =>
     submitWithDocument(client, run, noteDocument(input), async (digest) => {
       const [claim, upheld] = [input.claim, input.decision === "uphold"];
-      const { claimant, warrantor, arbiters, fee } = await requireClaim(client, input, "DISPUTED");
-      await requireActingAs(client, [arbiters[0]], "rule on this claim");
+      const { claimant, warrantor, fee } = await client.require(warrantyClaims, input.claim);
       const loser = await participantName(client, upheld ? warrantor : claimant);
       const notes = [
         upheld
@@ -256,11 +237,12 @@ export const ruleOnWarrantyClaim = task({
       await client.confirm({ title: `${upheld ? "Uphold" : "Dismiss"} the claim`, lines, notes });
       return { readers: [claimant, warrantor], ops: op("warranty.rule", { claim, upheld, digest }) };
     }),
+  fixes,
   report: ({ input, result }) => ({
     message:
       input.decision === "uphold"
         ? "The warranty is recorded as not honoured."
         : "The warrantor's answer stands.",
-    fields: storedFile(result),
+    fields: fileOutput(result),
   }),
 });

@@ -22,10 +22,8 @@ import {
   bids,
   certificateStatus,
   certificates,
-  hasRole,
   kits,
   orderTotal,
-  participants,
   programmes,
   type Quote,
   quoteFields,
@@ -35,6 +33,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { viewerHasRole } from "../records/checks.ts";
 import { type Found, preferring, resolve } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -76,10 +75,10 @@ export async function ownBid(client: TaskClient, rfq: Rfq): Promise<Found<"bid",
   return (await readBids(client, rfq)).find(({ record }) => equalBytes(record.bidder, me));
 }
 
-async function canBid(rfq: Rfq, { client, isMe, now }: Viewer): Promise<boolean> {
-  if (rfq.status !== "OPEN" || isMe(rfq.buyer)) return false;
-  const isMaker = hasRole(await client.require(participants, await client.me()), "maker", now);
-  return isMaker && (rfq.bidding.kind === "open" || (await ownBid(client, rfq)) === undefined);
+async function canBid(rfq: Rfq, viewer: Viewer): Promise<boolean> {
+  if (rfq.status !== "OPEN" || viewer.isMe(rfq.buyer) || !(await viewerHasRole(viewer, "maker")))
+    return false;
+  return rfq.bidding.kind === "open" || (await ownBid(viewer.client, rfq)) === undefined;
 }
 
 /** If no RFQ with a title fits, an undecided one gives the more useful error. */

@@ -13,7 +13,6 @@ import {
   type Order,
   orders,
   type PublicUnit,
-  publicUnits,
   type Rfq,
   rfqs,
   type SubOrder,
@@ -24,6 +23,7 @@ import {
 import { field } from "../fields/field.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
+import { namedUnits } from "../records/production-names.ts";
 import { findMine } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -89,11 +89,10 @@ export async function readAssemblies(
   lines: BillLines,
   ids: readonly Id<"unit">[],
 ): Promise<readonly AssemblyState[]> {
-  const entity = { ...publicUnits, noun: "unit", path: "units", idKind: "unit" } as const;
   const assemblies: AssemblyState[] = [];
   for (const id of ids) {
-    const record = await client.require(entity, id);
-    const parts = await Promise.all(record.children.map((it) => client.require(entity, it.unit)));
+    const record = await client.require(namedUnits, id);
+    const parts = await Promise.all(record.children.map((it) => client.require(namedUnits, it.unit)));
     assemblies.push({ id, record, parts, isComplete: matchesBill(lines, parts) });
   }
   return assemblies;

@@ -16,7 +16,7 @@ import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName } from "../records/names.ts";
-import { findRelated } from "../records/related.ts";
+import { findMine, findRelated } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -136,11 +136,12 @@ export const createOffer = task({
 });
 
 /** The caller's active fabricators. */
-export async function ownFabricators(client: TaskClient): Promise<readonly Found<"mach", Machine>[]> {
-  const me = await client.me();
-  const where = (it: Machine) =>
-    equalBytes(it.owner, me) && it.kind === "fabricator" && it.status === "ACTIVE";
-  return await findRelated(client, machines, idToText("acct", me), where);
+export function ownFabricators(client: TaskClient): Promise<readonly Found<"mach", Machine>[]> {
+  return findMine(
+    client,
+    machines,
+    (it, me) => equalBytes(it.owner, me) && it.kind === "fabricator" && it.status === "ACTIVE",
+  );
 }
 
 async function advertisedMachine(

@@ -65,7 +65,7 @@ interface Statement {
   readonly documents: readonly FileInput[] | undefined;
 }
 
-type FirstOperation = (digest: HashedFile["digest"]) => Promise<Op>;
+type FirstOperation = (digest: HashedFile["digest"]) => Op | Promise<Op>;
 
 /** Records the digests in one transaction, so that a deadline is met even if an upload is slow. */
 async function submitStatement(
@@ -106,10 +106,7 @@ export const noteOrder = task({
     documents: evidenceField,
   },
   execute: (client, input, run) =>
-    submitStatement(client, run, input, async (digest) => {
-      await requireOwnOrder(client, input.order, ORDER_ACTIONS.note.by);
-      return op("order.note", { order: input.order, digest });
-    }),
+    submitStatement(client, run, input, (digest) => op("order.note", { order: input.order, digest })),
   report: ({ client, input, result }) =>
     orderReport(client, input.order, "Added the note.", storedFiles(result)),
 });
@@ -252,10 +249,7 @@ export const ruleOnOrder = task({
           "the ruling has no outcome",
           "Give a winner, the unpaid units or a refund, which can be 0%.",
         );
-      const { dispute } = await requireOrderFor(client, id, ORDER_ACTIONS.rule);
-      const order = await requireOwnOrder(client, id, [
-        dispute?.isBackup === true ? "backupArbiter" : "arbiter",
-      ]);
+      const order = await requireOrderFor(client, id, ORDER_ACTIONS.rule);
       const voidUnits = winner === "buyer" ? order.units : [];
       const feeOnBuyerBps = winner === undefined ? BPS / 2 : { buyer: 0, maker: BPS }[winner];
       const ruling = rulingOf(input, { voidUnits, feeOnBuyerBps });

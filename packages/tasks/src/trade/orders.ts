@@ -316,7 +316,6 @@ export const acceptOrder = task({
 
 async function confirmAcceptance(client: TaskClient, terms: Terms, hasLicence: boolean): Promise<void> {
   const { currency, bond } = terms;
-  await requireFunds(client, bond, currency);
   await client.confirm({
     title: `Accept the order for ${await describeGoods(client, terms)} from ${await participantName(client, terms.buyer)}`,
     lines: [
@@ -362,6 +361,16 @@ async function usableLicence(
   return found.toSorted((a, b) => rank(a) - rank(b))[0]?.id;
 }
 
+/** How many of an order's units are neither made nor covered by a job. */
+export async function unplannedUnits(client: TaskClient, order: Order): Promise<number> {
+  let missing = order.terms.qty - order.units.length;
+  for (const id of order.jobs) {
+    const { qty, made } = await client.require(jobs, id);
+    missing -= qty - made;
+  }
+  return missing;
+}
+
 /**
  * A-4: gives an accepted order the licence quota that its unplanned units need. Returns the order's licence,
  * which is undefined if the design is open, or if it is private and its owner has not granted one.
@@ -376,11 +385,7 @@ export async function licenseOrder(
   const { terms } = order;
   const { version } = terms;
   const { policy } = await client.require(designVersions, version);
-  let unplanned = terms.qty - order.units.length;
-  for (const job of order.jobs) {
-    const { qty, made } = await client.require(jobs, job);
-    unplanned -= qty - made;
-  }
+  const unplanned = await unplannedUnits(client, order);
   if (policy === "open" || order.quota > 0 || unplanned === 0) return order.licence;
   const take = async () => {
     const quota = unplanned * QUOTA_PER_ORDERED_UNIT;

@@ -17,6 +17,7 @@ import {
 import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { requireActingAs } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
@@ -286,13 +287,6 @@ export function requireRfqStatus(id: Id<"rfq">, { status, until }: Rfq, wanted: 
   );
 }
 
-async function requireOwnRfq(client: TaskClient, id: Id<"rfq">): Promise<Rfq> {
-  const rfq = await client.require(rfqs, id);
-  if (equalBytes(rfq.buyer, await client.me())) return rfq;
-  const advice = `Only ${await participantName(client, rfq.buyer)} can do this.`;
-  throw new InputError(`you are not the buyer of RFQ ${shortId("rfq", id)}`, advice, "NOT_YOURS");
-}
-
 function ownRfqField(status: Rfq["status"]) {
   return field
     .record(rfqs, { label: "RFQ", where: (it, { isMe }) => it.status === status && isMe(it.buyer) })
@@ -312,7 +306,8 @@ export const chooseBid = task({
   async execute(client, { rfq: id, maker }, run) {
     const show = { fix: showRfq(id) };
     const receipt = await run.submitOnly(async () => {
-      const rfq = await requireOwnRfq(client, id);
+      const rfq = await client.require(rfqs, id);
+      await requireActingAs(client, [rfq.buyer], "choose a bid");
       if (rfq.chooseBy === undefined)
         throw new InputError("the lowest price wins this RFQ automatically", "", "WRONG_STATUS", show);
       requireRfqStatus(id, rfq, "CHOOSING");
@@ -357,8 +352,7 @@ export const cancelRfq = task({
   input: { rfq: ownRfqField("OPEN") },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const rfq = await requireOwnRfq(client, input.rfq);
-      requireRfqStatus(input.rfq, rfq, "OPEN");
+      const rfq = await client.require(rfqs, input.rfq);
       const { agreement, maxUnitPrice: unitPrice } = rfq;
       const { currency, bond, arbiterFee } = agreement;
       const lost = rfq.bids.length === 0 ? 0 : bond;
@@ -372,6 +366,7 @@ export const cancelRfq = task({
       });
       return op("rfq.cancel", input);
     }),
+  fixes: { WRONG_STATUS: "trade.rfq.show" },
   report: "Cancelled the RFQ.",
 });
 

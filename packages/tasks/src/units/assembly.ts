@@ -6,7 +6,6 @@ import { publicUnits, type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
 import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
-import { requireActingAs } from "../records/checks.ts";
 import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -61,13 +60,7 @@ const DISPOSAL = field
   ])
   .default("destroyed");
 
-async function confirmDisposal(
-  client: TaskClient,
-  id: Id<"unit">,
-  { serial, owner, children }: Unit,
-  verb: string,
-) {
-  await requireActingAs(client, [owner], `${verb.toLowerCase()} ${serial}`);
+async function confirmDisposal(client: TaskClient, id: Id<"unit">, { serial, children }: Unit, verb: string) {
   await confirmRemoval(
     client,
     id,

@@ -1,11 +1,10 @@
 /** GS1 Company Prefixes, which registrars confirm. */
 
-import { InputError, op } from "@touchmark/client";
+import { op } from "@touchmark/client";
 import { requirePrefixFormat } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import { companyPrefixes } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { requireOwnRole } from "../records/checks.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
@@ -53,7 +52,6 @@ export const confirmCompanyPrefix = task({
   execute: (client, { prefix, holder, predecessors = [] }, run) =>
     run.submitOnly(async () => {
       requirePrefixFormat(prefix);
-      await requireOwnRole(client, "registrar");
       await confirmInvalidation(client, `Confirm the company prefix ${prefix}`, prefix, [
         holder,
         ...predecessors,
@@ -76,13 +74,6 @@ export const revokeCompanyPrefix = task({
   execute: (client, { prefix }, run) =>
     run.submitOnly(async () => {
       requirePrefixFormat(prefix);
-      await requireOwnRole(client, "registrar");
-      if ((await client.get(companyPrefixes, prefix)) === undefined)
-        throw new InputError(
-          `the company prefix ${prefix} is not confirmed`,
-          "Check its digits.",
-          "NOT_FOUND",
-        );
       await confirmInvalidation(client, `Revoke the company prefix ${prefix}`, prefix, []);
       return op("gtin.revokePrefix", { prefix });
     }),

@@ -23,7 +23,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 /** The design's owner, the maker and the buyer, who decide about a unit that failed inspection. */
-export async function partiesToUnit(
+async function partiesToUnit(
   client: TaskClient,
   { version, maker, order }: Pick<Unit, "version" | "maker"> & Partial<Pick<Unit, "order">>,
 ): Promise<readonly (Id<"acct"> | undefined)[]> {
@@ -52,13 +52,9 @@ export const reworkUnit = task({
   },
   execute: (client, input, run) =>
     submitWithDocument(client, run, noteDocument(input), async (digest) => {
-      await requireFailed(client, input.unit);
       const unit = await client.require(units, input.unit);
-      await requireActingAs(client, [unit.owner, unit.maker], `rework ${unit.serial}`);
-      return {
-        readers: await partiesToUnit(client, unit),
-        ops: op("unit.rework", { unit: input.unit, digest }),
-      };
+      const readers = await partiesToUnit(client, unit);
+      return { readers, ops: op("unit.rework", { unit: input.unit, digest }) };
     }),
   report: ({ input, shown, result }) => ({
     message: `Recorded the rework. ${shown.unit} must be inspected again.`,

@@ -4,12 +4,11 @@ import { InputError, op, type Suggestion } from "@touchmark/client";
 import { findCompanyPrefix, lotGtin, unitGtin } from "@touchmark/client/light";
 import { parseGtin, requireGs1Text, serialAfter, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { gtinAuthorizations, JOB_UNITS_MAX, jobs, lots, publicUnits, units } from "@touchmark/state";
+import { gtinAuthorizations, JOB_UNITS_MAX, jobs, lots, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
-import { requireActingAs } from "../records/checks.ts";
 import { participantName, resolve } from "../records/names.ts";
-import { resolveAnyLot } from "../records/production-names.ts";
+import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -23,19 +22,15 @@ const GTIN_FIELD = new Field<string>(
   gtinText.options,
 );
 
-async function brandOf(client: TaskClient, gtin: string): Promise<Id<"acct">> {
-  const found = await findCompanyPrefix(client, gtin);
-  if (found !== undefined) return found.holder;
-  throw new InputError(
-    `GTIN ${gtin} is not under a confirmed company prefix`,
-    "A registrar can confirm one.",
-    "PREFIX_UNCONFIRMED",
-    { fix: suggest("unit.gtin.confirm-prefix") },
-  );
-}
-
 async function requireRightToAssign(client: TaskClient, gtin: string): Promise<void> {
-  const [brand, manufacturer] = [await brandOf(client, gtin), await client.me()];
+  const [brand, manufacturer] = [(await findCompanyPrefix(client, gtin))?.holder, await client.me()];
+  if (brand === undefined)
+    throw new InputError(
+      `GTIN ${gtin} is not under a confirmed company prefix`,
+      "A registrar can confirm one.",
+      "PREFIX_UNCONFIRMED",
+      { fix: suggest("unit.gtin.confirm-prefix") },
+    );
   if (equalBytes(brand, manufacturer)) return;
   if ((await client.get(gtinAuthorizations, { brand, gtin, manufacturer })) !== undefined) return;
   const [brandName, name] = await Promise.all([brand, manufacturer].map((it) => participantName(client, it)));
@@ -58,11 +53,8 @@ export const authorizeGtin = task({
   summary: "Let a contract manufacturer assign one of your GTINs",
   examples: ["9521234000013 max --as mia"],
   input: AUTHORIZATION_FIELDS,
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      await requireActingAs(client, [await brandOf(client, input.gtin)], "authorise the use of this GTIN");
-      return op("gtin.authorize", input);
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("gtin.authorize", input)),
+  fixes: { PREFIX_UNCONFIRMED: "unit.gtin.confirm-prefix" },
   report: ({ shown: { gtin, manufacturer } }) => ({
     message: `${manufacturer} can now assign the GTIN.`,
     fields: { gtin },
@@ -76,13 +68,7 @@ export const deauthorizeGtin = task({
   details: "The units and lots that it has assigned keep the GTIN.",
   examples: ["9521234000013 max --as mia"],
   input: AUTHORIZATION_FIELDS,
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      if ((await client.get(gtinAuthorizations, { brand: await client.me(), ...input })) !== undefined)
-        return op("gtin.deauthorize", input);
-      const name = await participantName(client, input.manufacturer);
-      throw new InputError(`you have not authorised ${name} to use GTIN ${input.gtin}`, "", "NOT_FOUND");
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("gtin.deauthorize", input)),
   report: ({ shown: { gtin, manufacturer } }) => ({
     message: `${manufacturer} can no longer assign the GTIN.`,
     fields: { gtin },
@@ -125,9 +111,7 @@ async function planUnit(client: TaskClient, gtin: string, unit: Id<"unit">, chos
       current.serial,
       suggest("unit.gtin.unassign", idToText("unit", unit)),
     );
-  const serial = chosen ?? (await client.get(publicUnits, unit))?.serial;
-  if (serial === undefined)
-    throw new InputError(`unit ${shortId("unit", unit)} does not exist`, "Check the id.", "NOT_FOUND");
+  const serial = chosen ?? (await client.require(namedUnits, unit)).serial;
   requireGs1Text("serial number", serial);
   return { unit, serial, isAssigned: false };
 }
@@ -227,11 +211,6 @@ export const assignLotGtin = task({
   }),
 });
 
-async function requireOwnGtin(client: TaskClient, id: string, gtin: string | undefined): Promise<void> {
-  if (gtin === undefined) throw new InputError(`${id} has no GTIN`, "Check the id.", "NOT_FOUND");
-  await requireActingAs(client, [await brandOf(client, gtin)], "remove this GTIN");
-}
-
 export const unassignUnitGtin = task({
   name: "unit.gtin.unassign",
   title: "Remove the GTIN",
@@ -244,11 +223,7 @@ export const unassignUnitGtin = task({
       return isMe(label && (await findCompanyPrefix(client, label.gtin))?.holder);
     },
   }),
-  execute: (client, { unit }, run) =>
-    run.submitOnly(async () => {
-      await requireOwnGtin(client, shortId("unit", unit), (await unitGtin(client, unit))?.gtin);
-      return op("gtin.unassignUnit", { unit });
-    }),
+  execute: (_, { unit }, run) => run.submitOnly(() => op("gtin.unassignUnit", { unit })),
   report: ({ shown }) => `Removed the GTIN of ${shown.unit}.`,
 });
 
@@ -258,10 +233,6 @@ export const unassignLotGtin = task({
   summary: "Remove your GTIN from a lot",
   examples: ["9525678000028/2027-03 --as sue"],
   input: { lot: LOT_FIELD },
-  execute: (client, { lot }, run) =>
-    run.submitOnly(async () => {
-      await requireOwnGtin(client, shortId("lot", lot), (await lotGtin(client, lot))?.gtin);
-      return op("gtin.unassignLot", { lot });
-    }),
+  execute: (_, input, run) => run.submitOnly(() => op("gtin.unassignLot", input)),
   report: "Removed the lot's GTIN.",
 });

@@ -3,27 +3,19 @@
 import { op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import {
-  arbiterRoster,
-  hasRole,
-  participants,
-  publicSeals,
-  type Seal,
-  SINGLETON_KEY,
-  seals as sealRecords,
-  units,
-} from "@touchmark/state";
+import { arbiterRoster, type Seal, SINGLETON_KEY, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import { requireOwnRole, requireStatus } from "../records/checks.ts";
+import { requireOwnRole, requireStatus, viewerHasRole } from "../records/checks.ts";
+import { namedSeals } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { sealFields } from "./seal-fields.ts";
 
 async function requireSeal(client: TaskClient, id: Id<"seal">, status: Seal["status"]) {
-  const seal = (await client.get(publicSeals, id)) ?? (await client.require(sealRecords, id));
+  const seal = await client.require(namedSeals, id);
   requireStatus(`seal ${shortId("seal", id)}`, seal.status, [status], "Check the seal's state.");
   return seal;
 }
@@ -67,11 +59,7 @@ export const ruleOnSeal = task({
   summary: "Decide whether a suspect seal is genuine, as an arbiter",
   examples: ["WHEEL-HUB-1 --finding genuine --as arbiter"],
   input: {
-    ...sealFields(
-      async (it, { client, now }) =>
-        it.status === "SUSPECT" &&
-        hasRole(await client.require(participants, await client.me()), "arbiter", now),
-    ),
+    ...sealFields((it, viewer) => it.status === "SUSPECT" && viewerHasRole(viewer, "arbiter")),
     finding: field.choice("Finding", "Your decision", ["genuine", "counterfeit"]),
     reason: field
       .text("Reason", "The reasons for your decision. They are public", { isLong: true })

@@ -3,12 +3,12 @@
 import { findTappedSeal, InputError, newTapSalt, op, tapDigest } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, hexToBytes, type Id, idToText } from "@touchmark/core";
-import { orders, type ProofPurpose, publicSeals, seals, sealUids, units } from "@touchmark/state";
+import { orders, type ProofPurpose, publicSeals, sealUids, units } from "@touchmark/state";
 import { submitTap } from "../chips/submit-tap.ts";
 import { field } from "../fields/field.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
-import { requireActingAs, requireOwnRole, requireStatus } from "../records/checks.ts";
-import { namedUnits } from "../records/production-names.ts";
+import { requireStatus } from "../records/checks.ts";
+import { namedSeals, namedUnits } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -54,17 +54,9 @@ export const registerTag = task({
       .integer("Threshold", "How many verifiers must attest each tap", 1, Number.MAX_SAFE_INTEGER)
       .default("1"),
   },
-  async execute(client, { uid, verifiers, maker: binder, threshold }, run) {
-    if (threshold > verifiers.length)
-      throw new InputError(
-        `the threshold ${threshold} exceeds the number of verifiers`,
-        `Choose at most ${verifiers.length}.`,
-      );
-    const receipt = await run.submitOnly(async () => {
-      await requireOwnRole(client, "sealIssuer");
-      const chip = { kind: "attested", verifiers, threshold, binder } as const;
-      return op("seal.provision", { uid, chip, response: undefined });
-    });
+  async execute(_, { uid, verifiers, maker: binder, threshold }, run) {
+    const chip = { kind: "attested", verifiers, threshold, binder } as const;
+    const receipt = await run.submitOnly(() => op("seal.provision", { uid, chip, response: undefined }));
     return receipt.id("seal", "seal.provisioned", "seal");
   },
   report: ({ shown, result }) => ({
@@ -91,10 +83,8 @@ export const attachTag = task({
     if (seal === undefined)
       throw new InputError(`${name} is not registered`, "A seal issuer must register it first.", "NOT_FOUND");
     await run.submitOnly(async () => {
-      const { status } = (await client.get(publicSeals, seal)) ?? (await client.require(seals, seal));
+      const { status } = await client.require(namedSeals, seal);
       requireStatus(name, status, ["PROVISIONED"], "A tag can be attached only once. Use another tag.");
-      const { chip } = await client.require(seals, seal);
-      if (chip.kind === "attested") await requireActingAs(client, [chip.binder], `attach ${name}`);
       return op("seal.bind", { seal, unit, slot, response: undefined });
     });
     return seal;
@@ -196,7 +186,7 @@ export const receiveByTap = task({
         `you have not accepted custody of ${serial}`,
         "Check the tag with a tap first. Then take custody only, and tap again.",
         "NOT_RECEIVED",
-        { fix: suggest("order.receive", idToText("ordr", id), { custodyOnly: "true" }) },
+        { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
       );
     await confirmRelease(
       client,

@@ -8,7 +8,6 @@ import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.t
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
 import { acknowledgementFor, acknowledgeRecallField } from "../recalls/recall-remedies.ts";
-import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { requireLive } from "../records/live-units.ts";
 import { suggest, task } from "../runtime/task.ts";
 
@@ -47,12 +46,7 @@ export const transferUnit = task({
       const { unit, only, coreDeposit, coreTerm: term } = input;
       const [what, terms] = [only ?? "both", transferTerms(client, input)] as const;
       const isSale = what !== "custody" || terms.price !== undefined;
-      const { serial, owner, custodian, offer } = await (isSale
-        ? requireLive(client, unit)
-        : client.require(units, unit));
-      if (what !== "custody") await requireActingAs(client, [owner], `transfer the ownership of ${serial}`);
-      if (what !== "ownership")
-        await requireActingAs(client, [custodian], `transfer the custody of ${serial}`);
+      const { serial, offer } = await (isSale ? requireLive(client, unit) : client.require(units, unit));
       if (offer !== undefined && offer.until > client.now())
         throw new InputError(`${serial} is already offered`, "Cancel that offer first.", "WRONG_STATUS", {
           fix: suggest("unit.cancel-transfer", idToText("unit", unit)),
@@ -89,24 +83,12 @@ export const acceptUnit = task({
           "Ask its owner to transfer it to you.",
           "WRONG_STATUS",
         );
-      const { to, what, price, coreCharge } = offer;
-      await requireActingAs(client, [to], `accept ${serial}`);
+      const { what, price, coreCharge } = offer;
+      const retry = suggest("unit.accept", idToText("unit", unit));
       const acknowledged =
-        what === "custody"
-          ? undefined
-          : await acknowledgementFor(
-              client,
-              unit,
-              acknowledgeRecall,
-              suggest("unit.accept", idToText("unit", unit)),
-            );
-      await confirmPurchase(
-        client,
-        what === "both" ? serial : `the ${what} of ${serial}`,
-        seller,
-        price,
-        coreCharge,
-      );
+        what === "custody" ? undefined : await acknowledgementFor(client, unit, acknowledgeRecall, retry);
+      const goods = what === "both" ? serial : `the ${what} of ${serial}`;
+      await confirmPurchase(client, goods, seller, price, coreCharge);
       return op("unit.accept", { unit, acknowledged, what, price, coreCharge });
     }),
   report: ({ input, shown }) => ({
@@ -176,9 +158,7 @@ export const regulariseUnit = task({
   input: unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.maker) && it.royalty === "DUE") }),
   execute: (client, { unit }, run) =>
     run.submitOnly(async () => {
-      const { serial, maker, royalty, job } = await client.require(units, unit);
-      await requireActingAs(client, [maker], `regularise ${serial}`);
-      requireStatus(`the royalty of ${serial}`, royalty, ["DUE"], "Nothing is owed.");
+      const { serial, job } = await client.require(units, unit);
       const lines = await dueLines(client, await client.require(jobs, job), 1);
       if (lines.length > 0) await client.confirm({ title: `Pay what is due on ${serial}`, lines });
       return op("unit.regularise", { unit });

@@ -207,7 +207,7 @@ export const rule = operation({
     const contract = requireContract(ctx, id, "DISPUTED");
     requireActing(ctx, contract.terms.arbiter);
     const max = awardLimit(contract);
-    check(award <= max, "AWARD_TOO_HIGH", { max });
+    check(award <= max, "AWARD_TOO_HIGH", { max, currency: contract.terms.currency });
     closeContract(ctx, id, { reason: "ruled", award, feeFrom, isReturned, ruling: digest });
   },
 });

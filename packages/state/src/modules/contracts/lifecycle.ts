@@ -57,7 +57,8 @@ export function requireContract(
   ...statuses: readonly Contract["status"][]
 ): Contract {
   const contract = ctx.require(contracts, id);
-  if (!statuses.includes(contract.status)) refuse("WRONG_STATUS", { status: contract.status });
+  if (!statuses.includes(contract.status))
+    refuse("WRONG_STATUS", { status: contract.status, expected: statuses.join(" or ") });
   check(contract.until === undefined || ctx.now <= contract.until, "DEADLINE_PASSED");
   return contract;
 }

@@ -324,7 +324,7 @@ const close = operation({
   objects: (fields) => [fields.job],
   run(ctx, { job: id }) {
     const job = requireOwnJob(ctx, id);
-    check(job.made > 0, "WRONG_STATUS", { reason: "the job has made no units, so abort it instead" });
+    check(job.made > 0, "WRONG_STATUS", { reason: "the job has made no units, so finish or cancel it" });
     finishJob(ctx, id, job, "COMPLETED");
   },
 });

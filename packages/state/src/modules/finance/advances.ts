@@ -30,7 +30,7 @@ const objects = (fields: { readonly advance: Id<"advn"> }) => [fields.advance];
 function requireAdvance(ctx: Context, id: Id<"advn">, status: Advance["status"]): Advance {
   const advance = ctx.require(advances, id);
   requireActing(ctx, advance.maker, advance.financier);
-  check(advance.status === status, "WRONG_STATUS", { status: advance.status });
+  check(advance.status === status, "WRONG_STATUS", { status: advance.status, expected: status });
   return advance;
 }
 
@@ -60,7 +60,7 @@ export const request = operation({
     requireRole(ctx, financier, "financier");
     check(amount > 0, "AMOUNT_ZERO");
     const max = makerShare(terms);
-    check(amount <= repayment && repayment <= max, "AMOUNT_NOT_COVERED", { max });
+    check(amount <= repayment && repayment <= max, "AMOUNT_NOT_COVERED", { max, currency });
     requireCreditworthy(ctx);
     const advance = ctx.newId("advn");
     const loan = { order: id, maker, financier, currency, amount, repayment };

@@ -40,7 +40,10 @@ const objects = (fields: { readonly receivable: Id<"rcv"> }) => [fields.receivab
  */
 function requireBeforeMaturity(ctx: Context, receivable: Receivable): Invoice {
   const invoice = ctx.require(invoices, receivable.invoice);
-  check(invoice.status === "OPEN", "WRONG_STATUS", { status: invoice.status });
+  check(invoice.status === "OPEN", "WRONG_STATUS", {
+    reason: "the invoice has matured or is paid",
+    status: invoice.status,
+  });
   check(ctx.now <= invoice.dueAt, "DEADLINE_PASSED");
   return invoice;
 }
@@ -48,7 +51,7 @@ function requireBeforeMaturity(ctx: Context, receivable: Receivable): Invoice {
 function requireInDefault(ctx: Context, receivable: Receivable): Invoice {
   const invoice = ctx.require(invoices, receivable.invoice);
   check(receivable.status === "OPEN", "WRONG_STATUS", { status: receivable.status });
-  check(invoice.status === "DEFAULTED", "WRONG_STATUS", { expected: "DEFAULTED" });
+  check(invoice.status === "DEFAULTED", "WRONG_STATUS", { reason: "the invoice is not in default" });
   return invoice;
 }
 
@@ -108,9 +111,10 @@ export const offer = operation({
     requireNotClosed(ctx, to);
     check(ctx.now <= until, "DEADLINE_PASSED");
     check(amount > 0 && (repayment === undefined || price > 0), "AMOUNT_ZERO");
-    check(amount <= before.amount, "AMOUNT_NOT_COVERED", { max: before.amount });
+    check(amount <= before.amount, "AMOUNT_NOT_COVERED", { max: before.amount, currency });
     const owed = repayment ?? amount;
-    check(price <= owed && owed <= amount, "AMOUNT_NOT_COVERED", { max: amount });
+    check(owed <= amount, "AMOUNT_NOT_COVERED", { max: amount, currency });
+    check(price <= owed, "AMOUNT_NOT_COVERED", { max: owed, currency });
     if (hasRecourse) requireCreditworthy(ctx);
     const id = amount === before.amount ? source : splitOff(ctx, source, amount);
     const terms = { to, price, repayment, hasRecourse, until };

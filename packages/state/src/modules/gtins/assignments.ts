@@ -105,7 +105,9 @@ export const unassignUnit = operation({
   events: [gtinRemoved],
   objects: (fields) => [fields.unit],
   run(ctx, { unit }) {
-    requireActing(ctx, requireOrigin(ctx, ctx.require(unitGtins, unit).gtin).brand);
+    const gtin = ctx.get(unitGtins, unit)?.gtin;
+    check(gtin !== undefined, "NOT_FOUND", { record: "GTIN of the unit" });
+    requireActing(ctx, requireOrigin(ctx, gtin).brand);
     removeUnitGtin(ctx, unit);
   },
 });
@@ -143,7 +145,9 @@ export const unassignLot = operation({
   events: [lotGtinRemoved],
   objects: (fields) => [fields.lot],
   run(ctx, { lot }) {
-    requireActing(ctx, requireOrigin(ctx, ctx.require(lotGtins, lot).gtin).brand);
+    const gtin = ctx.get(lotGtins, lot)?.gtin;
+    check(gtin !== undefined, "NOT_FOUND", { record: "GTIN of the lot" });
+    requireActing(ctx, requireOrigin(ctx, gtin).brand);
     removeLotGtin(ctx, lot);
   },
 });

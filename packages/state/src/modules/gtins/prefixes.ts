@@ -90,7 +90,8 @@ export const revokePrefix = operation({
   by: ["key"],
   run(ctx, { prefix }) {
     requireRole(ctx, ctx.acting, "registrar");
-    const current = ctx.require(companyPrefixes, prefix);
+    const current = ctx.get(companyPrefixes, prefix);
+    check(current !== undefined, "NOT_FOUND", { record: "confirmed company prefix", prefix });
     requireResponsibleRegistrar(ctx, current);
     ctx.remove(companyPrefixes, prefix);
     for (const shorter of shorterPrefixes(prefix)) addToCounter(ctx, longerPrefixes, shorter, -1);
@@ -154,7 +155,7 @@ export const deauthorize = operation({
   events: [deauthorized],
   run(ctx, { gtin, manufacturer }) {
     const key = { brand: ctx.acting, gtin, manufacturer };
-    ctx.require(gtinAuthorizations, key);
+    check(ctx.get(gtinAuthorizations, key) !== undefined, "NOT_FOUND", { record: "authorisation", ...key });
     ctx.remove(gtinAuthorizations, key);
     ctx.emit(deauthorized, key);
   },

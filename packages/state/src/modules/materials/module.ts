@@ -91,7 +91,7 @@ function requireOwnLot(ctx: Context, id: Id<"lot">): Lot {
 
 function requireOpenLot(ctx: Context, id: Id<"lot">): Lot {
   const lot = requireOwnLot(ctx, id);
-  if (lot.status !== "OPEN") refuse("WRONG_STATUS", { lot: id });
+  if (lot.status !== "OPEN") refuse("WRONG_STATUS", { lot: id, status: lot.status, expected: "OPEN" });
   return lot;
 }
 

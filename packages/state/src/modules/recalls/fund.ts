@@ -104,6 +104,7 @@ export const fund = operation({
       check(
         before.currency === currency && before.perUnit === perUnit && before.until <= until,
         "TERMS_CHANGED",
+        { reason: "the open fund has other terms", amount: before.perUnit, currency: before.currency },
       );
       ctx.cancelTimer(fundEnds, before.until, { recall });
       addToHold(ctx, before.hold, amount);

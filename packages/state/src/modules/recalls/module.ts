@@ -2,7 +2,7 @@
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { check, refuse } from "../../engine/refusal.ts";
 import { certificateId } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
 import {
@@ -140,7 +140,7 @@ const withdraw = operation({
     requireActing(ctx, ctx.require(recalls, recall).issuer);
     // Otherwise the issuer could take back refunds that it has promised.
     const until = ctx.get(recallFunds, recall)?.until;
-    check(until === undefined || ctx.now > until, "RECALL_FUNDED");
+    if (until !== undefined && ctx.now <= until) refuse("RECALL_FUNDED", { until });
     withdrawRecall(ctx, recall, ctx.acting);
   },
 });

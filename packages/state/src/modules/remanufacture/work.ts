@@ -164,7 +164,7 @@ export function requireUnitInHand(ctx: Context, id: Id<"unit">): Unit {
   const unit = requireOwnUnit(ctx, id);
   requireSellable(unit);
   requireNoOffer(unit);
-  check(isHeldBy(unit, ctx.acting), "CUSTODY_MISMATCH");
+  check(isHeldBy(unit, ctx.acting), "CUSTODY_MISMATCH", { reason: "you own the unit, but do not hold it" });
   return unit;
 }
 

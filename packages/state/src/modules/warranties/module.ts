@@ -133,7 +133,8 @@ function leaveStatus(
   { status, until }: WarrantyClaim,
   ...expected: readonly WarrantyClaim["status"][]
 ): void {
-  if (until === undefined || !expected.includes(status)) refuse("WRONG_STATUS", { status });
+  if (until === undefined || !expected.includes(status))
+    refuse("WRONG_STATUS", { status, expected: expected.join(" or ") });
   check(ctx.now <= until, "DEADLINE_PASSED");
   ctx.cancelTimer(claimEnds, until, { claim: id });
 }
