@@ -64,7 +64,7 @@ export function unitField({ mustBeUnique, ...options }: UnitOptions = {}, maker?
         });
       return found;
     },
-    display: async (id, client ) => (await client.require(namedUnits, id)).serial,
+    display: async (id, { client }) => (await client.require(namedUnits, id)).serial,
   });
 }
 

@@ -14,6 +14,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
@@ -22,11 +23,15 @@ import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
-import { describeInvoice } from "./debts.ts";
 
 /** Nobody else can accept or has lent against the receivable. */
 function isUnencumbered({ status, offer, pledge }: Receivable, now: Nanos): boolean {
   return status === "OPEN" && pledge === undefined && (offer === undefined || now > offer.until);
+}
+
+/** For example "the invoice to cy for Wheel hub". */
+async function describeInvoice(client: TaskClient, { debtor, version }: Invoice): Promise<string> {
+  return `the invoice to ${await participantName(client, debtor)} for ${await versionTitle(client, version)}`;
 }
 
 async function readWithInvoice(client: TaskClient, id: Id<"rcv">) {

@@ -53,12 +53,9 @@ export const recordStep = task({
   input: STEP_FIELDS,
   async execute(client, input, run) {
     const signer = await machineSigner(client, (await client.require(jobs, input.job)).machine);
-    const build = async () => {
-      await requireJob(client, input.job, ["RUNNING"]);
-      return await stepOp(client, input);
-    };
-    await run.submitOnly(build, { signer });
+    await run.submitOnly(() => stepOp(client, input), { signer });
   },
+  fixes: { WRONG_STATUS: "production.job.show" },
   report: ({ input }) => ({
     message: `Recorded the step ${input.step}.`,
     next: [suggest("production.job.finish", idToText("job", input.job))],

@@ -203,7 +203,7 @@ export const mergeLots = task({
   },
   async execute(client, input, run) {
     const { receipt, file } = await submitWithDocument(client, run, input.document, (digest) => {
- if (input.lots.length < 2)
+      if (input.lots.length < 2)
         throw new InputError("a merge needs at least two lots", "Give the id of each lot.");
       return { readers: [], ops: op("lot.merge", { lots: input.lots, digest }) };
     });

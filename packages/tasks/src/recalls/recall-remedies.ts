@@ -20,6 +20,7 @@ import { field } from "../fields/field.ts";
 import { unitField, unitFields } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
 import { participantName } from "../records/names.ts";
+import { onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -208,15 +209,13 @@ async function chooseRemedy(
   for (const it of own)
     for (const remedy of await availableRemedies(client, it))
       if (remedy.kind === (kind ?? remedy.kind)) choices.push({ recall: it.id, remedy });
-  const [only, second] = choices;
-  if (only === undefined) throw await noRemedyError(client, serial, own, kind);
-  if (second === undefined) return only;
-  const lines = choices.map((it) => `\n  recall ${shortId("rcll", it.recall)}, remedy ${it.remedy.kind}`);
-  throw new InputError(
-    `${serial} has ${choices.length} remedies`,
-    `Choose one:${lines.join("")}`,
-    "AMBIGUOUS",
+  const only = onlyChoice(
+    choices,
+    { plural: "remedies", by: "its recall or kind" },
+    (it) => `recall ${shortId("rcll", it.recall)}, remedy ${it.remedy.kind}`,
   );
+  if (only === undefined) throw await noRemedyError(client, serial, own, kind);
+  return only;
 }
 
 const CONSEQUENCES: Readonly<Record<Remedy["kind"], string>> = {

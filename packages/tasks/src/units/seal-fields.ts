@@ -9,6 +9,7 @@ import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
 import { makerField } from "../fields/units.ts";
 import { namedSeals, resolveSeal, resolveUnit } from "../records/production-names.ts";
+import { onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
@@ -35,14 +36,8 @@ export async function findSeal(
   );
   const isPreferred = await Promise.all(found.map((it) => prefer(it.record, it.seal)));
   const choices = found.filter((_, at) => isPreferred[at] || !isPreferred.includes(true));
-  const [first, second] = choices;
-  if (second !== undefined)
-    throw new InputError(
-      `${choices.length} seals fit`,
-      `Choose a slot:${choices.map((it) => `\n  ${it.record.slot}`).join("")}`,
-      "AMBIGUOUS",
-    );
-  if (first !== undefined) return first;
+  const only = onlyChoice(choices, { plural: "seals", by: "its slot" }, (it) => `${it.record.slot}`);
+  if (only !== undefined) return only;
   throw new InputError(
     `${record.serial} has no seal${slot === undefined ? "" : " in that slot"}`,
     "Check the unit's state.",
