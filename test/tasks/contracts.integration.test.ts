@@ -41,10 +41,23 @@ taskStories("contracts", {
     expect(await changes()).toMatchObject({ cy: 14_800 });
   },
 
+  async "the preview refuses an invalid offer before its document is stored"(story) {
+    await makeBike(story);
+    const terms = "--period-price 12 --availability-credit 20 --period 1d --periods 1 --document terms.pdf";
+    const files = () => story.run("file list --as mia");
+    const before = await files();
+    expect(await story.failure(`trade contract create BIKE-1 --to cy ${terms} --as mia`)).toMatch(
+      /the availability credit is above the minimum.*not signed/s,
+    );
+    expect(await files()).toBe(before);
+  },
+
   async "an arbiter awards the provider a part of the deposit"(story) {
     await returnBike(story);
     const changes = await story.watchBalances("mia", "cy");
     await story.example(contracts.disputeContract);
+    const ruling = "trade contract rule BIKE-1 --winner provider --award 101 --reason Repair --as arbiter";
+    expect(await story.failure(ruling)).toMatch(/AWARD_TOO_HIGH.*max: 100.00 EUR.*not signed/s);
     await story.example(contracts.ruleOnContract);
     expect(await changes()).toEqual({ mia: 6_000, cy: 4_000 });
   },

@@ -69,6 +69,21 @@ taskStories("finance", {
     expect(await changes()).toEqual({ cy: -7_750, mia: 0, ben: 1_000, financier: 8_750 });
   },
 
+  async "the preview explains a refused advance before anything is signed"(story) {
+    await acceptOrder(story);
+    const advance = 'finance advance create "Wheel hub" --amount 40 --as mia';
+    expect(await story.failure(`${advance} --from financier --repayment 99`)).toMatch(
+      /AMOUNT_NOT_COVERED.*max: 97.50 EUR.*not signed/s,
+    );
+    expect(await story.failure(`${advance} --from ben --repayment 41`)).toMatch(
+      /ben does not have the role financier.*not signed/s,
+    );
+    await story.example(finance.createAdvance);
+    expect(await story.failure('finance advance repay "Wheel hub" --as mia')).toMatch(
+      /status: REQUESTED, expected: FUNDED.*not signed/s,
+    );
+  },
+
   async "after a default, the buyer of a receivable claims recourse from the seller"(story) {
     await issueInvoice(story);
     await story.run('finance receivable sell "Wheel hub" --to financier --price 48.00 --recourse --as mia');

@@ -18,7 +18,7 @@ interface Explanation {
 }
 
 /** If the details name a currency, these are amounts of it. */
-const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min"];
+const MONEY_DETAILS: readonly string[] = ["amount", "free", "left", "min", "max"];
 /** Unix nanoseconds between 2001 and 2128. */
 const TIME = /^[1-4]\d{18}$/;
 
@@ -26,6 +26,7 @@ const TIME = /^[1-4]\d{18}$/;
 const FIXES: ReadonlyMap<string, string> = new Map([
   ["EXPIRED", "chain.status"],
   ["DAILY_BUDGET", "participant.storage"],
+  ["IN_DEFAULT", "finance.invoice.pay"],
   ["MACHINE_STORAGE_QUOTA", "file.list"],
 ]);
 
