@@ -3,20 +3,12 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId, storageUnitOf } from "@touchmark/client/text";
 import { addNanos, equalBytes, type Id, idToText } from "@touchmark/core";
-import {
-  audits,
-  hasRole,
-  type Office,
-  type Programme,
-  participants,
-  programmes,
-  standards,
-} from "@touchmark/state";
+import { audits, type Office, type Programme, programmes, standards } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementField, standardField } from "../fields/production.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import { requireStatus } from "../records/checks.ts";
+import { requireStatus, viewerHasRole } from "../records/checks.ts";
 import { findRelated } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values, Viewer } from "../runtime/field.ts";
@@ -57,9 +49,7 @@ export const createProgramme = task({
     material: field.text("Material", "What you produce, such as PETG").positional(),
     standard: standardField({
       hint: "The standard to be certified under",
-      where: async (it, { client, now }) =>
-        it.status === "CURRENT" &&
-        hasRole(await client.require(participants, await client.me()), "supplier", now),
+      where: (it, viewer) => it.status === "CURRENT" && viewerHasRole(viewer, "supplier"),
     }),
     capacity: measurementField("Capacity", "The most that you will register in total, such as 500kg"),
     validFor: field.duration("Valid for", "How long the programme runs").default("365d"),

@@ -5,16 +5,15 @@ import { shortId } from "@touchmark/client/text";
 import { durationToText, equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
   designVersions,
-  hasRole,
   kits,
   type Licence,
   licences,
   type Machine,
   machines,
   orders,
-  participants,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { viewerHasRole } from "../records/checks.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -161,10 +160,7 @@ export const takeLicence = task({
   examples: ['"Wheel hub" --qty 10 --as mia'],
   input: {
     version: designField(
-      async (it, { client, now }) =>
-        it.status === "LIVE" &&
-        it.policy === "licensed" &&
-        hasRole(await client.require(participants, await client.me()), "maker", now),
+      (it, viewer) => it.status === "LIVE" && it.policy === "licensed" && viewerHasRole(viewer, "maker"),
     ),
     quota: unitsField("Units", "How many units you may make").flag("qty"),
     validFor: VALID_FOR,

@@ -6,6 +6,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { hasRole, type Participant, participants, type Role, TRADING_ROLES } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
+import { viewerHasRole } from "../records/checks.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
@@ -17,11 +18,8 @@ function managedParticipant(fits: (record: Participant, viewer: Viewer) => boole
   return field
     .record(participants, {
       hint: "The participant's name or id",
-      async where(record, viewer, id) {
-        const { client, now, isMe } = viewer;
-        if (isMe(id) || !fits(record, viewer)) return false;
-        return hasRole(await client.require(participants, await client.me()), "registrar", now);
-      },
+      where: (record, viewer, id) =>
+        !viewer.isMe(id) && fits(record, viewer) && viewerHasRole(viewer, "registrar"),
       find: async (text, { client }) => ({ id: await resolveParticipant(client, text) }),
     })
     .positional();
