@@ -30,6 +30,14 @@ taskStories("designs", {
     expect(await changes()).toEqual({ ada: 50_000, ben: -50_000 });
   },
 
+  async "a revision keeps the description, unless --description is empty"(story) {
+    await publish(story, '--description "Fits a rover"');
+    await story.run('design revise "Wheel hub" hub-2.stl --as ada');
+    expect(await story.run('design show "Wheel hub"')).toContain("Fits a rover");
+    await story.run('design revise "Wheel hub" hub-3.stl --description "" --as ada');
+    expect(await story.run('design show "Wheel hub"')).not.toContain("Fits a rover");
+  },
+
   async "a maker gets licences, and publishes the settings of a test job as a kit"(story) {
     await publish(story, "--remix approval --co-author ben=30% --tolerance bore=8mm+-0.1mm");
     await story.example(designs.approveRemix);

@@ -30,7 +30,7 @@ taskStories("files", {
     await story.run('file restrict "Wheel hub" --none --as ada');
     await story.example(files.setFileFee);
     const changes = await story.watchBalances("ada", "mia");
-    await story.interrupted('file download "Wheel hub" --out copy.stl --as mia');
+    await story.example(files.downloadFile);
     const { request = "" } = await story.example(files.challengeFile);
     const arbiter = await drawnArbiter(story, request);
     await story.example(files.ruleOnFile, { "freq1…": request, "--as arbiter": `--as ${arbiter}` });

@@ -1,9 +1,20 @@
-import { ApiError } from "@touchmark/client";
+import { ApiError, op } from "@touchmark/client";
 import { holds } from "@touchmark/state";
-import { resolve, TaskInput } from "@touchmark/tasks";
+import { field, performTask, resolve, type Summary, TaskClient, TaskInput, task } from "@touchmark/tasks";
 import * as payments from "@touchmark/tasks/payments";
 import { expect, vi } from "vitest";
 import { taskStories } from "./support/story.ts";
+
+/** It shows no summary of its own. */
+const payUnconfirmed = task({
+  name: "pay.unconfirmed",
+  title: "Pay without a summary",
+  summary: "Pay without a summary",
+  examples: ["ben 5"],
+  input: { to: field.participant("Payee"), amount: field.money("Amount"), currency: field.currency() },
+  execute: (_, input, run) => run.submit("pay", () => op("pay.transfer", input)),
+  report: "Paid.",
+});
 
 taskStories("payments", {
   async "a payer sends money and sets some aside, and the payee returns what was not released"(story) {
@@ -21,6 +32,27 @@ taskStories("payments", {
     const second = await story.json("pay hold create mia 5 --as cy");
     await story.interrupted(`pay hold release ${second["hold"]} 5 --as cy`);
     expect(await changes()).toEqual({ cy: -500, ben: 0, mia: 500 });
+  },
+
+  async "an input error names the flag of its field"(story) {
+    const create = "design create hub.stl --as ada --price";
+    expect(await story.failure(`${create} 1.005`)).toMatch(/^USAGE: .* \(--price\)$/m);
+    expect(await story.failure(`${create} ""`)).toContain("--price is empty");
+  },
+
+  async "a task asks for confirmation if only the node's list supplies the currency of an amount"(story) {
+    const confirm = vi.fn((_: Summary) => Promise.resolve(false));
+    const client = new TaskClient({ ...(await story.as("cy")).options, confirm });
+    const changes = await story.watchBalances("ben");
+    const entries = (amount: string) => ({ to: "ben", amount });
+    await expect(performTask(client, payUnconfirmed, entries("5"))).rejects.toMatchObject({ code: "CANCELLED" });
+    const lines = [{ label: "Amount", value: "5.00 EUR" }];
+    expect(confirm.mock.calls).toEqual([[{ title: payUnconfirmed.title, lines }]]);
+    expect(await changes()).toEqual({ ben: 0 });
+
+    await performTask(client, payUnconfirmed, entries("5 EUR"));
+    expect(confirm).toHaveBeenCalledOnce();
+    expect(await changes()).toEqual({ ben: 500 });
   },
 
   async "a node cannot choose the currency of an amount by hiding the record"(story) {

@@ -24,6 +24,7 @@ taskStories("trade", {
       expect(await changes()).toEqual({ cy: 3_780, mia: 0, ada: 0 });
     }
     await story.example(trade.createOrder);
+    expect(await story.run("order list --as cy")).toMatch(/buyer +maker +total .*\n.* cy +mia +36\.00 EUR /);
     await story.example(trade.acceptOrder);
     await story.example(trade.proposeOrderChange);
     await story.example(trade.approveOrderChange);

@@ -63,7 +63,7 @@ taskStories("units", {
     await story.example(units.activateSeals);
     await story.example(units.fingerprintUnit);
     await deliver(story);
-    expect(await story.run("unit seal scan WHEEL-HUB-1 --as cy")).toContain("GENUINE");
+    expect(await story.uninterruptedExample(units.scanSeal)).toContain("GENUINE");
 
     await story.example(units.addUnitNote);
     await story.example(units.installUnit);

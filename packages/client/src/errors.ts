@@ -182,6 +182,8 @@ export class InputError extends Error {
   readonly advice: string;
   /** The task that removes the cause, or the command that explains it. */
   fix: Suggestion | undefined;
+  /** The name of the task's field whose value is invalid. */
+  field: string | undefined;
 
   constructor(
     message: string,

@@ -1,10 +1,12 @@
 /** The devnet's standard, machines, material and chips. Each step executes once, so all can be repeated. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { DEFAULT_CHIP_TYPE, type SealChip } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, type Id } from "@touchmark/core";
+import type { Input, TaskClient } from "@touchmark/tasks";
 import {
   certifyProgramme,
   createAccreditation,
@@ -74,20 +76,22 @@ export async function setUpProgramme(actors: Actors, standard: Id<"stnd">): Prom
   return programme;
 }
 
+type Price = Input<typeof transferLot.input>["price"];
+
+export async function handOverLot(from: TaskClient, to: TaskClient, lot: Id<"lot">, price?: Price) {
+  await transferLot(from, { lot, to: await to.me(), price, expires: YEAR });
+  await acceptLot(to, { lot });
+  return lot;
+}
+
 export async function supplyMaterial(
   actors: Actors,
   maker: string,
   programme: Id<"prog">,
 ): Promise<Id<"lot">> {
-  const sue = await actors.once("sue", maker);
-  const { lot } = await createLot(sue, {
-    material: MATERIAL,
-    quantity: parseMeasurement("100kg"),
-    programme,
-  });
-  await transferLot(sue, { lot, to: actors.account(maker), expires: YEAR });
-  await acceptLot(await actors.once(maker, maker), { lot });
-  return lot;
+  const [sue, quantity] = [await actors.once("sue", maker), parseMeasurement("100kg")];
+  const { lot } = await createLot(sue, { material: MATERIAL, quantity, programme });
+  return await handOverLot(sue, await actors.once(maker, maker), lot);
 }
 
 export function chipDirectoryOf({ devnet }: Actors): string {

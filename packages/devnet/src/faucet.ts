@@ -10,13 +10,15 @@ import { CURRENCY } from "./devnet-home.ts";
 const SPARE_RESERVES = 1_000_000_000;
 
 /** Attests more reserves if they would not cover the amount, or if the attestation has expired. */
-export async function coverWithReserves(actors: Actors, amount: Amount): Promise<void> {
+export async function coverWithReserves(actors: Actors, amount: Amount, currency = CURRENCY): Promise<void> {
   const attestor = await actors.as("attestor");
-  const { supply, attested, attestedUntil } = await attestor.require(currencies, CURRENCY);
+  const { supply, attested, attestedUntil } = await attestor.require(currencies, currency);
   if (supply + amount <= attested && attestor.now() < attestedUntil) return;
   const reserves = Amount.of(Math.min(Amount.max, supply + amount + SPARE_RESERVES));
-  const report = await hashFile(sampleFile("reserves.txt", `Imaginary reserves of ${reserves} cents`));
-  await attestReserves(attestor, { amount: reserves, currency: CURRENCY, report });
+  const report = await hashFile(
+    sampleFile("reserves.txt", `Imaginary reserves of ${reserves} for ${currency}`),
+  );
+  await attestReserves(attestor, { amount: reserves, currency, report });
 }
 
 export async function mint(bank: TaskClient, to: Id<"acct">, amount: Amount): Promise<void> {
@@ -32,4 +34,10 @@ export async function giveMoney(
   await coverWithReserves(actors, Amount.of(amount * accounts.length));
   const bank = await actors.as("bank");
   await Promise.all(accounts.map((to) => mint(bank, to, amount)));
+}
+
+/** Like `giveMoney`, for the devnet's own participants. */
+export function fund(actors: Actors, names: readonly string[], amount: number): Promise<void> {
+  const accounts = names.map((it) => actors.account(it));
+  return giveMoney(actors, accounts, Amount.of(amount));
 }

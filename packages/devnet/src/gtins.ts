@@ -18,12 +18,7 @@ export async function confirmPrefixes(actors: Actors): Promise<void> {
 }
 
 /** Mia gives the first hinge a GTIN, and Sue the material that it was made from. */
-export async function assignDemoGtins(
-  actors: Actors,
-  [unit]: readonly Id<"unit">[],
-  [lot]: readonly Id<"lot">[],
-): Promise<void> {
-  if (unit === undefined || lot === undefined) return;
+export async function assignDemoGtins(actors: Actors, unit: Id<"unit">, lot: Id<"lot">): Promise<void> {
   const mia = await actors.as("mia");
   // After a few demos, the maker's serial numbers are too long for GS1.
   const serial = (await mia.get(publicUnits, unit))?.serial.slice(-GS1_TEXT_LENGTH_MAX);

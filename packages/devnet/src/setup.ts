@@ -26,7 +26,7 @@ export async function setUp(actors: Actors): Promise<void> {
   const done = join(actors.devnet.directory, DONE_FILE);
   if (existsSync(done)) return;
   await Promise.all([
-    fund(actors),
+    mintStartingBalances(actors),
     stockSeals(actors),
     confirmPrefixes(actors),
     equip(actors),
@@ -36,7 +36,7 @@ export async function setUp(actors: Actors): Promise<void> {
   writeDurably(done, "");
 }
 
-async function fund(actors: Actors): Promise<void> {
+async function mintStartingBalances(actors: Actors): Promise<void> {
   await coverWithReserves(actors, Amount.of(STARTING_BALANCE * FUNDED.length));
   await Promise.all(
     FUNDED.map(async (name) => mint(await actors.once("bank", name), actors.account(name), STARTING_BALANCE)),

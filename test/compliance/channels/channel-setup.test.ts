@@ -17,7 +17,6 @@ import {
 import { channels, type GenesisChannel, genesisSchema, participants } from "@touchmark/state";
 import { type Summary, TaskClient } from "@touchmark/tasks";
 import {
-  addChannelMember,
   type ChannelGenesis,
   type ChannelInvitation,
   type ChannelPlan,
@@ -31,6 +30,7 @@ import {
   requestChannelMembership,
   sealInvitation,
   verifyChannelRequest,
+  voteToAddMember,
 } from "@touchmark/tasks/channels";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { startMainChain, TestChannel } from "../../support/linked-chains.ts";
@@ -276,7 +276,7 @@ test("N-464 a founder is warned of a former main-chain validator set, and can st
 
 test("a member votes only for its own request, and a current member's new node needs no vote", async () => {
   const channel = TestChannel.open(main, { members: ["acme", "bolt", "cast"] });
-  const add = (name: string, it: ChannelRequest) => addChannelMember(clientOf(name, channel.chain), it);
+  const add = (name: string, it: ChannelRequest) => voteToAddMember(clientOf(name, channel.chain), it);
   const { request } = await requestOf("dyna");
   await expect(add("acme", request)).rejects.toBe(SENT);
   expect(await add("acme", request)).toMatchObject({ kind: "voting", tally: { needed: 2 } });
@@ -298,8 +298,8 @@ test("a new node is refused if its request has the member's main-chain key, but 
   const channel = TestChannel.open(main, { members: ["acme", "bolt", "cast"] });
   const { request } = await requestOf("bolt", { signer: signerNamed("a new node") });
   const participant = { ...request.participant, key: signerNamed("thief").publicKey };
-  await expect(
-    addChannelMember(clientOf("acme", channel.chain), { ...request, participant }),
-  ).rejects.toThrow("not signed with the key that bolt has in the channel");
+  await expect(voteToAddMember(clientOf("acme", channel.chain), { ...request, participant })).rejects.toThrow(
+    "not signed with the key that bolt has in the channel",
+  );
   expect(summaries).toEqual([]);
 });

@@ -96,6 +96,13 @@ export class Story extends DevnetCli {
     return result;
   }
 
+  /** Runs the first help example of a task that must never be resumed. Returns its output. */
+  async uninterruptedExample(task: AnyTask): Promise<string> {
+    const out = await this.run(`${task.name.replaceAll(".", " ")} ${task.examples[0]}`);
+    this.covered.add(task.name);
+    return out;
+  }
+
   /**
    * Interrupts a command after each of its transactions has executed, before the command learns the outcome, and
    * repeats it until it finishes. Fails if a step is signed twice. Returns the result of --json.

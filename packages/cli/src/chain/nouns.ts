@@ -2,7 +2,16 @@ import { bestPriceResponse, getBestPrice, pageOf, recordOf } from "@touchmark/ap
 import { eachPage } from "@touchmark/client";
 import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry } from "@touchmark/client/text";
-import { idFromText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
+import {
+  fromJson,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  type Json,
+  type Shape,
+  toJson,
+} from "@touchmark/core";
 import {
   designOffers,
   ENTITIES,
@@ -10,18 +19,22 @@ import {
   isCurrencyCode,
   isListed,
   type ListedEntity,
+  orders,
+  orderTotal,
   publicSeals,
   publicUnits,
   storeKey,
 } from "@touchmark/state";
+import { participantName, type TaskClient } from "@touchmark/tasks";
 import type { Command } from "commander";
+import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { isDenial, RecordFormatter } from "../session/record-formatter.ts";
 import type { Session, SessionOf } from "../session/session.ts";
-import { parseLimit, withCsv } from "../terminal/csv.ts";
+import { parseLimit } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { parseId, parseInteger, withExample } from "../terminal/flags.ts";
+import { type Flag, parseId, parseInteger } from "../terminal/flags.ts";
 import { group, groupOfNoun } from "../terminal/groups.ts";
 import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
@@ -34,45 +47,32 @@ export function addRecordCommands(program: Command, sessionOf: SessionOf, topLev
     if (path === undefined || path.split(" ")[0] !== topLevel) continue;
     const noun = group(program, path);
     const lacks = (verb: string) => !noun.commands.some((it) => it.name() === verb);
-    if (lacks("show")) addShow(noun, entity, sessionOf);
-    if (isListed(entity) && lacks("list")) addList(noun, entity, sessionOf);
-    if (entity.noun === "rfq") addBestPrice(noun, sessionOf);
-    if (entity.noun === "design") addShowOffer(group(program, "design sale"), sessionOf);
+    if (lacks("show")) showCommand(path, entity)(program, sessionOf);
+    if (isListed(entity) && lacks("list")) listCommand(path, entity)(program, sessionOf);
+    if (entity.noun === "rfq") addBestPrice(program, sessionOf);
+    if (entity.noun === "design") addShowOffer(program, sessionOf);
   }
 }
 
-function addBestPrice(noun: Command, sessionOf: SessionOf): void {
-  const command = noun
-    .command("best-price <rfq>")
-    .description("Show the lowest open bid, without the bidder")
-    .action(async (id: string, _: object, self: Command) => {
-      const session = sessionOf(self);
-      const { api, out } = session;
-      const best = await api.call(getBestPrice, { id: parseId("rfq", await fullId(session, "rfq", id)) });
-      out.record(objectOf(toJson(bestPriceResponse, best)));
-      if (best.unitPrice === undefined)
-        out.note("No price: there is no bid yet, bids are sealed, or bidding has closed.");
-      else out.unproven("Only the RFQ's buyer can verify other participants' bids.");
-    });
-  withExample(command, 'trade rfq best-price "Wheel hub"');
-}
+const addBestPrice = command("trade rfq best-price <rfq>", {
+  summary: "Show the lowest open bid, without the bidder",
+  examples: ['trade rfq best-price "Wheel hub"'],
+}).onSession(async (session, id: string) => {
+  const { api, out } = session;
+  const best = await api.call(getBestPrice, { id: parseId("rfq", await fullId(session, "rfq", id)) });
+  out.record(objectOf(toJson(bestPriceResponse, best)));
+  if (best.unitPrice === undefined)
+    out.note("No price: there is no bid yet, bids are sealed, or bidding has closed.");
+  else out.unproven("Only the RFQ's buyer can verify other participants' bids.");
+});
 
-function addShowOffer(noun: Command, sessionOf: SessionOf): void {
-  const command = noun
-    .command("show <design>")
-    .description("Show the pending offer to transfer a design")
-    .action(async (text: string, _: object, self: Command) => {
-      const session = sessionOf(self);
-      const id = await fullId(session, "dsgn", text);
-      await showEntry(
-        session,
-        id,
-        storeKey(designOffers, parseId("dsgn", id)),
-        `${text} has no pending offer`,
-      );
-    });
-  withExample(command, 'design sale show "Wheel hub"');
-}
+const addShowOffer = command("design sale show <design>", {
+  summary: "Show the pending offer to transfer a design",
+  examples: ['design sale show "Wheel hub"'],
+}).onSession(async (session, text: string) => {
+  const id = await fullId(session, "dsgn", text);
+  await showEntry(session, id, storeKey(designOffers, parseId("dsgn", id)), `${text} has no pending offer`);
+});
 
 /** Names that exist on the devnet, or after the tutorial. */
 const SAMPLE_NAMES: ReadonlyMap<string, string> = new Map([
@@ -83,22 +83,18 @@ const SAMPLE_NAMES: ReadonlyMap<string, string> = new Map([
   ...["kit", "licence", "offer", "bid", "job"].map((noun) => [noun, '"Wheel hub"'] as const),
 ]);
 
-function addShow(noun: Command, { noun: name, idKind }: Entity, sessionOf: SessionOf): void {
+function showCommand(path: string, { noun: name, idKind }: Entity): AddCommands {
   const sample = SAMPLE_NAMES.get(name) ?? `${idKind}1k3v9`;
-  const command = noun
-    .command(`show <${name}>`)
-    .summary(`Show one ${name}`)
-    .description(
-      "Show the current record, given by its name, id or id prefix. It is verified if a genesis is known.",
-    )
-    .action(async (text: string, _: object, self: Command) => {
-      const session = sessionOf(self);
-      const id = idKind === undefined ? text.toUpperCase() : await fullId(session, idKind, text);
-      const key = parseEntryKey(id);
-      if (key === undefined) throw usageError(`invalid ${name} ${text}`, `Expected a value like ${sample}.`);
-      await showEntry(session, id, key);
-    });
-  withExample(command, `${groupOfNoun(name)} show ${sample}`);
+  return command(`${path} show <${name}>`, {
+    summary: `Show one ${name}`,
+    details: "Give its name, id or id prefix. The current record is verified if a genesis is known.",
+    examples: [`${path} show ${sample}`],
+  }).onSession(async (session, text: string) => {
+    const id = idKind === undefined ? text.toUpperCase() : await fullId(session, idKind, text);
+    const key = parseEntryKey(id);
+    if (key === undefined) throw usageError(`invalid ${name} ${text}`, `Expected a value like ${sample}.`);
+    await showEntry(session, id, key);
+  });
 }
 
 /** Formats JSON of this shape for text output. Without a genesis there are no proven names, so it is unchanged. */
@@ -203,6 +199,24 @@ interface ListOptions {
 
 const LIMIT_MAX = 1_000;
 
+/** The parties and the total of an order are in its terms. Without `client`, they are ids and minor units. */
+async function orderCells(
+  entity: ListedEntity,
+  { id: _, ...row }: JsonObject,
+  client?: TaskClient,
+): Promise<Row> {
+  const order = entity.noun === orders.noun ? fromJson(orders.value, row) : undefined;
+  if (order === undefined || isRejection(order)) return {};
+  const { buyer, maker, currency } = order.terms;
+  const total = orderTotal(order.terms);
+  const nameOf = (id: Id<"acct">) => (client ? participantName(client, id) : idToText("acct", id));
+  return {
+    buyer: await nameOf(buyer),
+    maker: await nameOf(maker),
+    total: client ? await client.money(total, currency) : `${total} minor units of ${currency}`,
+  };
+}
+
 /** Formats only the columns that a table shows, because each name takes a request. */
 async function readableRows(
   session: Session,
@@ -210,7 +224,9 @@ async function readableRows(
   rows: readonly JsonObject[],
 ): Promise<readonly Row[]> {
   const { idKind, columns, value } = entity;
-  if (session.isJson || (await session.trusted()) === undefined) return rows;
+  if (session.isJson) return rows;
+  if ((await session.trusted()) === undefined)
+    return await Promise.all(rows.map(async (it) => ({ ...it, ...(await orderCells(entity, it)) })));
   const needed = ["currency", "unit", ...columns];
   return await withInvocation(session, {}, async ({ client }) => {
     const formatter = new RecordFormatter(client);
@@ -221,26 +237,32 @@ async function readableRows(
       const currency = idKind === undefined ? id : objectOf(terms ?? agreement)["currency"];
       const units = { currency: typeof currency === "string" ? currency : undefined };
       const cells = objectOf(await formatter.format(value.shape, fields, units));
-      formatted.push({ ...row, ...cells, id: await formatter.ownLabel(idKind ?? "", `${id}`) });
+      const label = await formatter.ownLabel(idKind ?? "", `${id}`);
+      formatted.push({ ...row, ...cells, ...(await orderCells(entity, row, client)), id: label });
     }
     return formatted;
   });
 }
 
-function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): void {
-  const { noun: name, path, columns } = entity;
+const PAGE_FLAGS: readonly Flag[] = [
+  ["--after <next>", "Start at the next page, using the value printed with the previous page"],
+  ["--limit <count>", "Page size, or with --csv the number of rows", "50"],
+];
+const FILTER_FLAGS: readonly Flag[] = [
+  ["--of <record>", "Only records related to this participant, design or other record"],
+  ["--status <status>", "Only records with this status"],
+];
+
+function listCommand(parent: string, entity: ListedEntity): AddCommands {
+  const { noun: name, path } = entity;
   const hasFilters = entity.linkIndex !== undefined;
-  const command = withCsv(noun.command("list"))
-    .summary(`List ${path}`)
-    .description(`List ${path}, one page at a time`)
-    .option("--after <next>", "Start at the next page, using the value printed with the previous page")
-    .option("--limit <count>", "Page size, or with --csv the number of rows", "50");
-  if (hasFilters)
-    command
-      .option("--of <record>", "Only records related to this participant, design or other record")
-      .option("--status <status>", "Only records with this status");
-  command.action(async ({ limit, as: _, ...query }: ListOptions, self: Command) => {
-    const session = sessionOf(self);
+  const columns = [...(name === orders.noun ? ["buyer", "maker", "total"] : []), ...entity.columns];
+  return command(`${parent} list`, {
+    summary: `List ${path}`,
+    examples: [`${parent} list${hasFilters ? " --of mia" : ""}`],
+    flags: [...PAGE_FLAGS, ...(hasFilters ? FILTER_FLAGS : [])],
+    csv: true,
+  }).onSession(async (session, { limit, as: _, ...query }: ListOptions) => {
     const { api, out, isJson } = session;
     const count = session.isCsv
       ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
@@ -273,11 +295,10 @@ function addList(noun: Command, entity: ListedEntity, sessionOf: SessionOf): voi
       out.note(
         "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
       );
-    else out.unproven(`\`touchmark ${groupOfNoun(name)} show ID\` verifies a record.`);
+    else out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
     const next = page?.next;
     if (next === undefined) return;
     if (isJson) out.record({ next });
     else out.note(`More results are available: --after ${next}`);
   });
-  withExample(command, `${groupOfNoun(name)} list${hasFilters ? " --of mia" : ""}`);
 }

@@ -7,13 +7,13 @@ import type { Op } from "@touchmark/state";
 import { ALREADY_SIGNED, preview } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
+import { command as declareCommand } from "../session/command.ts";
 import { reportDryRun } from "../session/dry-run.ts";
 import { fullId } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
 import type { Session, SessionOf } from "../session/session.ts";
-import { DEFAULT_VALID_FOR, withTransactionFlags } from "../session/transaction-flags.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { DEFAULT_VALID_FOR, TRANSACTION_FLAGS } from "../session/transaction-flags.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import {
   checkName,
@@ -22,6 +22,7 @@ import {
   parseInteger,
   requiredOption,
   withExample,
+  withFlags,
 } from "../terminal/flags.ts";
 import { describeNoun, group } from "../terminal/groups.ts";
 import { printProofOutcome } from "./proof-outcome.ts";
@@ -182,7 +183,7 @@ function addVerb(
     if (field.isOptional) command.option(flags, field.format);
     else command.addOption(requiredOption(flags, field.format));
   }
-  withTransactionFlags(command).action(
+  withFlags(command, TRANSACTION_FLAGS).action(
     async (options: SubmitFlags & Readonly<Record<string, unknown>>, self: Command) => {
       const session = sessionOf(self);
       const texts: Record<string, string> = {};
@@ -221,14 +222,18 @@ export function addOperationCommands(
     const command = op.command(noun).description(describeNoun(noun));
     if (needsVerbs(noun)) for (const operation of verbsOf(noun)) addVerb(command, operation, sessionOf);
   }
-  withExample(withCsv(op.command("list")), "chain op list")
-    .description("List all operations and their fields")
-    .action((_: object, self: Command) => {
-      const rows = operationTexts().map(({ name, who, fields }) => ({
-        operation: name,
-        who,
-        fields: fields.map((field) => field.name).join(" "),
-      }));
-      sessionOf(self).out.list(["operation", "fields", "who"], rows, "");
-    });
+  addListCommand(program, sessionOf);
 }
+
+const addListCommand = declareCommand("chain op list", {
+  summary: "List all operations and their fields",
+  examples: ["chain op list"],
+  csv: true,
+}).onSession(({ out }) => {
+  const rows = operationTexts().map(({ name, who, fields }) => ({
+    operation: name,
+    who,
+    fields: fields.map((field) => field.name).join(" "),
+  }));
+  out.list(["operation", "fields", "who"], rows, "");
+});

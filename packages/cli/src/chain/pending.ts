@@ -2,12 +2,10 @@ import { ClientError, describeTransaction, type Outcome, readTransaction } from 
 import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
 import { isStepKey } from "@touchmark/tasks";
-import type { Command } from "commander";
+import { command, commands } from "../session/command.ts";
 import { outcomeRow, settle } from "../session/outcomes.ts";
-import type { Session, SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
+import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { withExample } from "../terminal/flags.ts";
 import { objectOf, rowsOf, textOf } from "../terminal/output.ts";
 
 const NONE_PENDING = "No transactions are pending.";
@@ -76,49 +74,51 @@ async function resolveAll(session: Session): Promise<void> {
   );
 }
 
+const pendingCommand = command("chain tx pending", {
+  summary: "List the transactions signed here whose outcome is not known yet",
+  examples: ["chain tx pending"],
+  csv: true,
+}).onSession((session) => {
+  const rows = pendingTransactions(session).map(
+    ({ run, txid, transaction: { bytes, chainId, validUntil } }) => {
+      return {
+        txid,
+        operations: opsOf(bytes),
+        chainId,
+        validUntil: `${validUntil}`,
+        isStep: run !== undefined,
+      };
+    },
+  );
+  session.out.list(["txid", "operations", "chainId", "validUntil", "isStep"], rows, NONE_PENDING, {
+    times: ["validUntil"],
+  });
+  if (rows.some((it) => it.isStep)) session.out.note(UNFINISHED);
+});
+
+const resolveCommand = command("chain tx resolve", {
+  summary: "Resend this chain's pending transactions and show their outcomes. Nothing executes twice.",
+  examples: ["chain tx resolve"],
+  csv: true,
+}).onSession((session) => resolveAll(session));
+
+const forgetCommand = command("chain tx forget <txid>", {
+  summary:
+    "Drop a pending transaction, or all steps of its task command. If it executes or has executed, repeating its command pays twice.",
+  examples: ["chain tx forget 9f86d081…"],
+}).onSession(async (session, txid: string) => {
+  const found = pendingTransactions(session).find((it) => it.txid === txid);
+  if (found === undefined)
+    throw new CliError(
+      "NOT_PENDING",
+      EXIT.notFound,
+      `${txid} is not pending`,
+      "See `touchmark chain tx pending`.",
+    );
+  if (found.run !== undefined) found.run.remove();
+  else await Journal.pending(session.journalHome).replace(found.key, found.entry, undefined);
+  session.out.record({ forgotten: txid });
+});
+
 /** Commands for the transactions whose outcome is not known yet. */
-export function addPendingCommands(tx: Command, sessionOf: SessionOf): void {
-  withExample(withCsv(tx.command("pending")), "chain tx pending")
-    .description("List the transactions signed here whose outcome is not known yet")
-    .action((_: object, command: Command) => {
-      const session = sessionOf(command);
-      const rows = pendingTransactions(session).map(
-        ({ run, txid, transaction: { bytes, chainId, validUntil } }) => {
-          return {
-            txid,
-            operations: opsOf(bytes),
-            chainId,
-            validUntil: `${validUntil}`,
-            isStep: run !== undefined,
-          };
-        },
-      );
-      session.out.list(["txid", "operations", "chainId", "validUntil", "isStep"], rows, NONE_PENDING, {
-        times: ["validUntil"],
-      });
-      if (rows.some((it) => it.isStep)) session.out.note(UNFINISHED);
-    });
-
-  withExample(withCsv(tx.command("resolve")), "chain tx resolve")
-    .description("Resend this chain's pending transactions and show their outcomes. Nothing executes twice.")
-    .action((_: object, command: Command) => resolveAll(sessionOf(command)));
-
-  withExample(tx.command("forget <txid>"), "chain tx forget 9f86d081…")
-    .description(
-      "Drop a pending transaction, or all steps of its task command. If it executes or has executed, repeating its command pays twice.",
-    )
-    .action(async (txid: string, _: object, command: Command) => {
-      const session = sessionOf(command);
-      const found = pendingTransactions(session).find((it) => it.txid === txid);
-      if (found === undefined)
-        throw new CliError(
-          "NOT_PENDING",
-          EXIT.notFound,
-          `${txid} is not pending`,
-          "See `touchmark chain tx pending`.",
-        );
-      if (found.run !== undefined) found.run.remove();
-      else await Journal.pending(session.journalHome).replace(found.key, found.entry, undefined);
-      session.out.record({ forgotten: txid });
-    });
-}
+export const addPendingCommands = commands(pendingCommand, resolveCommand, forgetCommand);

@@ -19,12 +19,11 @@ import { eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/
 import { readVerifiedEvents } from "@touchmark/client/light";
 import { KeyFileError } from "@touchmark/client/native";
 import { bytesToHex, Height, toJson } from "@touchmark/core";
-import type { Command } from "commander";
-import type { Session, SessionOf } from "../session/session.ts";
-import { parseLimit, withCsv } from "../terminal/csv.ts";
+import { command, commands } from "../session/command.ts";
+import type { Session } from "../session/session.ts";
+import { parseLimit } from "../terminal/csv.ts";
 import { CliError, usageError } from "../terminal/errors.ts";
-import { parseInteger, withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
+import { parseInteger } from "../terminal/flags.ts";
 import { formatTime, isObject, objectOf, printable, type Row, rowsOf, textOf } from "../terminal/output.ts";
 
 const BLOCKS_MAX = 1_000;
@@ -61,26 +60,23 @@ async function listLaterTransactions({ api, out }: Session, height: Height, firs
   }
 }
 
-function addBlockCommand(program: Command, sessionOf: SessionOf): void {
-  const command = withCsv(group(program, "chain").command("block [height]"));
-  command
-    .description("Show a block, or list the latest blocks")
-    .option("--limit <count>", "Number of blocks to list", "10")
-    .action(async (text: string | undefined, { limit }: { limit: string }, self: Command) => {
-      const session = sessionOf(self);
-      const { api, out, isJson } = session;
-      if (text === undefined) return await printBlocks(session, limit);
-      const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
-      const { transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
-      out.record(isJson ? { ...block, transactions, finality } : block);
-      const rows: readonly Row[] = Array.isArray(transactions) ? transactions.filter(isObject) : [];
-      if (!isJson) out.list(TRANSACTION_COLUMNS, rows, "No transactions.", { times: ["time"] });
-      if (session.isCsv && response.next !== undefined)
-        await listLaterTransactions(session, response.height, response.next);
-      out.unproven();
-    });
-  withExample(command, "chain block", "chain block 12");
-}
+const blockCommand = command("chain block [height]", {
+  summary: "Show a block, or list the latest blocks",
+  examples: ["chain block", "chain block 12"],
+  flags: [["--limit <count>", "Number of blocks to list", "10"]],
+  csv: true,
+}).onSession(async (session, text: string | undefined, { limit }: { limit: string }) => {
+  const { api, out, isJson } = session;
+  if (text === undefined) return await printBlocks(session, limit);
+  const response = await api.block(Height.of(parseInteger("height", text, 0, Number.MAX_SAFE_INTEGER)));
+  const { transactions, finality, ...block } = objectOf(toJson(blockResponse, response));
+  out.record(isJson ? { ...block, transactions, finality } : block);
+  const rows: readonly Row[] = Array.isArray(transactions) ? transactions.filter(isObject) : [];
+  if (!isJson) out.list(TRANSACTION_COLUMNS, rows, "No transactions.", { times: ["time"] });
+  if (session.isCsv && response.next !== undefined)
+    await listLaterTransactions(session, response.height, response.next);
+  out.unproven();
+});
 
 function versionFields({ active, scheduled, supported, validators }: LedgerVersions): Row {
   const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
@@ -98,62 +94,57 @@ function versionFields({ active, scheduled, supported, validators }: LedgerVersi
   };
 }
 
-export function addQueryCommands(program: Command, sessionOf: SessionOf): void {
-  const status = group(program, "chain")
-    .command("status")
-    .description("Show the node's status and the ledger versions")
-    .action(async (_: object, command: Command) => {
-      const { api, out, isJson } = sessionOf(command);
-      const [nodeStatus, versions] = await Promise.all([api.status(), api.call(getLedgerVersions)]);
-      const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
-      out.record({ ...objectOf(toJson(statusResponse, nodeStatus)), ...details });
-    });
-  withExample(status, "chain status --node http://127.0.0.1:7702");
-  addBlockCommand(program, sessionOf);
+const statusCommand = command("chain status", {
+  summary: "Show the node's status and the ledger versions",
+  examples: ["chain status --node http://127.0.0.1:7702"],
+}).onSession(async ({ api, out, isJson }) => {
+  const [nodeStatus, versions] = await Promise.all([api.status(), api.call(getLedgerVersions)]);
+  const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
+  out.record({ ...objectOf(toJson(statusResponse, nodeStatus)), ...details });
+});
 
-  const validators = withCsv(group(program, "chain").command("validators"))
-    .description("List validators")
-    .action(async (_: object, command: Command) => {
-      const { api, out } = sessionOf(command);
-      const rows = rowsOf(toJson(validatorsResponse, await api.call(listValidators))).map(
-        ({ record, ...it }) => ({
-          ...it,
-          ...objectOf(record),
-          hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
-        }),
-      );
-      out.list(["key", "status", "isInSet", "hasRecoveryKey", "participant"], rows, "No validators.");
-      out.unproven();
-    });
-  withExample(validators, "chain validators");
+const validatorsCommand = command("chain validators", {
+  summary: "List validators",
+  examples: ["chain validators"],
+  csv: true,
+}).onSession(async ({ api, out }) => {
+  const rows = rowsOf(toJson(validatorsResponse, await api.call(listValidators))).map(
+    ({ record, ...it }) => ({
+      ...it,
+      ...objectOf(record),
+      hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
+    }),
+  );
+  out.list(["key", "status", "isInSet", "hasRecoveryKey", "participant"], rows, "No validators.");
+  out.unproven();
+});
 
-  const peers = withCsv(group(program, "chain").command("peers"), "peers", "bans")
-    .description("List the node's peers with their roles and scores, and its bans")
-    .action(async (_: object, command: Command) => {
-      const { api, out, isCsv } = sessionOf(command);
-      const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.call(listPeers)));
-      const members = rowsOf(toJson(validatorsResponse, await api.call(listValidators)));
-      const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
-      const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
-      const columns = ["key", "role", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
-      out.list(columns, rows, "No peers connected.", { table: "peers" });
-      const banned = rowsOf({ items: bans });
-      if (banned.length > 0 || isCsv)
-        out.list(["target", "reason", "until"], banned, "", { table: "bans", times: ["until"] });
-    });
-  withExample(peers, "chain peers");
+const peersCommand = command("chain peers", {
+  summary: "List the node's peers with their roles and scores, and its bans",
+  examples: ["chain peers"],
+  csv: ["peers", "bans"],
+}).onSession(async ({ api, out, isCsv }) => {
+  const { items = [], bans = [] } = objectOf(toJson(peersResponse, await api.call(listPeers)));
+  const members = rowsOf(toJson(validatorsResponse, await api.call(listValidators)));
+  const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
+  const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
+  const columns = ["key", "role", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
+  out.list(columns, rows, "No peers connected.", { table: "peers" });
+  const banned = rowsOf({ items: bans });
+  if (banned.length > 0 || isCsv)
+    out.list(["target", "reason", "until"], banned, "", { table: "bans", times: ["until"] });
+});
 
-  const clocks = withCsv(group(program, "chain").command("clocks"))
-    .description("Show each validator's clock offset from the node, in nanoseconds")
-    .action(async (_: object, command: Command) => {
-      const { api, out } = sessionOf(command);
-      const rows = rowsOf(toJson(clocksResponse, await api.call(listClocks)));
-      out.list(["key", "offset", "measuredAt"], rows, "No clock measurements yet.", {
-        times: ["measuredAt"],
-      });
-    });
-  withExample(clocks, "chain clocks");
-}
+const clocksCommand = command("chain clocks", {
+  summary: "Show each validator's clock offset from the node, in nanoseconds",
+  examples: ["chain clocks"],
+  csv: true,
+}).onSession(async ({ api, out }) => {
+  const rows = rowsOf(toJson(clocksResponse, await api.call(listClocks)));
+  out.list(["key", "offset", "measuredAt"], rows, "No clock measurements yet.", {
+    times: ["measuredAt"],
+  });
+});
 
 interface EventsOptions {
   readonly from?: string;
@@ -185,48 +176,56 @@ function printEvent({ out, isJson, isCsv }: Session, event: FeedEvent): void {
 }
 
 /** N-84: streams events until interrupted. */
-export function addEventsCommand(program: Command, sessionOf: SessionOf): void {
-  const events = withCsv(group(program, "chain").command("events"))
-    .description("Stream ledger events, verified if a genesis is known (see --trust)")
-    .option("--complete", "Fail if the node withholds any event, even one that you may not see")
-    .option("--from <cursor>", "Start after this cursor; 0.0 is genesis (default: new events only)")
-    .option("--limit <count>", "Stop after this many events")
-    .action(async ({ from, limit, complete }: EventsOptions, command: Command) => {
-      const session = sessionOf(command);
-      const { out, io } = session;
-      // The other nodes do not accept the API key, so a reconnection to them would skip private events.
-      const apis = session.readAccess.hasApiKey ? [session.api] : session.apis;
-      if (from !== undefined && parseCursor(from) === undefined) {
-        throw usageError(`invalid cursor ${from}`, "A cursor has the form height.index, such as 12.1.");
-      }
-      const maxCount =
-        limit === undefined ? Number.POSITIVE_INFINITY : parseInteger("--limit", limit, 1, 1_000_000_000);
-      // The feed retries forever, so check first that at least one node is reachable.
-      await Promise.any(apis.map((it) => it.status())).catch((failed: unknown) => {
-        throw failed instanceof AggregateError ? failed.errors[0] : failed;
-      });
-      const stop = new AbortController();
-      const signal = AbortSignal.any([io.interrupted, stop.signal]);
-      const onDisconnect = (cause: unknown) => {
-        // A reconnection cannot fix a missing key or a wrong passphrase.
-        if (cause instanceof CliError || cause instanceof KeyFileError) throw cause;
-        const reason = cause instanceof Error ? cause.message : "closed by the node";
-        io.err(`Event stream interrupted (${printable(reason)}). Reconnecting.\n`);
-      };
-      let count = 0;
-      const feed = await openFeed(
-        session,
-        { apis, signal, onDisconnect, ...(from === undefined ? {} : { from }) },
-        complete,
-      );
-      if (session.isCsv) out.list(EVENT_COLUMNS, [], "");
-      for await (const it of feed) {
-        printEvent(session, it);
-        if (++count >= maxCount) {
-          stop.abort();
-          return;
-        }
-      }
-    });
-  withExample(events, "chain events --from 0.0 --limit 20");
-}
+export const addEventsCommand = command("chain events", {
+  summary: "Stream ledger events, verified if a genesis is known (see --trust)",
+  examples: ["chain events --from 0.0 --limit 20"],
+  flags: [
+    ["--complete", "Fail if the node withholds any event, even one that you may not see"],
+    ["--from <cursor>", "Start after this cursor; 0.0 is genesis (default: new events only)"],
+    ["--limit <count>", "Stop after this many events"],
+  ],
+  csv: true,
+}).onSession(async (session, { from, limit, complete }: EventsOptions) => {
+  const { out, io } = session;
+  // The other nodes do not accept the API key, so a reconnection to them would skip private events.
+  const apis = session.readAccess.hasApiKey ? [session.api] : session.apis;
+  if (from !== undefined && parseCursor(from) === undefined) {
+    throw usageError(`invalid cursor ${from}`, "A cursor has the form height.index, such as 12.1.");
+  }
+  const maxCount =
+    limit === undefined ? Number.POSITIVE_INFINITY : parseInteger("--limit", limit, 1, 1_000_000_000);
+  // The feed retries forever, so check first that at least one node is reachable.
+  await Promise.any(apis.map((it) => it.status())).catch((failed: unknown) => {
+    throw failed instanceof AggregateError ? failed.errors[0] : failed;
+  });
+  const stop = new AbortController();
+  const signal = AbortSignal.any([io.interrupted, stop.signal]);
+  const onDisconnect = (cause: unknown) => {
+    // A reconnection cannot fix a missing key or a wrong passphrase.
+    if (cause instanceof CliError || cause instanceof KeyFileError) throw cause;
+    const reason = cause instanceof Error ? cause.message : "closed by the node";
+    io.err(`Event stream interrupted (${printable(reason)}). Reconnecting.\n`);
+  };
+  let count = 0;
+  const feed = await openFeed(
+    session,
+    { apis, signal, onDisconnect, ...(from === undefined ? {} : { from }) },
+    complete,
+  );
+  if (session.isCsv) out.list(EVENT_COLUMNS, [], "");
+  for await (const it of feed) {
+    printEvent(session, it);
+    if (++count >= maxCount) {
+      stop.abort();
+      return;
+    }
+  }
+});
+
+export const addQueryCommands = commands(
+  statusCommand,
+  blockCommand,
+  validatorsCommand,
+  peersCommand,
+  clocksCommand,
+);

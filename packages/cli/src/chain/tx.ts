@@ -9,14 +9,11 @@ import { proveOutcome, proveReceipt } from "@touchmark/client/light";
 import { opFromJson } from "@touchmark/client/text";
 import { bytesToHex, encode, hexToBytes, isRejection, toJson, toTxid } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import type { Command } from "commander";
-import type { Session, SessionOf } from "../session/session.ts";
-import { withSigningFlags, withSubmitFlags } from "../session/transaction-flags.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { command, commands } from "../session/command.ts";
+import type { Session } from "../session/session.ts";
+import { SIGNING_FLAGS, SUBMIT_FLAGS } from "../session/transaction-flags.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readFileOrInput, readText } from "../terminal/files.ts";
-import { withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import type { Io } from "../terminal/io.ts";
 import { objectOf } from "../terminal/output.ts";
 import { parseSigningFlags, type SubmitFlags, send } from "./operations.ts";
@@ -86,93 +83,89 @@ async function provenResponse(
   return { ...claim, status, height, time, failure };
 }
 
-export function addTransactionCommands(program: Command, sessionOf: SessionOf): void {
-  const tx = group(program, "chain").command("tx").description("Sign, send and inspect transactions");
+const sendCommand = command("chain tx send <file>", {
+  summary: "Send a signed transaction from a file, or - for standard input",
+  examples: ["chain tx send signed.txt"],
+  flags: SUBMIT_FLAGS,
+}).onSession(async (session, file: string, options: SubmitFlags) => {
+  const transaction = readTransaction(await readBytes(session.io, file));
+  if (isRejection(transaction)) {
+    throw usageError(
+      `invalid transaction in ${file}: ${transaction}`,
+      "Create a signed transaction with `touchmark chain tx sign`.",
+    );
+  }
+  await send(session, transaction, options);
+});
 
-  withExample(withSubmitFlags(tx.command("send <file>")), "chain tx send signed.txt")
-    .description("Send a signed transaction from a file, or - for standard input")
-    .action(async (file: string, options: SubmitFlags, command: Command) => {
-      const session = sessionOf(command);
-      const transaction = readTransaction(await readBytes(session.io, file));
-      if (isRejection(transaction)) {
-        throw usageError(
-          `invalid transaction in ${file}: ${transaction}`,
-          "Create a signed transaction with `touchmark chain tx sign`.",
-        );
-      }
-      await send(session, transaction, options);
-    });
+const getCommand = command("chain tx get <txid>", {
+  summary: "Show a transaction's outcome and each validator's receive timestamp",
+  examples: ["chain tx get 9f86d081…"],
+  csv: true,
+}).onSession(async (session, text: string) => {
+  const { out, isJson } = session;
+  const bytes = hexToBytes(text);
+  if (bytes?.length !== TXID_BYTES)
+    throw usageError(`invalid txid ${text}`, "A txid is 64 hexadecimal digits.");
+  const claim = await session.api.transaction(toTxid(bytes));
+  const proven = await provenResponse(session, claim);
+  const [response, isProven] = [proven ?? claim, proven !== undefined];
+  const json = toJson(transactionResponse, response);
+  if (isJson) return out.record({ ...objectOf(json), isProven });
+  const { status, height, index, time, failure } = response;
+  out.record({
+    txid: text,
+    status,
+    height,
+    time: time?.toString(),
+    code: failure?.code,
+    reason: failure?.title,
+  });
+  if (isProven) out.note("Verified. The rest is the node's own report.");
+  else if ((await session.trusted()) === undefined) out.verification(false);
+  else out.unproven("`touchmark chain tx send` proves the outcome of a signed transaction.");
+  out.record({ index });
+  const timestamps = response.timestamps.map(({ lane, timestamp }) => ({
+    validator: bytesToHex(lane),
+    timestamp: timestamp.toString(),
+    ...(time === undefined ? {} : { fromTime: `${timestamp - time}${session.isCsv ? "" : " ns"}` }),
+  }));
+  out.list(
+    ["validator", "timestamp", "fromTime"],
+    timestamps,
+    "This node has no receive timestamps for the transaction.",
+    { times: ["timestamp"] },
+  );
+});
 
-  withExample(withCsv(tx.command("get <txid>")), "chain tx get 9f86d081…")
-    .description("Show a transaction's outcome and each validator's receive timestamp")
-    .action(async (text: string, _: object, command: Command) => {
-      const session = sessionOf(command);
-      const { out, isJson } = session;
-      const bytes = hexToBytes(text);
-      if (bytes?.length !== TXID_BYTES)
-        throw usageError(`invalid txid ${text}`, "A txid is 64 hexadecimal digits.");
-      const claim = await session.api.transaction(toTxid(bytes));
-      const proven = await provenResponse(session, claim);
-      const [response, isProven] = [proven ?? claim, proven !== undefined];
-      const json = toJson(transactionResponse, response);
-      if (isJson) return out.record({ ...objectOf(json), isProven });
-      const { status, height, index, time, failure } = response;
-      out.record({
-        txid: text,
-        status,
-        height,
-        time: time?.toString(),
-        code: failure?.code,
-        reason: failure?.title,
-      });
-      if (isProven) out.note("Verified. The rest is the node's own report.");
-      else if ((await session.trusted()) === undefined) out.verification(false);
-      else out.unproven("`touchmark chain tx send` proves the outcome of a signed transaction.");
-      out.record({ index });
-      const timestamps = response.timestamps.map(({ lane, timestamp }) => ({
-        validator: bytesToHex(lane),
-        timestamp: timestamp.toString(),
-        ...(time === undefined ? {} : { fromTime: `${timestamp - time}${session.isCsv ? "" : " ns"}` }),
-      }));
-      out.list(
-        ["validator", "timestamp", "fromTime"],
-        timestamps,
-        "This node has no receive timestamps for the transaction.",
-        { times: ["timestamp"] },
-      );
-    });
+const signCommand = command("chain tx sign <file>", {
+  summary: "Sign operations given as JSON and print the transaction in hex",
+  examples: ["chain tx sign payment.json --as alice > signed.txt"],
+  flags: SIGNING_FLAGS,
+}).onSession(async (session, file: string, options: SubmitFlags) => {
+  const ops = await readOps(session.io, file);
+  session.out.value("transaction", bytesToHex((await session.sign(ops, parseSigningFlags(options))).bytes));
+});
 
-  addPendingCommands(tx, sessionOf);
-  addOfflineCommands(tx, sessionOf);
-}
+const decodeCommand = command("chain tx decode <file>", {
+  summary: "Decode a signed transaction and check its signature",
+  examples: ["chain tx decode signed.txt"],
+}).onSession(async ({ io, out }, file: string) => {
+  const bytes = await readBytes(io, file);
+  const described = describeTransaction(bytes);
+  if (isRejection(described))
+    throw usageError(
+      `invalid transaction in ${file}: ${described}`,
+      "Pass the complete output of `touchmark chain tx sign`.",
+    );
+  const { body, isSigned } = described;
+  out.record({ ...objectOf(body), isSigned });
+});
 
-function addOfflineCommands(tx: Command, sessionOf: SessionOf): void {
-  withExample(
-    withSigningFlags(tx.command("sign <file>")),
-    "chain tx sign payment.json --as alice > signed.txt",
-  )
-    .description("Sign operations given as JSON and print the transaction in hex")
-    .action(async (file: string, options: SubmitFlags, command: Command) => {
-      const session = sessionOf(command);
-      const ops = await readOps(session.io, file);
-      session.out.value(
-        "transaction",
-        bytesToHex((await session.sign(ops, parseSigningFlags(options))).bytes),
-      );
-    });
-
-  withExample(tx.command("decode <file>"), "chain tx decode signed.txt")
-    .description("Decode a signed transaction and check its signature")
-    .action(async (file: string, _: object, command: Command) => {
-      const { io, out } = sessionOf(command);
-      const bytes = await readBytes(io, file);
-      const described = describeTransaction(bytes);
-      if (isRejection(described))
-        throw usageError(
-          `invalid transaction in ${file}: ${described}`,
-          "Pass the complete output of `touchmark chain tx sign`.",
-        );
-      const { body, isSigned } = described;
-      out.record({ ...objectOf(body), isSigned });
-    });
-}
+export const addTransactionCommands = commands(
+  sendCommand,
+  getCommand,
+  addPendingCommands,
+  signCommand,
+  decodeCommand,
+);

@@ -3,13 +3,11 @@
 import { timeToText } from "@touchmark/client/text";
 import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
 import { CHAIN_NAMES, type ChainName, isFailure, Relayer, type RelayRound } from "@touchmark/tasks/channels";
-import type { Command } from "commander";
+import { command } from "../session/command.ts";
 import { onMainChain, savedChannelId } from "../session/find-channel.ts";
-import { defineCommand, type Invocation, withInvocation } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import { printable } from "../terminal/output.ts";
 import { RelayMetrics } from "./relay-metrics.ts";
 
@@ -147,23 +145,23 @@ async function relay(main: Invocation, channel: Invocation, name: string, flags:
   log.line("info", undefined, isStopped ? "stopped" : "the channel is closed, and nothing is left to relay");
 }
 
-export function addChannelRelayCommands(program: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(group(program, "channel"), "relay <channel>", {
+export const addChannelRelayCommands = onMainChain(
+  command("channel relay <channel>", {
     summary: "Keep a channel anchored, and deliver its deposits and withdrawals",
     details: DETAILS,
     examples: ["channel relay supply --as mia", "channel relay supply --once --as mia"],
-  })
-    .option("--once", "Exit when nothing more can be done now")
-    .option("--interval <duration>", "How often to look for work", "2s")
-    .option("--metrics-port <port>", "Serve Prometheus metrics at /metrics on this port")
-    .option("--metrics-host <address>", "The address on which the metrics are served", "127.0.0.1")
-    .option("--as <key>", "A member's key or session key (env: TOUCHMARK_AS)");
-  command.action((name: string, flags: RelayFlags) => {
-    const session = onMainChain(sessionOf)(command);
-    // A cli would read --once as an idempotency key.
+    flags: [
+      ["--once", "Exit when nothing more can be done now"],
+      ["--interval <duration>", "How often to look for work", "2s"],
+      ["--metrics-port <port>", "Serve Prometheus metrics at /metrics on this port"],
+      ["--metrics-host <address>", "The address on which the metrics are served", "127.0.0.1"],
+      ["--as <key>", "A member's key or session key (env: TOUCHMARK_AS)"],
+    ],
+  }).onSession((session, name: string, flags: RelayFlags) => {
+    // An invocation would read --once as an idempotency key.
     const { once: _, ...shared } = flags;
     return withInvocation(session, shared, (main) =>
       withInvocation(session.on(name), shared, (channel) => relay(main, channel, name, flags)),
     );
-  });
-}
+  }),
+);

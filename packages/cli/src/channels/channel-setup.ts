@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Api, ClientError, InputError } from "@touchmark/client";
+import { Api, ClientError } from "@touchmark/client";
 import { readPublicKey, writeDurably } from "@touchmark/client/native";
 import { equalBytes, idToText, type Json } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
@@ -19,23 +19,22 @@ import {
   parseInvitation,
   planChannel,
   provenPeers,
+  readChannelRequest,
   requestChannelMembership,
   requireChannelName,
-  verifyChannelRequest,
 } from "@touchmark/tasks/channels";
-import type { Command } from "commander";
+import { command, commands } from "../session/command.ts";
 import { onMainChain } from "../session/find-channel.ts";
-import { defineCommand, type Invocation, onWrite, parsePeriod } from "../session/invocation.ts";
+import { type Invocation, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
 import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import { readNewModules } from "../session/new-modules.ts";
 import { parseRole } from "../session/roles.ts";
-import type { Session, SessionOf } from "../session/session.ts";
+import type { Session } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson } from "../terminal/files.ts";
-import { collect, requiredOption } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
+import { readJson, readText } from "../terminal/files.ts";
+import { collect, type Flag, requiredOption } from "../terminal/flags.ts";
 import { objectOf } from "../terminal/output.ts";
 import { ChannelNode, type ChannelNodeFlags } from "./channel-node.ts";
 
@@ -70,20 +69,6 @@ export function channelFileName(
 
 export function writeJson(file: string, json: Json): void {
   writeDurably(file, `${JSON.stringify(json, undefined, 2)}\n`);
-}
-
-/** Reads a request file and checks it against the main chain. An error names the file. */
-export async function readChannelRequest(
-  main: Invocation,
-  channel: string,
-  file: string,
-): Promise<ChannelRequest> {
-  const json = await readJson(main.session.io, file);
-  return await verifyChannelRequest(main.client, channel, json).catch((error: unknown) => {
-    throw error instanceof InputError
-      ? new InputError(`${file}: ${error.message}`, error.advice, error.code)
-      : error;
-  });
 }
 
 function savedGenesis({ channels }: Session, name: string): ChannelGenesis | undefined {
@@ -252,7 +237,8 @@ function parseParameters(pairs: readonly string[]): Readonly<Record<string, stri
 
 async function planOf(cli: Invocation, name: string, flags: CreateFlags): Promise<ChannelPlan> {
   const others: ChannelRequest[] = [];
-  for (const file of flags.member ?? []) others.push(await readChannelRequest(cli, name, file));
+  for (const file of flags.member ?? [])
+    others.push(await readChannelRequest(cli.client, name, file, await readText(cli.session.io, file)));
   return {
     name,
     arbiter: await cli.participant(flags.arbiter),
@@ -297,62 +283,51 @@ async function create(cli: Invocation, name: string, flags: CreateFlags): Promis
   });
 }
 
-function withRequestFlags(command: Command): Command {
-  return command
-    .option(
-      "--host <host>",
-      "Name or IP address at which the other members reach your node (default: 127.0.0.1)",
-    )
-    .option("--port-base <port>", "Your node's ports: peers +1, API +2, metrics +3 (default: free ones)")
-    .option("--role <role>", "A further role to hold in the channel (repeatable)", collect)
-    .option(
-      "--module <package>",
-      "Custom module that the channel runs: a tarball, directory or installed package (repeatable)",
-      collect,
-    )
-    .option("--out <file>", "File to write")
-    .option(...PLAIN_KEYS_FLAG);
-}
+const REQUEST_FLAGS: readonly Flag[] = [
+  ["--host <host>", "Name or IP address at which the other members reach your node (default: 127.0.0.1)"],
+  ["--port-base <port>", "Your node's ports: peers +1, API +2, metrics +3 (default: free ones)"],
+  ["--role <role>", "A further role to hold in the channel (repeatable)", collect],
+  [
+    "--module <package>",
+    "Custom module that the channel runs: a tarball, directory or installed package (repeatable)",
+    collect,
+  ],
+  ["--out <file>", "File to write"],
+  PLAIN_KEYS_FLAG,
+];
 
-export function addChannelSetupCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "channel");
-  const createCommand = defineCommand(noun, "create <name>", {
-    summary: "Create a channel from the other organisations' requests",
-    details:
-      "Registers the channel on the main chain, prepares your node, and writes one invitation file for the others.",
-    examples: [
-      "channel create parts --member parts-request-max.json --arbiter arbiter --currency EUR --as mia",
-    ],
-  })
-    .option("--member <file>", "Request of a member or guest, from `channel join` (repeatable)", collect)
-    .addOption(
-      requiredOption("--arbiter <participant>", "Main-chain arbiter that divides the pool in a dispute"),
-    )
-    .option("--currency <code>", "Main-chain currency that members can deposit (repeatable)", collect)
-    .option(
-      "--anchor-timeout <duration>",
-      "Time without an anchor after which it can be closed (default: 7d)",
-    )
-    .option("--parameter <name=value>", "Override a ledger parameter of the channel (repeatable)", collect);
-  onWrite(withRequestFlags(createCommand), onMainChain(sessionOf), (cli, name: string, flags: CreateFlags) =>
-    create(cli, name, flags),
-  );
+const createCommand = command("channel create <name>", {
+  summary: "Create a channel from the other organisations' requests",
+  details:
+    "Registers the channel on the main chain, prepares your node, and writes one invitation file for the others.",
+  examples: [
+    "channel create parts --member parts-request-max.json --arbiter arbiter --currency EUR --as mia",
+  ],
+  flags: [
+    ["--member <file>", "Request of a member or guest, from `channel join` (repeatable)", collect],
+    requiredOption("--arbiter <participant>", "Main-chain arbiter that divides the pool in a dispute"),
+    ["--currency <code>", "Main-chain currency that members can deposit (repeatable)", collect],
+    ["--anchor-timeout <duration>", "Time without an anchor after which it can be closed (default: 7d)"],
+    ["--parameter <name=value>", "Override a ledger parameter of the channel (repeatable)", collect],
+    ...REQUEST_FLAGS,
+  ],
+}).onWrite(create);
 
-  const joinCommand = defineCommand(noun, "join <name>", {
-    summary: "Ask to join a channel, or accept an invitation",
-    details:
-      "Without --invitation, creates your node's keys and writes a request file. With it, checks the invitation against the main chain, signs the terms there and prepares your node.",
-    examples: [
-      "channel join parts --as max",
-      "channel join parts --invitation parts-invitation.json --as max",
-    ],
-  })
-    .option("--invitation <file>", "Invitation from `channel create` or `channel add`")
-    .option("--guest", "Ask to take part without a node or deposits, for example as an arbiter")
-    .option("--api <url>", "With --invitation, the member's node that you use as a guest");
-  onWrite(withRequestFlags(joinCommand), onMainChain(sessionOf), (cli, name: string, flags: JoinFlags) =>
-    flags.invitation === undefined
-      ? writeRequest(cli, name, flags)
-      : acceptInvitation(cli, name, flags.invitation, flags),
-  );
-}
+const joinCommand = command("channel join <name>", {
+  summary: "Ask to join a channel, or accept an invitation",
+  details:
+    "Without --invitation, creates your node's keys and writes a request file. With it, checks the invitation against the main chain, signs the terms there and prepares your node.",
+  examples: ["channel join parts --as max", "channel join parts --invitation parts-invitation.json --as max"],
+  flags: [
+    ["--invitation <file>", "Invitation from `channel create` or `channel add`"],
+    ["--guest", "Ask to take part without a node or deposits, for example as an arbiter"],
+    ["--api <url>", "With --invitation, the member's node that you use as a guest"],
+    ...REQUEST_FLAGS,
+  ],
+}).onWrite((cli, name: string, flags: JoinFlags) =>
+  flags.invitation === undefined
+    ? writeRequest(cli, name, flags)
+    : acceptInvitation(cli, name, flags.invitation, flags),
+);
+
+export const addChannelSetupCommands = onMainChain(commands(createCommand, joinCommand));

@@ -1,18 +1,16 @@
-/** `channel list` and `channel show`. */
+/** `channel list`, `channel show` and `channel disclosure show`. */
 
 import { bytesToKey } from "@touchmark/core";
 import { channels, quorumOf } from "@touchmark/state";
 import { participantName, TaskClient } from "@touchmark/tasks";
 import { channelRole, listChannels, readChannelSummary } from "@touchmark/tasks/channels";
-import type { Command } from "commander";
+import { command, commands } from "../session/command.ts";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
-import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { toCliError } from "../terminal/errors.ts";
-import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
 import { type ChannelOutage, channelJson, channelRows, nextStep } from "./channel-output.ts";
+import { openDisclosure, printDisclosure } from "./disclosure-output.ts";
 
 interface ReadFlags {
   readonly as?: string;
@@ -25,8 +23,8 @@ function readerOf({ client, hasKey }: Invocation): TaskClient {
 }
 
 async function list(cli: Invocation, { all }: ReadFlags): Promise<void> {
-  const { client, session, hasKey, out } = cli;
-  const me = hasKey ? await client.holderOf(await client.publicKey()) : undefined;
+  const { client, session, out } = cli;
+  const me = await cli.reader();
   const listed = await listChannels(client, (it) => all === true || channelRole(it, me) !== undefined);
   const saved = session.channels.names.map((name) => ({ name, id: savedChannelId(session, name) }));
   const savedIds = new Set(saved.map((it) => bytesToKey(it.id)));
@@ -91,17 +89,26 @@ function suggestKey({ hasKey, session, out }: Invocation, purpose: string): void
     out.note(`You have several keys. Pass --as NAME to see ${purpose}.`);
 }
 
-export function addChannelShowCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "channel");
-  const listCommand = defineCommand(noun, "list", {
-    summary: "List your saved channels, and those in which you are a member or the arbiter",
-    examples: ["channel list --as mia", "channel list --all"],
-  }).option("--all", "List every channel on the main chain");
-  onRead(withCsv(listCommand), onMainChain(sessionOf), list);
-  const showCommand = defineCommand(noun, "show <channel>", {
-    summary: "Show a channel's members, anchors, money and next step",
-    details: "Give its name or its id. Without a node of the channel, it shows what the main chain knows.",
-    examples: ["channel show supply --as mia"],
-  });
-  onRead(showCommand, onMainChain(sessionOf), show);
-}
+const listCommand = command("channel list", {
+  summary: "List your saved channels, and those in which you are a member or the arbiter",
+  examples: ["channel list --as mia", "channel list --all"],
+  flags: [["--all", "List every channel on the main chain"]],
+  csv: true,
+}).onRead(list);
+
+const showCommand = command("channel show <channel>", {
+  summary: "Show a channel's members, anchors, money and next step",
+  details: "Give its name or its id. Without a node of the channel, it shows what the main chain knows.",
+  examples: ["channel show supply --as mia"],
+}).onRead(show);
+
+export const addChannelShowCommands = onMainChain(commands(listCommand, showCommand));
+
+export const addDisclosureCommands = command("channel disclosure show <disclosure>", {
+  summary: "Verify and show a record that a channel has disclosed",
+  details:
+    "Takes a disclosure's id or a proof file. It needs only the main chain's genesis (see --trust), and no access to the channel.",
+  examples: ["channel disclosure show dscl1k3v9", "channel disclosure show hub.json --trust genesis.json"],
+}).onSession(async (session, text: string) => {
+  printDisclosure(session, await openDisclosure(session, text));
+});

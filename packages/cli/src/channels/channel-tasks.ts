@@ -1,9 +1,11 @@
 /** Adds the channel tasks. The CLI knows a channel by its saved name, and can read and write local files. */
 
 import { InputError, TransactionError } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
 import { channels } from "@touchmark/state";
 import { type AnyTask, type Entries, performTask, TaskInput } from "@touchmark/tasks";
 import {
+  addChannelMember,
   clientsOf,
   closeChannel,
   confirmRecovery,
@@ -14,16 +16,16 @@ import {
   settleChannel,
   withdrawFromChannel,
 } from "@touchmark/tasks/channels";
-import type { Command } from "commander";
 import { rethrowInChannel } from "../session/channel-hints.ts";
+import { commands } from "../session/command.ts";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { refusalError } from "../session/refusals.ts";
-import type { SessionOf } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
-import { addTaskCommand, type LocalSteps } from "../session/task-command.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { saveOutput } from "../terminal/files.ts";
+import { invite } from "./channel-invite.ts";
 
 /** Asks the main chain, because a channel that lacks founders may have no block to prove anything with. */
 async function requireFounders(main: Invocation, name: string): Promise<void> {
@@ -39,8 +41,34 @@ async function requireFounders(main: Invocation, name: string): Promise<void> {
 }
 
 /** The advice for their errors must name the channel. */
-const SIGNED_IN_CHANNEL: readonly AnyTask[] = [withdrawFromChannel, removeChannelMember, confirmRecovery];
+const SIGNED_IN_CHANNEL: readonly AnyTask[] = [
+  withdrawFromChannel,
+  addChannelMember,
+  removeChannelMember,
+  confirmRecovery,
+];
 const TRANSFERS: readonly AnyTask[] = [depositToChannel, withdrawFromChannel];
+
+/** Finds the channel of a task. `explain` adds the advice for that channel to an error. */
+async function openChannel(main: Invocation, task: AnyTask, entries: Entries) {
+  const { id, saved } = await findChannel(main, `${entries["channel"]}`);
+  const session = main.session.on(saved);
+  if (saved !== undefined && TRANSFERS.includes(task)) await requireFounders(main, saved);
+  const explain = async (error: unknown): Promise<never> => {
+    if (task === settleChannel && error instanceof InputError && error.code === "ACCESS_DENIED")
+      throw new InputError(
+        error.message,
+        `Run \`touchmark node admin api-key issue NAME --channel ${saved}\`, save the key in a file, and pass it with --channel-api-key-file.`,
+        error.code,
+      );
+    if (!SIGNED_IN_CHANNEL.includes(task)) throw error;
+    const isRefusal = error instanceof TransactionError;
+    return rethrowInChannel(session)(
+      isRefusal ? await refusalError(error, (await main.on(session)).client) : error,
+    );
+  };
+  return { given: { channel: id }, session, explain };
+}
 
 async function perform(
   main: Invocation,
@@ -48,27 +76,26 @@ async function perform(
   entries: Entries,
   apiKeyFile?: string,
 ): Promise<void> {
-  const { id, saved } = await findChannel(main, `${entries["channel"]}`);
-  const session = main.session.on(saved);
-  if (saved !== undefined && TRANSFERS.includes(task)) await requireFounders(main, saved);
-  if (saved !== undefined && apiKeyFile !== undefined) await main.on(session.withApiKeyFile(apiKeyFile));
-  const { report } = await performTask(main.client, task, entries, { channel: id }).catch(
-    async (error: unknown) => {
-      if (task === settleChannel && error instanceof InputError && error.code === "ACCESS_DENIED")
-        throw new InputError(
-          error.message,
-          `Run \`touchmark node admin api-key issue NAME --channel ${saved}\`, save the key in a file, and pass it with --channel-api-key-file.`,
-          error.code,
-        );
-      if (!SIGNED_IN_CHANNEL.includes(task)) throw error;
-      const explained =
-        error instanceof TransactionError
-          ? await refusalError(error, (await main.on(session)).client)
-          : error;
-      return rethrowInChannel(session)(explained);
-    },
-  );
-  await main.report(report);
+  const { given, session, explain } = await openChannel(main, task, entries);
+  if (session.channel !== undefined && apiKeyFile !== undefined)
+    await main.on(session.withApiKeyFile(apiKeyFile));
+  await main.report((await performTask(main.client, task, entries, given).catch(explain)).report);
+}
+
+async function add(main: Invocation, entries: Entries, { out }: { readonly out?: string }): Promise<void> {
+  const { given, session, explain } = await openChannel(main, addChannelMember, entries);
+  const { result, report } = await performTask(main.client, addChannelMember, entries, given).catch(explain);
+  const { request, change } = result;
+  if (change.kind === "voting") return await main.report(report);
+  main.client.stopDryRunBefore("write the invitation");
+  const replaces = change.kind === "replacement" ? change.replaces : undefined;
+  const file = await invite(session, request, replaces, out).catch(explain);
+  const name = request.participant.name ?? idToText("acct", request.account);
+  const outcome = replaces ? `The new node of ${name} can connect until yours restarts.` : report.message;
+  main.done({
+    message: `${outcome} Send it the invitation, for: touchmark channel join ${request.channel} --invitation ${shellQuote(file)}`,
+    fields: { ...report.fields, invitation: file },
+  });
 }
 
 async function saveProof(main: Invocation, entries: Entries, file: string): Promise<void> {
@@ -88,18 +115,23 @@ async function saveProof(main: Invocation, entries: Entries, file: string): Prom
   });
 }
 
-export function addChannelTaskCommands(program: Command, sessionOf: SessionOf): void {
-  const add = (task: AnyTask, run: LocalSteps["run"]) =>
-    addTaskCommand(program, task, onMainChain(sessionOf), { run });
-  for (const task of [depositToChannel, closeChannel, ...SIGNED_IN_CHANNEL])
-    add(task, (main, entries) => perform(main, task, entries));
-  add(settleChannel, (main, entries, { channelApiKeyFile: file }) =>
-    perform(main, settleChannel, entries, typeof file === "string" ? file : undefined),
-  ).option(
-    "--channel-api-key-file <file>",
-    "An API key of your channel node, with which --by-balances reads",
-  );
-  add(disclose, (main, entries, { out }) =>
-    typeof out === "string" ? saveProof(main, entries, out) : perform(main, disclose, entries),
-  ).option("-o, --out <path>", "Publish nothing, and write a proof file for a third party");
-}
+export const addChannelTaskCommands = onMainChain(
+  commands(
+    ...[depositToChannel, withdrawFromChannel, removeChannelMember, confirmRecovery, closeChannel].map(
+      (task) => taskCommand(task, { run: (main, entries) => perform(main, task, entries) }),
+    ),
+    taskCommand(addChannelMember, { flags: [["--out <file>", "File to write the invitation to"]], run: add }),
+    taskCommand(settleChannel, {
+      flags: [
+        ["--channel-api-key-file <file>", "An API key of your channel node, with which --by-balances reads"],
+      ],
+      run: (main, entries, flags: { readonly channelApiKeyFile?: string }) =>
+        perform(main, settleChannel, entries, flags.channelApiKeyFile),
+    }),
+    taskCommand(disclose, {
+      flags: [["-o, --out <path>", "Publish nothing, and write a proof file for a third party"]],
+      run: (main, entries, { out }: { readonly out?: string }) =>
+        out === undefined ? perform(main, disclose, entries) : saveProof(main, entries, out),
+    }),
+  ),
+);

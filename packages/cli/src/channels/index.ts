@@ -1,19 +1,15 @@
-import type { Command } from "commander";
-import type { SessionOf } from "../session/session.ts";
-import { addDisclosureCommands } from "./channel-disclose.ts";
-import { addChannelMemberCommands } from "./channel-members.ts";
+import { commands } from "../session/command.ts";
 import { addChannelRelayCommands } from "./channel-relay.ts";
 import { addChannelSetupCommands } from "./channel-setup.ts";
-import { addChannelShowCommands } from "./channel-show.ts";
+import { addChannelShowCommands, addDisclosureCommands } from "./channel-show.ts";
 import { addChannelTaskCommands } from "./channel-tasks.ts";
 import { addModuleCommands } from "./module.ts";
 
-export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addChannelSetupCommands(program, sessionOf);
-  addChannelMemberCommands(program, sessionOf);
-  addChannelShowCommands(program, sessionOf);
-  addChannelTaskCommands(program, sessionOf);
-  addChannelRelayCommands(program, sessionOf);
-  addDisclosureCommands(program, sessionOf);
-  addModuleCommands(program, sessionOf);
-}
+export const addCommands = commands(
+  addChannelSetupCommands,
+  addChannelShowCommands,
+  addChannelTaskCommands,
+  addChannelRelayCommands,
+  addDisclosureCommands,
+  addModuleCommands,
+);

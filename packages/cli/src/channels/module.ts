@@ -4,13 +4,11 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type ModulePackage, readModulePackage, requireListed, saveModule } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
-import type { Command } from "commander";
+import { command, commands } from "../session/command.ts";
 import { modulesOfGenesis, nodeModulesDirectory, saveChannelModules } from "../session/modules.ts";
-import type { Session, SessionOf } from "../session/session.ts";
+import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
-import { withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 
 function fieldsOf({ name, version, digest }: ModulePackage) {
   return { name, version, digest: bytesToHex(digest) };
@@ -29,30 +27,21 @@ async function install(session: Session, found: ModulePackage): Promise<void> {
   await saveModule(nodeModulesDirectory(root), found);
 }
 
-export function addModuleCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "channel")
-    .command("module")
-    .description("Inspect and install the custom modules of a channel");
-  const digest = noun
-    .command("digest <package>")
-    .summary("Print the name, version and digest of a module, without running it")
-    .description(
-      "Print the name, version and digest of a module, without running it. The package is an npm tarball, a directory or the name of an installed package.",
-    )
-    .action((source: string, _: object, command: Command) =>
-      sessionOf(command).out.record(fieldsOf(readModulePackage(source))),
-    );
-  withExample(digest, "channel module digest touchmark-tool-lending-1.0.0.tgz");
-  const installCommand = noun
-    .command("install <package>")
-    .summary("Install a module that the channel's genesis lists")
-    .description(
-      "Install a module that the genesis lists, for the CLI and the node of --channel, or for the node in --home. `channel join` does this for you.",
-    )
-    .action(async (source: string, _: object, command: Command) => {
-      const [session, found] = [sessionOf(command), readModulePackage(source)];
-      await install(session, found);
-      session.out.record(fieldsOf(found));
-    });
-  withExample(installCommand, "channel module install touchmark-tool-lending-1.0.0.tgz --channel supply");
-}
+const digestCommand = command("channel module digest <package>", {
+  summary: "Print the name, version and digest of a module, without running it",
+  details: "The package is an npm tarball, a directory or the name of an installed package.",
+  examples: ["channel module digest touchmark-tool-lending-1.0.0.tgz"],
+}).onSession((session, source: string) => session.out.record(fieldsOf(readModulePackage(source))));
+
+const installCommand = command("channel module install <package>", {
+  summary: "Install a module that the channel's genesis lists",
+  details:
+    "It is installed for the CLI and the node of --channel, or for the node in --home. `channel join` does this for you.",
+  examples: ["channel module install touchmark-tool-lending-1.0.0.tgz --channel supply"],
+}).onSession(async (session, source: string) => {
+  const found = readModulePackage(source);
+  await install(session, found);
+  session.out.record(fieldsOf(found));
+});
+
+export const addModuleCommands = commands(digestCommand, installCommand);

@@ -2,44 +2,36 @@ import { parseTolerances } from "@touchmark/client/files";
 import { shortId } from "@touchmark/client/text";
 import { type AnyTask, type Entries, performTask, resolveVersion } from "@touchmark/tasks";
 import { createDesign, readDesignPage, reviseDesign } from "@touchmark/tasks/designs";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { addTaskCommand } from "../session/task-command.ts";
+import { Option } from "commander";
+import { type AddCommands, command, commands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { fileInput } from "../terminal/files.ts";
 import { parseId } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 import { formatGeometry, pageJson, pageLines, royaltyLines } from "./design-page.ts";
 
-export function addCommands(program: Command, sessionOf: SessionOf): void {
-  for (const task of [createDesign, reviseDesign])
-    addTaskCommand(program, task, sessionOf, {
-      run: (cli, entries, flags) => publish(cli, task, entries, flags),
-    })
-      .optionsGroup("Production:")
-      .option("--qif <file>", "A QIF plan or results file whose characteristics become tolerances")
-      .option("--qif-units <units>", "For a QIF file that states no units, such as in,deg (default: mm,deg)");
-  addShow(group(program, "design"), sessionOf);
+interface PublishFlags {
+  readonly description?: string;
+  readonly qif?: string;
+  readonly qifUnits?: string;
 }
 
-type Flags = Readonly<Record<string, unknown>>;
-
 /** The tolerances of the QIF file, followed by those that the user listed. */
-async function qifTolerancesOf(cli: Invocation, entries: Entries, { qif, qifUnits }: Flags) {
-  if (typeof qif !== "string") return undefined;
+async function qifTolerancesOf(cli: Invocation, entries: Entries, { qif, qifUnits }: PublishFlags) {
+  if (qif === undefined) return undefined;
   const { qifTolerances, readQif } = await import("@touchmark/standards");
-  const units = typeof qifUnits === "string" ? qifUnits.split(",") : undefined;
-  const { tolerances, warnings } = qifTolerances(await readQif(await fileInput(qif), units));
+  const { tolerances, warnings } = qifTolerances(await readQif(await fileInput(qif), qifUnits?.split(",")));
   for (const warning of warnings) cli.warn(warning);
   const listed = [entries["tolerances"]].flat().filter((it) => typeof it === "string");
   return [...tolerances, ...listed.flatMap(parseTolerances)];
 }
 
-async function publish(cli: Invocation, task: AnyTask, entries: Entries, flags: Flags): Promise<void> {
+async function publish(cli: Invocation, task: AnyTask, entries: Entries, flags: PublishFlags): Promise<void> {
   const { client } = cli;
   const { report } = await performTask(client, task, entries, {
+    description: flags.description,
     tolerances: await qifTolerancesOf(cli, entries, flags),
   });
   const page = await readDesignPage(client, parseId("vers", `${report.fields?.["version"]}`));
@@ -53,23 +45,45 @@ async function publish(cli: Invocation, task: AnyTask, entries: Entries, flags: 
   await cli.report({ ...report, fields: { ...report.fields, ...facts } });
 }
 
-function addShow(noun: Command, sessionOf: SessionOf): void {
-  const show = defineCommand(noun, "show <design>", {
-    summary: "Show a design's catalogue page",
-    details:
-      "Give a title, or the id of a design or a version. Everything shown is verified against the genesis.",
-    examples: ['design show "Wheel hub"'],
-  });
-  onRead(show, sessionOf, async (cli, name: string) => {
-    const { id } = await resolveVersion(cli.client, name);
-    const page = await readDesignPage(cli.client, id);
-    const { io, isJson } = cli.session;
-    if (isJson) return cli.out.record({ ...pageJson(id, page), isProven: true });
-    const lines = await pageLines(cli.client, id, page);
-    io.out(`${paint(io, "bold", printable(page.metadata?.title ?? shortId("vers", id)))}\n`);
-    cli.out.note(...lines);
-    cli.out.verification(true);
-    if (page.version.status === "LIVE")
-      cli.hint(`order create ${shortId("vers", id)} --maker MAKER --qty 1 --due 14d`);
+const showCommand = command("design show <design>", {
+  summary: "Show a design's catalogue page",
+  details:
+    "Give a title, or the id of a design or a version. Everything shown is verified against the genesis.",
+  examples: ['design show "Wheel hub"'],
+}).onRead(async (cli, name: string) => {
+  const { id } = await resolveVersion(cli.client, name);
+  const page = await readDesignPage(cli.client, id);
+  const { io, isJson } = cli.session;
+  if (isJson) return cli.out.record({ ...pageJson(id, page), isProven: true });
+  const lines = await pageLines(cli.client, id, page);
+  io.out(`${paint(io, "bold", printable(page.metadata?.title ?? shortId("vers", id)))}\n`);
+  cli.out.note(...lines);
+  cli.out.verification(true);
+  if (page.version.status === "LIVE")
+    cli.hint(`order create ${shortId("vers", id)} --maker MAKER --qty 1 --due 14d`);
+});
+
+function publishCommand(task: AnyTask): AddCommands {
+  const flag = (section: string, usage: string, help: string) =>
+    new Option(usage, help).helpGroup(`${section}:`);
+  return taskCommand(task, {
+    // A task treats an empty entry as left out, but here it clears the previous version's description.
+    omit: ["description"],
+    flags: [
+      flag("Listing", "--description <text>", 'What the design is, and how to make or use it. "" clears it'),
+      flag(
+        "Production",
+        "--qif <file>",
+        "A QIF plan or results file whose characteristics become tolerances",
+      ),
+      flag(
+        "Production",
+        "--qif-units <units>",
+        "For a QIF file that states no units, such as in,deg (default: mm,deg)",
+      ),
+    ],
+    run: (cli, entries, flags: PublishFlags) => publish(cli, task, entries, flags),
   });
 }
+
+export const addCommands = commands(publishCommand(createDesign), publishCommand(reviseDesign), showCommand);

@@ -7,10 +7,10 @@ import { addEncryptionKey, saveStream } from "@touchmark/client/native";
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { contentDigestOf } from "@touchmark/state";
-import { defaultFileName, fetchFile, resolveFile } from "@touchmark/tasks/files";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onWrite } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { performTask } from "@touchmark/tasks";
+import { defaultFileName, downloadFile, fetchFile, resolveFile } from "@touchmark/tasks/files";
+import type { Invocation } from "../session/invocation.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";
 
 interface DownloadFlags {
@@ -42,28 +42,19 @@ async function localEncryptionKeys({ session: { keys } }: Invocation): Promise<r
   return (await Promise.all(keys.names().map((it) => keys.encryptionKeys(it)))).flat();
 }
 
-export function addDownloadCommand(file: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(file, "download <file>", {
-    summary: "Download, decrypt and verify a file",
-    details:
-      "Name the file by its id, a design's title, the id of a version, kit or order, or the digest of a file of your own. You confirm first if there is an access fee, or if you need to take a licence. Repeat an interrupted command to resume the download.",
-    examples: [
-      'file download "Wheel hub" --out copy.stl --as mia',
-      'file download "Wheel hub" --kit --as mia',
-    ],
-  })
-    .option("-o, --out <path>", "Where to save the file (default: its published name, in this directory)")
-    .option("--kit", "Get the settings file of the design's kit")
-    .option("--machine <key>", "Sign the request with this machine key, and only read as --as")
-    .option("--save-ciphertext <path>", "Also save the encrypted file, in the age format")
-    .option("--save-key <path>", "Also save the file's key, for `age --decrypt --identity`");
-  onWrite(command, sessionOf, async (cli, text: string, flags: DownloadFlags) => {
+export const addDownloadCommand = taskCommand(downloadFile, {
+  flags: [
+    ["-o, --out <path>", "Where to save the file (default: its published name, in this directory)"],
+    ["--machine <key>", "Sign the request with this machine key, and only read as --as"],
+    ["--save-ciphertext <path>", "Also save the encrypted file, in the age format"],
+    ["--save-key <path>", "Also save the file's key, for `age --decrypt --identity`"],
+  ],
+  async run(cli, entries, flags: DownloadFlags) {
     const { client } = cli;
     const { saveCiphertext, saveKey } = flags;
-    // A public file needs no registered key.
-    const licensee =
-      client.options.for ?? (cli.hasKey ? await client.holderOf(await client.publicKey()) : undefined);
-    const id = await resolveFile(client, { text, isKit: flags.kit, licensee });
+    // A public file needs no registered key, so the task's own field cannot look it up.
+    const licensee = client.options.for ?? (await cli.reader());
+    const id = await resolveFile(client, { text: `${entries["file"]}`, isKit: flags.kit, licensee });
     const out = flags.out ?? (await defaultFileName(client, id));
     // The designer chooses the default name, so it must never replace a file.
     checkDestination("--out", out, { mayExist: flags.out !== undefined });
@@ -73,13 +64,16 @@ export function addDownloadCommand(file: Command, sessionOf: SessionOf): void {
       client.stopDryRunBefore(`write ${path}`);
       return saveStream(path, bytes);
     };
-    const { record, request, key } = await fetchFile(client, {
-      file: id,
+    const destination = {
       machineKeys: await localEncryptionKeys(cli),
       machineSigner: flags.machine === undefined ? undefined : await cli.signer(flags.machine),
       save: saveTo(out),
       saveCiphertext: saveCiphertext === undefined ? undefined : saveTo(saveCiphertext),
-    });
+    };
+    // Every task needs a key. A reader without one can still fetch a public file, because that signs nothing.
+    const { record, request, key } = cli.hasKey
+      ? (await performTask(client, downloadFile, entries, { file: id, kit: false, destination })).result
+      : await fetchFile(client, { ...destination, file: id });
     if (key === undefined && (saveKey ?? saveCiphertext) !== undefined)
       cli.warn("the file is public, so it has no key or ciphertext to save");
     if (key !== undefined && saveKey !== undefined) await addEncryptionKey(saveKey, key);
@@ -93,5 +87,5 @@ export function addDownloadCommand(file: Command, sessionOf: SessionOf): void {
       },
       next: [`file show ${shortId("file", id)}`],
     });
-  });
-}
+  },
+});

@@ -1,10 +1,5 @@
-import type { Command } from "commander";
-import type { SessionOf } from "../session/session.ts";
-import { group } from "../terminal/groups.ts";
+import { commands } from "../session/command.ts";
 import { addDownloadCommand } from "./download.ts";
 import { addFileShowCommands } from "./file-show.ts";
 
-export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addDownloadCommand(group(program, "file"), sessionOf);
-  addFileShowCommands(program, sessionOf);
-}
+export const addCommands = commands(addDownloadCommand, addFileShowCommands);

@@ -10,12 +10,10 @@ import {
 } from "@touchmark/standards";
 import { invoices, orders } from "@touchmark/state";
 import { resolvePreferred } from "@touchmark/tasks";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type AddCommands, type CommandDeclaration, command, commands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { readText, saveOutput } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import { ORDER_ARGUMENT } from "../trade/order-show.ts";
 import { INVOICE_ARGUMENT } from "./invoice.ts";
 
@@ -25,15 +23,9 @@ interface ExportFlags {
   readonly out?: string;
 }
 
-const DETAILS =
-  "The parties file has the addresses, VAT numbers and VAT rates. Ledger amounts count as including VAT.";
-
 /** Returns a test for whether the reader is one of these parties. Without a key, it is none of them. */
-async function partyTest({
-  client,
-  hasKey,
-}: Invocation): Promise<(...parties: readonly Id<"acct">[]) => boolean> {
-  const me = hasKey ? await client.holderOf(await client.publicKey()) : undefined;
+async function partyTest(cli: Invocation): Promise<(...parties: readonly Id<"acct">[]) => boolean> {
+  const me = await cli.reader();
   return (...parties) => me !== undefined && parties.some((it) => equalBytes(it, me));
 }
 
@@ -54,16 +46,21 @@ async function orderCharge(cli: Invocation, name: string): Promise<Charge> {
   return await readOrderCharge(cli.client, id);
 }
 
-function onExport(
-  command: Command,
-  sessionOf: SessionOf,
+function exportCommand(
+  usage: string,
+  declaration: CommandDeclaration,
   read: (cli: Invocation, name: string) => Promise<Charge>,
-): void {
-  command
-    .addOption(requiredOption("--parties <file>", "A YAML file with the details of the seller and the buyer"))
-    .option("--number <text>", "Your invoice number (default: the id on the ledger)")
-    .option("--out <file>", "Write to this file instead of standard output");
-  onRead(command, sessionOf, async (cli, name: string, flags: ExportFlags) => {
+): AddCommands {
+  return command(usage, {
+    ...declaration,
+    details:
+      "The parties file has the addresses, VAT numbers and VAT rates. Ledger amounts count as including VAT.",
+    flags: [
+      requiredOption("--parties <file>", "A YAML file with the details of the seller and the buyer"),
+      ["--number <text>", "Your invoice number (default: the id on the ledger)"],
+      ["--out <file>", "Write to this file instead of standard output"],
+    ],
+  }).onRead(async (cli, name: string, flags: ExportFlags) => {
     const { io, isJson } = cli.session;
     const parties = parseParties(flags.parties, await readText(io, flags.parties));
     const charge = await read(cli, name);
@@ -82,19 +79,18 @@ function onExport(
   });
 }
 
-export function addInvoiceExportCommands(program: Command, sessionOf: SessionOf): void {
-  const invoice = defineCommand(group(program, "finance invoice"), "export", {
-    summary: "Export an invoice as EN 16931 UBL",
-    details: DETAILS,
-    examples: ['finance invoice export "Wheel hub" --parties parties.yaml --out invoice.xml --as mia'],
-  }).argument("<invoice>", INVOICE_ARGUMENT);
-  onExport(invoice, sessionOf, invoiceCharge);
-  const order = defineCommand(group(program, "order"), "export", {
-    summary: "Export what a settled order paid from escrow, as a paid EN 16931 UBL invoice",
-    details: DETAILS,
-    examples: [
-      'order export "Wheel hub" --parties parties.yaml --number 2027-0042 --out invoice.xml --as mia',
-    ],
-  }).argument("<order>", ORDER_ARGUMENT);
-  onExport(order, sessionOf, orderCharge);
-}
+const INVOICE_HELP: CommandDeclaration = {
+  summary: "Export an invoice as EN 16931 UBL",
+  examples: ['finance invoice export "Wheel hub" --parties parties.yaml --out invoice.xml --as mia'],
+  argument: INVOICE_ARGUMENT,
+};
+const ORDER_HELP: CommandDeclaration = {
+  summary: "Export what a settled order paid from escrow, as a paid EN 16931 UBL invoice",
+  examples: ['order export "Wheel hub" --parties parties.yaml --number 2027-0042 --out invoice.xml --as mia'],
+  argument: ORDER_ARGUMENT,
+};
+
+export const addInvoiceExportCommands = commands(
+  exportCommand("finance invoice export <invoice>", INVOICE_HELP, invoiceCharge),
+  exportCommand("order export <order>", ORDER_HELP, orderCharge),
+);

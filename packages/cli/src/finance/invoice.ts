@@ -1,38 +1,30 @@
 import { shortId } from "@touchmark/client/text";
-import { type Id, idToText, toJson } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { invoices, receivables } from "@touchmark/state";
 import { formatDeadline, participantName, resolvePreferred } from "@touchmark/tasks";
 import { type InvoicePage, isOwed, readInvoicePage } from "@touchmark/tasks/finance";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
-import { group } from "../terminal/groups.ts";
+import { command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
+import { recordJson } from "../terminal/output.ts";
 
 export const INVOICE_ARGUMENT = "The invoice's id or id prefix, or the title of its order's design";
 
-export function addInvoiceCommands(program: Command, sessionOf: SessionOf): void {
-  const invoice = group(program, "finance invoice");
-  const show = defineCommand(invoice, "show", {
-    summary: "Show what is owed on an invoice, and who holds its parts",
-    examples: ['finance invoice show "Wheel hub" --as mia'],
-  }).argument("<invoice>", INVOICE_ARGUMENT);
-  onRead(withCsv(show), sessionOf, async (cli, name: string, _: object) => {
-    const { id } = await resolvePreferred(cli.client, invoices, name, isOwed);
-    const page = await readInvoicePage(cli.client, id);
-    if (!cli.session.isJson) return await printInvoice(cli, id, page);
-    cli.out.record({
-      id: idToText("inv", id),
-      isProven: true,
-      record: toJson(invoices.value, page.invoice),
-      due: page.due,
-      receivables: page.parts.map((it) => ({
-        id: idToText("rcv", it.id),
-        record: toJson(receivables.value, it.record),
-      })),
-    });
+export const addInvoiceCommands = command("finance invoice show <invoice>", {
+  summary: "Show what is owed on an invoice, and who holds its parts",
+  examples: ['finance invoice show "Wheel hub" --as mia'],
+  argument: INVOICE_ARGUMENT,
+  csv: true,
+}).onRead(async (cli, name: string) => {
+  const { id } = await resolvePreferred(cli.client, invoices, name, isOwed);
+  const page = await readInvoicePage(cli.client, id);
+  if (!cli.session.isJson) return await printInvoice(cli, id, page);
+  cli.out.record({
+    ...recordJson(invoices, { id, record: page.invoice }),
+    isProven: true,
+    due: page.due,
+    receivables: page.parts.map((it) => recordJson(receivables, it)),
   });
-}
+});
 
 async function printInvoice(cli: Invocation, id: Id<"inv">, page: InvoicePage): Promise<void> {
   const { client, out } = cli;

@@ -1,9 +1,5 @@
-import type { Command } from "commander";
-import type { SessionOf } from "../session/session.ts";
+import { commands } from "../session/command.ts";
 import { addArbiterCommands } from "./arbiter.ts";
 import { addProposalCommands } from "./proposal.ts";
 
-export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addArbiterCommands(program, sessionOf);
-  addProposalCommands(program, sessionOf);
-}
+export const addCommands = commands(addArbiterCommands, addProposalCommands);

@@ -4,14 +4,10 @@ import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, type Id, idToText, type Nanos } from "@touchmark/core";
 import { type Participant, participants } from "@touchmark/state";
 import { describeCredit } from "@touchmark/tasks/trade";
-import type { Command } from "commander";
 import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
+import { command, commands } from "../session/command.ts";
 import { withInvocation } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
-import { withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
 
 function untilText(until: Nanos | undefined): string {
@@ -46,47 +42,45 @@ function participantFields(id: Id<"acct">, record: Participant): Row {
   };
 }
 
-export function addAccountCommands(program: Command, sessionOf: SessionOf): void {
-  const reputation = withCsv(group(program, "participant").command("reputation <account>"))
-    .description("Show a participant's reputation, as counts of distinct trading partners")
-    .option(...AS_OF)
-    .action(async (text: string, { height }: AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const account = await resolveAccount(session, text);
-      const counts = await session.api.reputation(account, asOf(height));
-      const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
-      session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
-      session.out.unproven();
-      if (session.isJson || height !== undefined || (await session.trusted()) === undefined) return;
-      await withInvocation(session, {}, async ({ client }) => {
-        session.out.note(await describeCredit(client, account));
-      });
-    });
-  withExample(reputation, "participant reputation mia");
+const reputationCommand = command("participant reputation <account>", {
+  summary: "Show a participant's reputation, as counts of distinct trading partners",
+  examples: ["participant reputation mia"],
+  flags: [AS_OF],
+  csv: true,
+}).onSession(async (session, text: string, { height }: AsOf) => {
+  const account = await resolveAccount(session, text);
+  const counts = await session.api.reputation(account, asOf(height));
+  const rows = (["maker", "buyer"] as const).map((side) => ({ side, ...counts[side] }));
+  session.out.list(["side", ...Object.keys(counts.maker)], rows, "");
+  session.out.unproven();
+  if (session.isJson || height !== undefined || (await session.trusted()) === undefined) return;
+  await withInvocation(session, {}, async ({ client }) => {
+    session.out.note(await describeCredit(client, account));
+  });
+});
 
-  const show = group(program, "participant")
-    .command("show <account>")
-    .description("Show a participant by name, id, public key or key name")
-    .option(...AS_OF)
-    .action(async (text: string, { height }: AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const id = await resolveAccount(session, text);
-      const light = await lightAsOf(session, height);
-      const record = light
-        ? (await light.read(participants, id)).value
-        : (await session.api.participant(id, asOf(height))).record;
-      if (record === undefined)
-        throw new CliError(
-          "RECORD_NOT_FOUND",
-          EXIT.notFound,
-          `${text} not found`,
-          "Check the id, and that you are using the right network.",
-        );
-      session.out.record({
-        ...participantFields(id, record),
-        ...(session.isJson ? { isProven: light !== undefined } : {}),
-      });
-      printVerification(session, light, height);
-    });
-  withExample(show, "participant show mia");
-}
+const showCommand = command("participant show <account>", {
+  summary: "Show a participant by name, id, public key or key name",
+  examples: ["participant show mia"],
+  flags: [AS_OF],
+}).onSession(async (session, text: string, { height }: AsOf) => {
+  const id = await resolveAccount(session, text);
+  const light = await lightAsOf(session, height);
+  const record = light
+    ? (await light.read(participants, id)).value
+    : (await session.api.participant(id, asOf(height))).record;
+  if (record === undefined)
+    throw new CliError(
+      "RECORD_NOT_FOUND",
+      EXIT.notFound,
+      `${text} not found`,
+      "Check the id, and that you are using the right network.",
+    );
+  session.out.record({
+    ...participantFields(id, record),
+    ...(session.isJson ? { isProven: light !== undefined } : {}),
+  });
+  printVerification(session, light, height);
+});
+
+export const addAccountCommands = commands(reputationCommand, showCommand);

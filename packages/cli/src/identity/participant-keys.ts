@@ -4,15 +4,13 @@ import { bytesToHex } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { performTask } from "@touchmark/tasks";
 import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/identity";
-import type { Command } from "commander";
 import { withChannelFlag } from "../session/channel-hints.ts";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import { command, commands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import type { SessionOf } from "../session/session.ts";
-import { addTaskCommand } from "../session/task-command.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { requiredOption } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import { printKeyRequest } from "./key-request-output.ts";
 
 /** Enough of a public key to tell a participant's old keys apart. */
@@ -27,87 +25,76 @@ interface KeyFlags extends NewKeyFlags {
 function warnOfOtherChains(cli: Invocation, oldName: string, newName: string): void {
   const { channel, channels } = cli.session;
   for (const other of [undefined, ...channels.names].filter((it) => it !== channel)) {
-    const command = withChannelFlag(`participant rotate --as ${oldName} --key ${newName}`, other);
+    const line = withChannelFlag(`participant rotate --as ${oldName} --key ${newName}`, other);
     cli.warn(
-      `Unless you have replaced it there, ${other ?? "the main chain"} still has your old key. Run: touchmark ${command}`,
+      `Unless you have replaced it there, ${other ?? "the main chain"} still has your old key. Run: touchmark ${line}`,
     );
   }
 }
 
-function addRotate(program: Command, sessionOf: SessionOf): void {
-  const command = addTaskCommand(program, rotateKey, sessionOf, {
-    async run(cli, entries) {
-      const flags = command.opts<KeyFlags>();
-      const { client, session } = cli;
-      const name = session.keyName(flags.as);
-      const oldKey = await session.keys.publicKey(name);
-      const { recoveryKey } = await client.require(participants, await client.me());
-      if (flags.key === undefined && recoveryKey !== undefined && bytesToHex(recoveryKey) === oldKey)
-        throw usageError(
-          `${name} is your recovery key, which is not replaced`,
-          "Name the new key with --key NAME.",
-        );
-      const pending = flags.key ?? `${name}.new`;
-      const signer = await openOrCreateKey(cli, pending, flags);
-      const { report } = await performTask(client, rotateKey, entries, { signer });
-      // The task signs nothing if an interrupted command has already replaced the key on the ledger.
-      client.stopDryRunBefore("finish the replacement of the key");
-      const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
-      if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
-      warnOfOtherChains(cli, kept ?? name, flags.key ?? name);
-      cli.done({
-        message: report.message,
-        fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
-        next: ["rekey", "reencrypt"].map((it) => `file ${it} --all --as ${flags.key ?? name}`),
-      });
-    },
-  });
-  command
-    .description(
-      `${rotateKey.summary}.\n\nThe new key takes over the name of the old one, which is kept as NAME.old-…. Keep the old key until \`file rekey --all\` has succeeded. It can decrypt your files until you run \`file reencrypt --all\`.`,
-    )
-    .option(
+const rotateKeyCommand = taskCommand(rotateKey, {
+  note: "The new key takes over the name of the old one, which is kept as NAME.old-…. Keep the old key until `file rekey --all` has succeeded. It can decrypt your files until you run `file reencrypt --all`.",
+  flags: [
+    [
       "--key <name>",
       "Store the new key under this name instead. Required if you sign with your recovery key",
-    )
-    .option(...PLAIN_KEYS_FLAG);
-}
+    ],
+    PLAIN_KEYS_FLAG,
+  ],
+  async run(cli, entries, flags: KeyFlags) {
+    const { client, session } = cli;
+    const name = session.keyName(flags.as);
+    const oldKey = await session.keys.publicKey(name);
+    const { recoveryKey } = await client.require(participants, await client.me());
+    if (flags.key === undefined && recoveryKey !== undefined && bytesToHex(recoveryKey) === oldKey)
+      throw usageError(
+        `${name} is your recovery key, which is not replaced`,
+        "Name the new key with --key NAME.",
+      );
+    const pending = flags.key ?? `${name}.new`;
+    const signer = await openOrCreateKey(cli, pending, flags);
+    const { report } = await performTask(client, rotateKey, entries, { signer });
+    // The task signs nothing if an interrupted command has already replaced the key on the ledger.
+    client.stopDryRunBefore("finish the replacement of the key");
+    const kept = flags.key === undefined ? `${name}.old-${oldKey.slice(0, KEY_SUFFIX_DIGITS)}` : undefined;
+    if (kept !== undefined) session.keys.replace(name, { by: pending, keepAs: kept });
+    warnOfOtherChains(cli, kept ?? name, flags.key ?? name);
+    cli.done({
+      message: report.message,
+      fields: { key: flags.key ?? name, publicKey: bytesToHex(signer.publicKey), oldKey: kept },
+      next: ["rekey", "reencrypt"].map((it) => `file ${it} --all --as ${flags.key ?? name}`),
+    });
+  },
+});
 
-function addRecoveryKey(program: Command, sessionOf: SessionOf): void {
-  const command = addTaskCommand(program, setRecoveryKey, sessionOf, {
-    async run(cli, entries) {
-      const flags = command.opts<KeyFlags>();
-      const { key = `${cli.session.keyName(flags.as)}-recovery` } = flags;
-      const signer = await openOrCreateKey(cli, key, flags);
-      const { report } = await performTask(cli.client, setRecoveryKey, entries, { signer });
-      await cli.report({ ...report, fields: { key, file: cli.session.keys.path(key), ...report.fields } });
-    },
-  });
-  command
-    .option("--key <name>", "Name of the new key (default: your key's name and -recovery)")
-    .option(...PLAIN_KEYS_FLAG);
-}
+const setRecoveryKeyCommand = taskCommand(setRecoveryKey, {
+  flags: [["--key <name>", "Name of the new key (default: your key's name and -recovery)"], PLAIN_KEYS_FLAG],
+  async run(cli, entries, flags: KeyFlags) {
+    const { key = `${cli.session.keyName(flags.as)}-recovery` } = flags;
+    const signer = await openOrCreateKey(cli, key, flags);
+    const { report } = await performTask(cli.client, setRecoveryKey, entries, { signer });
+    await cli.report({ ...report, fields: { key, file: cli.session.keys.path(key), ...report.fields } });
+  },
+});
 
-function addRecoveryRequest(program: Command, sessionOf: SessionOf): void {
-  const request = defineCommand(group(program, "participant"), "request-recovery <participant>", {
-    summary: "Create a key and print a request to recover your account with it",
-    details: "Use this if you have neither your key nor a recovery key. Send the output to a registrar.",
-    examples: ["participant request-recovery dana --key dana-new > recovery.json"],
-  })
-    .addOption(requiredOption("--key <name>", "Name of the new key"))
-    .option(...PLAIN_KEYS_FLAG);
-  onRead(request, sessionOf, async (cli, name: string, flags: NewKeyFlags & { readonly key: string }) => {
-    const participant = await cli.participant(name);
-    const signer = await openOrCreateKey(cli, flags.key, flags);
-    printKeyRequest(
-      cli,
-      await requestRecovery(cli.client, { participant, signer }),
-      `Send the request to a registrar, who runs: ${cli.session.commandLine("participant recover FILE")}`,
-      `The registrar will ask you to confirm the new key: ${bytesToHex(signer.publicKey)}`,
-    );
-  });
-}
+const requestRecoveryCommand = command("participant request-recovery <participant>", {
+  summary: "Create a key and print a request to recover your account with it",
+  details: "Use this if you have neither your key nor a recovery key. Send the output to a registrar.",
+  examples: ["participant request-recovery dana --key dana-new > recovery.json"],
+  flags: [requiredOption("--key <name>", "Name of the new key"), PLAIN_KEYS_FLAG],
+}).onRead(async (cli, name: string, flags: NewKeyFlags & { readonly key: string }) => {
+  const participant = await cli.participant(name);
+  const signer = await openOrCreateKey(cli, flags.key, flags);
+  printKeyRequest(
+    cli,
+    await requestRecovery(cli.client, { participant, signer }),
+    `Send the request to a registrar, who runs: ${cli.session.commandLine("participant recover FILE")}`,
+    `The registrar will ask you to confirm the new key: ${bytesToHex(signer.publicKey)}`,
+  );
+});
 
-export function addParticipantKeyCommands(program: Command, sessionOf: SessionOf): void {
-  for (const add of [addRotate, addRecoveryKey, addRecoveryRequest]) add(program, sessionOf);
-}
+export const addParticipantKeyCommands = commands(
+  rotateKeyCommand,
+  setRecoveryKeyCommand,
+  requestRecoveryCommand,
+);

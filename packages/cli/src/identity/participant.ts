@@ -8,14 +8,13 @@ import {
   readLedgerStorage,
   requestRegistration,
 } from "@touchmark/tasks/identity";
-import { type Command, Option } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
+import { Option } from "commander";
+import { command, commands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import type { SessionOf } from "../session/session.ts";
-import { addTaskCommand } from "../session/task-command.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { readFileOrInput } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import { printKeyRequest } from "./key-request-output.ts";
 
 const FALLBACK_KEY_NAME = "me";
@@ -43,80 +42,61 @@ interface RequestFlags extends NewKeyFlags {
   readonly key?: string;
 }
 
-function addRequest(noun: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(noun, "request", {
-    summary: "Create a key and print a request to join the network",
-    details:
-      "Send the output to a registrar. It contains no secret, and cannot be used to register anything else.",
-    examples: ['participant request --name "Dana" --country DE > dana.json'],
-  })
-    .addOption(requiredOption("--name <name>", "Your public name, which stays on the ledger permanently"))
-    .addOption(requiredOption("--country <code>", "Your two-letter country code, such as DE"))
-    .option(
+const requestCommand = command("participant request", {
+  summary: "Create a key and print a request to join the network",
+  details:
+    "Send the output to a registrar. It contains no secret, and cannot be used to register anything else.",
+  examples: ['participant request --name "Dana" --country DE > dana.json'],
+  flags: [
+    requiredOption("--name <name>", "Your public name, which stays on the ledger permanently"),
+    requiredOption("--country <code>", "Your two-letter country code, such as DE"),
+    [
       "--legal-id <number>",
       "Your number in a commercial or tax register. Only its digest goes on the ledger (default: your name)",
-    )
-    .addOption(
-      new Option(
-        "--legal <file>",
-        "Identify your legal entity by the document that it used in the genesis",
-      ).conflicts("legalId"),
-    )
-    .option(
-      "--registrar <participant>",
-      "The registrar that will approve the request (default: the only one)",
-    )
-    .option(
-      "--key <name>",
-      "Name of the key, which is created if necessary (default: your name in lowercase)",
-    )
-    .option(...PLAIN_KEYS_FLAG);
-  onRead(command, sessionOf, async (cli, flags: RequestFlags) => {
-    const { name, country, key = keyNameOf(name) } = flags;
-    const request = await requestRegistration(cli.client, {
-      name,
-      country,
-      legal: (await documentDigest(cli, flags.legal)) ?? flags.legalId,
-      registrar: flags.registrar === undefined ? undefined : await cli.participant(flags.registrar),
-      signer: () => openOrCreateKey(cli, key, flags),
-    });
-    printKeyRequest(
-      cli,
-      request,
-      `Your key is ${cli.session.keys.path(key)}. Once you are approved, use it with --as ${key}.`,
-      `Send the request to ${await participantName(cli.client, request.registrar)}, who runs: ${cli.session.commandLine("participant approve FILE")}`,
-    );
+    ],
+    new Option(
+      "--legal <file>",
+      "Identify your legal entity by the document that it used in the genesis",
+    ).conflicts("legalId"),
+    ["--registrar <participant>", "The registrar that will approve the request (default: the only one)"],
+    ["--key <name>", "Name of the key, which is created if necessary (default: your name in lowercase)"],
+    PLAIN_KEYS_FLAG,
+  ],
+}).onRead(async (cli, flags: RequestFlags) => {
+  const { name, country, key = keyNameOf(name) } = flags;
+  const request = await requestRegistration(cli.client, {
+    name,
+    country,
+    legal: (await documentDigest(cli, flags.legal)) ?? flags.legalId,
+    registrar: flags.registrar === undefined ? undefined : await cli.participant(flags.registrar),
+    signer: () => openOrCreateKey(cli, key, flags),
   });
-}
+  printKeyRequest(
+    cli,
+    request,
+    `Your key is ${cli.session.keys.path(key)}. Once you are approved, use it with --as ${key}.`,
+    `Send the request to ${await participantName(cli.client, request.registrar)}, who runs: ${cli.session.commandLine("participant approve FILE")}`,
+  );
+});
 
-function addApprove(program: Command, sessionOf: SessionOf): void {
-  addTaskCommand(program, approveRegistration, sessionOf, {
-    async run(cli, entries) {
-      const { result, report } = await performTask(cli.client, approveRegistration, entries);
-      const fund = cli.session.keys.isDevnet
-        ? [suggest("devnet.fund", idToText("acct", result.participant))]
-        : [];
-      await cli.report({ ...report, next: [...(report.next ?? []), ...fund] });
-    },
-  });
-}
+const approveRegistrationCommand = taskCommand(approveRegistration, {
+  async run(cli, entries) {
+    const { result, report } = await performTask(cli.client, approveRegistration, entries);
+    const fund = cli.session.keys.isDevnet
+      ? [suggest("devnet.fund", idToText("acct", result.participant))]
+      : [];
+    await cli.report({ ...report, next: [...(report.next ?? []), ...fund] });
+  },
+});
 
-function addStorage(noun: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(noun, "storage", {
-    summary: "Show your state quota and your daily storage budgets",
-    details:
-      "Each budget allows a burst of one hour's share. At 100%, validators accept transactions only as fast as it refills.",
-    examples: ["participant storage --as mia"],
-  });
-  onRead(command, sessionOf, async (cli, _: object) => {
-    cli.out.record(describeLedgerStorage(await readLedgerStorage(cli.client, await cli.client.me())));
-    cli.out.verification(true);
-  });
-}
+const storageCommand = command("participant storage", {
+  summary: "Show your state quota and your daily storage budgets",
+  details:
+    "Each budget allows a burst of one hour's share. At 100%, validators accept transactions only as fast as it refills.",
+  examples: ["participant storage --as mia"],
+}).onRead(async (cli) => {
+  cli.out.record(describeLedgerStorage(await readLedgerStorage(cli.client, await cli.client.me())));
+  cli.out.verification(true);
+});
 
-export function addParticipantCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "participant");
-  addRequest(noun, sessionOf);
-  addApprove(program, sessionOf);
-  addStorage(noun, sessionOf);
-}
+export const addParticipantCommands = commands(requestCommand, approveRegistrationCommand, storageCommand);

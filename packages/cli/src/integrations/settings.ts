@@ -3,9 +3,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
 import type * as Integrations from "@touchmark/integrations";
-import type { Command } from "commander";
 import type { Session } from "../session/session.ts";
 import { readText } from "../terminal/files.ts";
+import type { Flag } from "../terminal/flags.ts";
 
 export interface IntegrationFlags {
   readonly config?: string;
@@ -21,11 +21,10 @@ export interface LoadedIntegrations {
 const DEFAULT_CONFIG = "integrations.yaml";
 const ADVICE = "See docs/guide/integrations/README.md for the settings.";
 
-export function withIntegrationFlags(command: Command): Command {
-  return command
-    .option("--config <file>", `Configuration file (default: ${DEFAULT_CONFIG}, if it exists)`)
-    .option("--as <key>", "Your organisation's key, if you have several (env: TOUCHMARK_AS)");
-}
+export const INTEGRATION_FLAGS: readonly Flag[] = [
+  ["--config <file>", `Configuration file (default: ${DEFAULT_CONFIG}, if it exists)`],
+  ["--as <key>", "Your organisation's key, if you have several (env: TOUCHMARK_AS)"],
+];
 
 /** Imports the server only now, so that other commands start quickly. */
 export async function loadIntegrations(

@@ -14,13 +14,12 @@ import {
 } from "@touchmark/core";
 import { ledgerSecretToText, ROLES, type Role } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
-import { type Command, Option } from "commander";
-import type { Session, SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { Option } from "commander";
+import { command, commands } from "../session/command.ts";
+import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
-import { collect, requiredOption, withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
+import { collect, requiredOption } from "../terminal/flags.ts";
 
 /** N-120: commands that let several organisations build a genesis by passing one file around. */
 
@@ -72,46 +71,45 @@ function secretNotes(secretFile: string): readonly string[] {
   ];
 }
 
-function addNew(genesis: Command, sessionOf: SessionOf): void {
-  const command = genesis
-    .command("create <file>")
-    .description("Create a draft genesis file and the chain's ledger secret")
-    .addOption(requiredOption("--name <name>", "Chain name: lowercase letters, digits and hyphens"))
-    .option("--currency <code:decimals>", "Initial currency, such as EUR:2 (repeatable)", collect)
-    .option("--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m", "+0s")
-    .option("--parameter <name=value>", "Override a ledger parameter (repeatable)", collect)
-    .option("--fast-periods", "Allow waiting periods as short as one second. For test chains only")
-    .option("--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger")
-    .action((file: string, options: NewOptions, self: Command) => {
-      const secret = options.public === true ? undefined : newLedgerSecret();
-      const secretFile = `${file.replace(/\.json$/, "")}.secret`;
-      const existing = (secret === undefined ? [file] : [file, secretFile]).find((it) => existsSync(it));
-      if (existing !== undefined) throw usageError(`${existing} already exists`, "Choose another file name.");
-      const time = timeFromText(options.time, Date.now());
-      if (time === undefined)
-        throw usageError(`invalid --time ${options.time}`, "Use 2027-01-31T12:00:00Z or +30m.");
-      const isFast = options.fastPeriods === true;
-      const draft = GenesisDraft.create({
-        name: options.name,
-        time,
-        secret,
-        currencies: (options.currency ?? []).map(parseCurrency),
-        parameters: [...(isFast ? ["fastPeriods=1"] : []), ...(options.parameter ?? [])].map((pair) => {
-          const at = pair.indexOf("=");
-          return genesisParameter(pair.slice(0, Math.max(at, 0)), pair.slice(at + 1), isFast);
-        }),
-      });
-      // The secret is written first: a genesis whose secret is lost can never start.
-      if (secret !== undefined) writeDurably(secretFile, ledgerSecretToText(secret));
-      writeDraft(file, draft);
-      sessionOf(self).out.note(
-        `Created ${file}.`,
-        ...(secret === undefined ? [PUBLIC_NOTE] : secretNotes(secretFile)),
-        "Next, run `touchmark node genesis add-participant`.",
-      );
-    });
-  withExample(command, "node genesis create genesis.json --name mint --currency EUR:2");
-}
+const createCommand = command("node genesis create <file>", {
+  summary: "Create a draft genesis file and the chain's ledger secret",
+  examples: ["node genesis create genesis.json --name mint --currency EUR:2"],
+  flags: [
+    requiredOption("--name <name>", "Chain name: lowercase letters, digits and hyphens"),
+    ["--currency <code:decimals>", "Initial currency, such as EUR:2 (repeatable)", collect],
+    ["--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m", "+0s"],
+    ["--parameter <name=value>", "Override a ledger parameter (repeatable)", collect],
+    ["--fast-periods", "Allow waiting periods as short as one second. For test chains only"],
+    ["--public", "Create no ledger secret. Nodes then cannot restrict who reads the ledger"],
+  ],
+}).onSession((session, file: string, options: NewOptions) => {
+  const secret = options.public === true ? undefined : newLedgerSecret();
+  const secretFile = `${file.replace(/\.json$/, "")}.secret`;
+  const existing = (secret === undefined ? [file] : [file, secretFile]).find((it) => existsSync(it));
+  if (existing !== undefined) throw usageError(`${existing} already exists`, "Choose another file name.");
+  const time = timeFromText(options.time, Date.now());
+  if (time === undefined)
+    throw usageError(`invalid --time ${options.time}`, "Use 2027-01-31T12:00:00Z or +30m.");
+  const isFast = options.fastPeriods === true;
+  const draft = GenesisDraft.create({
+    name: options.name,
+    time,
+    secret,
+    currencies: (options.currency ?? []).map(parseCurrency),
+    parameters: [...(isFast ? ["fastPeriods=1"] : []), ...(options.parameter ?? [])].map((pair) => {
+      const at = pair.indexOf("=");
+      return genesisParameter(pair.slice(0, Math.max(at, 0)), pair.slice(at + 1), isFast);
+    }),
+  });
+  // The secret is written first: a genesis whose secret is lost can never start.
+  if (secret !== undefined) writeDurably(secretFile, ledgerSecretToText(secret));
+  writeDraft(file, draft);
+  session.out.note(
+    `Created ${file}.`,
+    ...(secret === undefined ? [PUBLIC_NOTE] : secretNotes(secretFile)),
+    "Next, run `touchmark node genesis add-participant`.",
+  );
+});
 
 interface NewOptions {
   readonly name: string;
@@ -139,37 +137,32 @@ interface ParticipantOptions {
   readonly attests?: readonly string[];
 }
 
-function addParticipant(genesis: Command, sessionOf: SessionOf): void {
-  const command = genesis
-    .command("add-participant <file>")
-    .description("Add or update a participant, and sign the entry if the key is yours")
-    .addOption(requiredOption("--as <key>", "Participant's key: a local key name, or a public key in hex"))
-    .addOption(requiredOption("--name <name>", "Participant's name"))
-    .addOption(requiredOption("--country <code>", "ISO country code, such as DE"))
-    .addOption(requiredOption("--legal <file>", "Document that identifies the legal entity, or its SHA-256"))
-    .option("--recovery-key <key>", "Offline key that can replace a lost key")
-    .addOption(
-      new Option("--role <role>", "Role to grant (repeatable)").choices(ROLES).argParser(collectRole),
-    )
-    .option("--issues <currency>", "Currency that the participant issues (repeatable)", collect)
-    .option("--attests <currency>", "Currency whose reserves the participant attests (repeatable)", collect)
-    .action(async (file: string, options: ParticipantOptions, self: Command) => {
-      const session = sessionOf(self);
-      const draft = await readDraft(session, file);
-      const { key, localName } = await resolveKey(session, options.as);
-      const recovery =
-        options.recoveryKey === undefined ? undefined : await resolveKey(session, options.recoveryKey);
-      const { name, country, role: roles = [], issues = [], attests = [] } = options;
-      const legalDigest = legalDigestOf(options.legal);
-      const entry = { key, recoveryKey: recovery?.key, legalDigest, name, country, roles };
-      draft.putParticipant(entry, { issues, attests });
-      await signAndSave(session, file, draft, [localName, recovery?.localName]);
-    });
-  withExample(
-    command,
+const addParticipantCommand = command("node genesis add-participant <file>", {
+  summary: "Add or update a participant, and sign the entry if the key is yours",
+  examples: [
     "node genesis add-participant genesis.json --as acme --name Acme --country DE --legal register.pdf --role maker",
-  );
-}
+  ],
+  flags: [
+    requiredOption("--as <key>", "Participant's key: a local key name, or a public key in hex"),
+    requiredOption("--name <name>", "Participant's name"),
+    requiredOption("--country <code>", "ISO country code, such as DE"),
+    requiredOption("--legal <file>", "Document that identifies the legal entity, or its SHA-256"),
+    ["--recovery-key <key>", "Offline key that can replace a lost key"],
+    new Option("--role <role>", "Role to grant (repeatable)").choices(ROLES).argParser(collectRole),
+    ["--issues <currency>", "Currency that the participant issues (repeatable)", collect],
+    ["--attests <currency>", "Currency whose reserves the participant attests (repeatable)", collect],
+  ],
+}).onSession(async (session, file: string, options: ParticipantOptions) => {
+  const draft = await readDraft(session, file);
+  const { key, localName } = await resolveKey(session, options.as);
+  const recovery =
+    options.recoveryKey === undefined ? undefined : await resolveKey(session, options.recoveryKey);
+  const { name, country, role: roles = [], issues = [], attests = [] } = options;
+  const legalDigest = legalDigestOf(options.legal);
+  const entry = { key, recoveryKey: recovery?.key, legalDigest, name, country, roles };
+  draft.putParticipant(entry, { issues, attests });
+  await signAndSave(session, file, draft, [localName, recovery?.localName]);
+});
 
 function collectRole(value: string, previous: readonly Role[] | undefined): readonly Role[] {
   const role = ROLES.find((it) => it === value);
@@ -181,24 +174,22 @@ function collectRole(value: string, previous: readonly Role[] | undefined): read
   );
 }
 
-function addValidator(genesis: Command, sessionOf: SessionOf): void {
-  const command = genesis
-    .command("add-validator <file>")
-    .description("Add a validator, and sign the entry if the key is yours")
-    .addOption(requiredOption("--key <key>", "Validator's key: a local key name, or a public key in hex"))
-    .addOption(requiredOption("--participant <key>", "Key of the participant that operates the validator"))
-    .action(async (file: string, options: { key: string; participant: string }, self: Command) => {
-      const session = sessionOf(self);
-      const draft = await readDraft(session, file);
-      const { key, localName } = await resolveKey(session, options.key);
-      const participant = await resolveKey(session, options.participant);
-      // N-191: `init` copies this key with the validator key. Any other node registers its key when it starts.
-      const encryption = localName === undefined ? undefined : await session.keys.encryptionKey(localName);
-      draft.putValidator(key, participant.key, encryption?.publicKey);
-      await signAndSave(session, file, draft, [localName]);
-    });
-  withExample(command, "node genesis add-validator genesis.json --key acme-validator --participant acme");
-}
+const addValidatorCommand = command("node genesis add-validator <file>", {
+  summary: "Add a validator, and sign the entry if the key is yours",
+  examples: ["node genesis add-validator genesis.json --key acme-validator --participant acme"],
+  flags: [
+    requiredOption("--key <key>", "Validator's key: a local key name, or a public key in hex"),
+    requiredOption("--participant <key>", "Key of the participant that operates the validator"),
+  ],
+}).onSession(async (session, file: string, options: { key: string; participant: string }) => {
+  const draft = await readDraft(session, file);
+  const { key, localName } = await resolveKey(session, options.key);
+  const participant = await resolveKey(session, options.participant);
+  // N-191: `init` copies this key with the validator key. Any other node registers its key when it starts.
+  const encryption = localName === undefined ? undefined : await session.keys.encryptionKey(localName);
+  draft.putValidator(key, participant.key, encryption?.publicKey);
+  await signAndSave(session, file, draft, [localName]);
+});
 
 /** Signs the draft with the named local keys and saves it. */
 async function signAndSave(session: Session, file: string, draft: GenesisDraft, signers: readonly KeyName[]) {
@@ -238,60 +229,51 @@ const ERROR_EXPLANATIONS: Readonly<Record<string, string>> = {
   GENESIS_PARAMETER: "the parameters are inconsistent",
 };
 
-function addShow(genesis: Command, sessionOf: SessionOf): void {
-  const command = withCsv(genesis.command("show [file]"))
-    .description("Show the entries, signatures and chain id of a genesis file, or of --channel")
-    .action(async (file: string | undefined, _: object, self: Command) => {
-      const session = sessionOf(self);
-      const draft = file === undefined ? channelDraft(session) : await readDraft(session, file);
-      const channel = channelGenesisOf(draft.json);
-      const rows = draft.signatures.map((it) => ({ ...it, key: bytesToHex(it.key) }));
-      const { chainId, ledgerVersion } = draft;
-      if (session.isJson) {
-        const error = isRejection(chainId) ? chainId.code : undefined;
-        session.out.record({
-          chainId: chainIdOf(draft),
-          error,
-          public: draft.isPublic,
-          ledgerVersion,
-          channel: channel && idToText("chan", channel.id),
-          signatures: rows,
-        });
-        return;
-      }
-      session.out.list(["name", "kind", "key", "state"], rows, "No entries.");
-      session.out.note(
-        `The chain starts at ledger version ${ledgerVersion}.`,
-        ...(channel ? [`It is the channel ${idToText("chan", channel.id)} of ${channel.mainChainId}.`] : []),
-        draft.isPublic ? PUBLIC_NOTE : SECRET_NOTE,
-        isRejection(chainId)
-          ? `Incomplete (${chainId.code}): ${ERROR_EXPLANATIONS[chainId.code] ?? ""}.`
-          : `Complete. Chain id: ${chainId}. Check that every organisation sees this id.`,
-      );
+const showCommand = command("node genesis show [file]", {
+  summary: "Show the entries, signatures and chain id of a genesis file, or of --channel",
+  examples: ["node genesis show genesis.json"],
+  csv: true,
+}).onSession(async (session, file: string | undefined) => {
+  const draft = file === undefined ? channelDraft(session) : await readDraft(session, file);
+  const channel = channelGenesisOf(draft.json);
+  const rows = draft.signatures.map((it) => ({ ...it, key: bytesToHex(it.key) }));
+  const { chainId, ledgerVersion } = draft;
+  if (session.isJson) {
+    const error = isRejection(chainId) ? chainId.code : undefined;
+    session.out.record({
+      chainId: chainIdOf(draft),
+      error,
+      public: draft.isPublic,
+      ledgerVersion,
+      channel: channel && idToText("chan", channel.id),
+      signatures: rows,
     });
-  withExample(command, "node genesis show genesis.json");
-}
+    return;
+  }
+  session.out.list(["name", "kind", "key", "state"], rows, "No entries.");
+  session.out.note(
+    `The chain starts at ledger version ${ledgerVersion}.`,
+    ...(channel ? [`It is the channel ${idToText("chan", channel.id)} of ${channel.mainChainId}.`] : []),
+    draft.isPublic ? PUBLIC_NOTE : SECRET_NOTE,
+    isRejection(chainId)
+      ? `Incomplete (${chainId.code}): ${ERROR_EXPLANATIONS[chainId.code] ?? ""}.`
+      : `Complete. Chain id: ${chainId}. Check that every organisation sees this id.`,
+  );
+});
 
-function addSign(genesis: Command, sessionOf: SessionOf): void {
-  const command = genesis
-    .command("sign <file>")
-    .description("Sign the entries that were added for one of your keys")
-    .addOption(requiredOption("--as <name>", "Name of the signing key"))
-    .action(async (file: string, options: { as: string }, self: Command) => {
-      const session = sessionOf(self);
-      const draft = await readDraft(session, file);
-      await signAndSave(session, file, draft, [options.as]);
-    });
-  withExample(command, "node genesis sign genesis.json --as acme-recovery");
-}
+const signCommand = command("node genesis sign <file>", {
+  summary: "Sign the entries that were added for one of your keys",
+  examples: ["node genesis sign genesis.json --as acme-recovery"],
+  flags: [requiredOption("--as <name>", "Name of the signing key")],
+}).onSession(async (session, file: string, options: { as: string }) => {
+  const draft = await readDraft(session, file);
+  await signAndSave(session, file, draft, [options.as]);
+});
 
-export function addGenesisCommands(program: Command, sessionOf: SessionOf): void {
-  const genesis = group(program, "node")
-    .command("genesis")
-    .description("Build a genesis file with other organisations");
-  addNew(genesis, sessionOf);
-  addParticipant(genesis, sessionOf);
-  addValidator(genesis, sessionOf);
-  addShow(genesis, sessionOf);
-  addSign(genesis, sessionOf);
-}
+export const addGenesisCommands = commands(
+  createCommand,
+  addParticipantCommand,
+  addValidatorCommand,
+  showCommand,
+  signCommand,
+);

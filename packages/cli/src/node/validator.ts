@@ -5,16 +5,14 @@ import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import { validators } from "@touchmark/state";
 import { claimChannelValidator } from "@touchmark/tasks/channels";
-import type { Command } from "commander";
 import { resolveActor, type SubmitFlags, signAndSubmit } from "../chain/operations.ts";
 import { ChannelNode } from "../channels/channel-node.ts";
+import { command } from "../session/command.ts";
 import { savedChannelId } from "../session/find-channel.ts";
 import { withInvocation } from "../session/invocation.ts";
-import type { Session, SessionOf } from "../session/session.ts";
-import { withTransactionFlags } from "../session/transaction-flags.ts";
+import type { Session } from "../session/session.ts";
+import { TRANSACTION_FLAGS } from "../session/transaction-flags.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 
 async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uint8Array> {
   const { items } = await session.api.call(listValidators);
@@ -59,22 +57,19 @@ async function replaceInChannel(session: Session, channel: string, signer: Signe
   });
 }
 
-export function addValidatorCommands(program: Command, sessionOf: SessionOf): void {
-  const validator = group(program, "node validator");
-  withExample(
-    withTransactionFlags(validator.command("replace [key-file]")),
+export const addValidatorCommands = command("node validator replace [key-file]", {
+  summary: "Replace your validator's key with the key of a new or recovered node",
+  examples: [
     "node validator replace node/config/validator_key.json --as operator",
     "node validator replace --channel supply",
-  )
-    .description("Replace your validator's key with the key of a new or recovered node")
-    .action(async (given: string | undefined, options: SubmitFlags, command: Command) => {
-      const session = sessionOf(command);
-      const { channel } = session;
-      const file = given ?? (channel && new ChannelNode(session, channel).keyFile);
-      if (file === undefined)
-        throw usageError("no key file given", "Pass the new node's config/validator_key.json.");
-      const signer = signerOf(await session.keys.readFile(file));
-      if (channel === undefined) await rotate(session, signer, options);
-      else await replaceInChannel(session, channel, signer, options);
-    });
-}
+  ],
+  flags: TRANSACTION_FLAGS,
+}).onSession(async (session, given: string | undefined, options: SubmitFlags) => {
+  const { channel } = session;
+  const file = given ?? (channel && new ChannelNode(session, channel).keyFile);
+  if (file === undefined)
+    throw usageError("no key file given", "Pass the new node's config/validator_key.json.");
+  const signer = signerOf(await session.keys.readFile(file));
+  if (channel === undefined) await rotate(session, signer, options);
+  else await replaceInChannel(session, channel, signer, options);
+});

@@ -3,7 +3,6 @@ import type { LightClient } from "@touchmark/client/light";
 import { formatDecimal } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { currencies } from "@touchmark/state";
-import type { Command } from "commander";
 import { listBalances, proveBalances } from "../session/accounts.ts";
 import {
   ACCOUNT_ADVICE,
@@ -14,11 +13,9 @@ import {
   printVerification,
   resolveAccount,
 } from "../session/as-of.ts";
-import type { Session, SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { command } from "../session/command.ts";
+import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
-import { withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
 
 const CURRENCIES_MAX = 1_000;
@@ -40,35 +37,32 @@ async function balanceRow(
   return { currency, free: format(free), held: format(held), frozen: frozen && "yes" };
 }
 
-export function addBalanceCommand(program: Command, sessionOf: SessionOf): void {
-  const balanceCommand = withCsv(group(program, "pay").command("balance [account]"))
-    .description("Show an account's free money, and the money on hold for orders, bids and payments")
-    .option("--as <name>", "Use the account of this key")
-    .option(...AS_OF)
-    .action(async (text: string | undefined, { as, height }: { as?: string } & AsOf, command: Command) => {
-      const session = sessionOf(command);
-      const [only] = session.keys.names();
-      const name = text ?? as ?? only;
-      if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
-      session.readAccess.prefer(name);
-      const account = await resolveAccount(session, name);
-      const listed = await listBalances(session.api, account, asOf(height).height);
-      const light = await lightAsOf(session, height);
-      const items = light === undefined ? listed : await proveBalances(light, account, listed);
-      const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));
-      const owned = rows.map((it) => ({
-        account: idToText("acct", account),
-        ...it,
-        isProven: light !== undefined,
-      }));
-      const columns = [
-        "currency",
-        "free",
-        "held",
-        ...(session.isCsv || items.some((it) => it.balance.frozen) ? ["frozen"] : []),
-      ];
-      session.out.list(columns, owned, "No balances.", { csvColumns: ["account"] });
-      printVerification(session, light, height);
-    });
-  withExample(balanceCommand, "pay balance --as ada", "pay balance acct1…");
-}
+export const addBalanceCommand = command("pay balance [account]", {
+  summary: "Show an account's free money, and the money on hold for orders, bids and payments",
+  examples: ["pay balance --as ada", "pay balance acct1…"],
+  flags: [["--as <name>", "Use the account of this key"], AS_OF],
+  csv: true,
+}).onSession(async (session, text: string | undefined, { as, height }: { as?: string } & AsOf) => {
+  const [only] = session.keys.names();
+  const name = text ?? as ?? only;
+  if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
+  session.readAccess.prefer(name);
+  const account = await resolveAccount(session, name);
+  const listed = await listBalances(session.api, account, asOf(height).height);
+  const light = await lightAsOf(session, height);
+  const items = light === undefined ? listed : await proveBalances(light, account, listed);
+  const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));
+  const owned = rows.map((it) => ({
+    account: idToText("acct", account),
+    ...it,
+    isProven: light !== undefined,
+  }));
+  const columns = [
+    "currency",
+    "free",
+    "held",
+    ...(session.isCsv || items.some((it) => it.balance.frozen) ? ["frozen"] : []),
+  ];
+  session.out.list(columns, owned, "No balances.", { csvColumns: ["account"] });
+  printVerification(session, light, height);
+});

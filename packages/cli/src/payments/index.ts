@@ -1,9 +1,5 @@
-import type { Command } from "commander";
-import type { SessionOf } from "../session/session.ts";
+import { commands } from "../session/command.ts";
 import { addBalanceCommand } from "./balance.ts";
 import { addHoldCommands } from "./hold.ts";
 
-export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addBalanceCommand(program, sessionOf);
-  addHoldCommands(program, sessionOf);
-}
+export const addCommands = commands(addBalanceCommand, addHoldCommands);

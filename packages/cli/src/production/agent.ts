@@ -6,13 +6,11 @@ import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
 import { machines } from "@touchmark/state";
 import type { TaskClientOptions } from "@touchmark/tasks";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { command, FOR_FLAG, KEY_FLAG } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { parseDuration } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import { printable } from "../terminal/output.ts";
 
 const INTERVAL_MIN = Duration.of(100n * MILLISECOND);
@@ -73,39 +71,38 @@ function print({ out, session }: Invocation, { kind, subject, message }: AgentEv
   );
 }
 
-export function addAgentCommands(program: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(group(program, "production"), "agent", {
-    summary: "Run a maker unattended, within the prices and limits of a policy file",
-    details: DETAILS,
-    examples: ["production agent policy.yaml --check --as mia", "production agent policy.yaml --as mia"],
-  })
-    .argument("<policy>", "The policy file")
-    .option("--check", "Check the policy and exit")
-    .option("--until-idle", "Exit when nothing more can be done now")
-    .option("--interval <duration>", "How often to look for work", "5s")
-    .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)")
-    .option("--for <participant>", "Act for this participant under a delegation");
-  onRead(command, sessionOf, async (cli, path: string, flags: AgentFlags) => {
-    const { client, session } = cli;
-    const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
-    const policy = await readPolicy(client, path, await readText(session.io, path));
-    const machineKeys = await unlockMachines(cli, policy);
-    if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
-    const agent = await Agent.open(
-      { ...client.options, key: await client.signer(), preview: false },
-      {
-        policy,
-        machineKeys,
-        store: Journal.unattendedStore(session.journalHome),
-        onEvent: (it) => print(cli, it),
-      },
-    );
-    if (!flags.untilIdle) {
-      cli.out.note("The agent is running. Press Ctrl-C to stop it.");
-      return await agent.run(Number(interval / MILLISECOND));
-    }
-    await agent.runUntilIdle();
-    if (agent.hasFailures)
-      throw new CliError("AGENT_FAILED", EXIT.network, "a step failed", "See the lines marked as errors.");
-  });
-}
+export const addAgentCommands = command("production agent <policy>", {
+  summary: "Run a maker unattended, within the prices and limits of a policy file",
+  details: DETAILS,
+  examples: ["production agent policy.yaml --check --as mia", "production agent policy.yaml --as mia"],
+  argument: "The policy file",
+  flags: [
+    ["--check", "Check the policy and exit"],
+    ["--until-idle", "Exit when nothing more can be done now"],
+    ["--interval <duration>", "How often to look for work", "5s"],
+    KEY_FLAG,
+    FOR_FLAG,
+  ],
+}).onRead(async (cli, path: string, flags: AgentFlags) => {
+  const { client, session } = cli;
+  const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
+  const policy = await readPolicy(client, path, await readText(session.io, path));
+  const machineKeys = await unlockMachines(cli, policy);
+  if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
+  const agent = await Agent.open(
+    { ...client.options, key: await client.signer(), preview: false },
+    {
+      policy,
+      machineKeys,
+      store: Journal.unattendedStore(session.journalHome),
+      onEvent: (it) => print(cli, it),
+    },
+  );
+  if (!flags.untilIdle) {
+    cli.out.note("The agent is running. Press Ctrl-C to stop it.");
+    return await agent.run(Number(interval / MILLISECOND));
+  }
+  await agent.runUntilIdle();
+  if (agent.hasFailures)
+    throw new CliError("AGENT_FAILED", EXIT.network, "a step failed", "See the lines marked as errors.");
+});

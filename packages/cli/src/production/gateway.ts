@@ -8,11 +8,11 @@ import type { BufferStatus, GatewayConfig, GatewayResult } from "@touchmark/gate
 import { jobs } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import type { Command } from "commander";
-import { defineCommand, type Invocation, withInvocation } from "../session/invocation.ts";
-import type { Session, SessionOf } from "../session/session.ts";
+import { command, commands } from "../session/command.ts";
+import { type Invocation, withInvocation } from "../session/invocation.ts";
+import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
-import { group } from "../terminal/groups.ts";
 import { printable } from "../terminal/output.ts";
 
 const MALFORMED_SHOWN_MAX = 10;
@@ -190,45 +190,46 @@ async function discard(session: Session, flags: GatewayFlags, events: readonly s
   session.out.record({ discarded });
 }
 
-export function addGatewayCommands(program: Command, sessionOf: SessionOf): void {
-  const gateway = defineCommand(group(program, "production"), "gateway", {
-    summary: "Record a machine's activity from MTConnect, OPC UA, MQTT or OctoPrint",
-    details:
-      "The gateway runs with the machine's key. It buffers on disk while the network is unreachable, and never records an event twice. See docs/guide/integrations/gateway.md.",
-    examples: [
-      "production gateway --config gateway.yaml --as mia-printer",
-      "production gateway --check --as mia-printer",
-    ],
-  })
-    .option("--config <file>", "The configuration file", "gateway.yaml")
-    .option("--as <key>", "The machine's key, if you have several (env: TOUCHMARK_AS)")
-    .option("--check", "Check the configuration and the keys, and exit")
-    .option("--until-done", "Read only the log files, and exit once no event is pending");
+const gatewayCommand = command("production gateway", {
+  summary: "Record a machine's activity from MTConnect, OPC UA, MQTT or OctoPrint",
+  details:
+    "The gateway runs with the machine's key. It buffers on disk while the network is unreachable, and never records an event twice. See docs/guide/integrations/gateway.md.",
+  examples: [
+    "production gateway --config gateway.yaml --as mia-printer",
+    "production gateway --check --as mia-printer",
+  ],
+  flags: [
+    ["--config <file>", "The configuration file", "gateway.yaml"],
+    ["--as <key>", "The machine's key, if you have several (env: TOUCHMARK_AS)"],
+    ["--check", "Check the configuration and the keys, and exit"],
+    ["--until-done", "Read only the log files, and exit once no event is pending"],
+  ],
+}).onRead(run);
 
-  gateway.action((flags: GatewayFlags) =>
-    withInvocation(sessionOf(gateway), flags, (cli) => run(cli, flags)),
-  );
+const statusCommand = command("production gateway status", {
+  summary: "Show a gateway's buffer, with its refused events and malformed input",
+  examples: ["production gateway status --config gateway.yaml"],
+}).onSession((session, _: object, self: Command) => showStatus(session, self.optsWithGlobals()));
 
-  const status = defineCommand(gateway, "status", {
-    summary: "Show a gateway's buffer, with its refused events and malformed input",
-    examples: ["production gateway status --config gateway.yaml"],
-  });
-  status.action(() => showStatus(sessionOf(status), status.optsWithGlobals()));
+const retryCommand = command("production gateway retry [events...]", {
+  summary: "Put refused events back into a gateway's queue",
+  details: "Without event numbers, it takes all refused events.",
+  examples: [
+    "production gateway retry --config gateway.yaml",
+    "production gateway retry 12 --job job1… --as mia-printer",
+  ],
+  flags: [["--job <job>", "Record the steps in this job"]],
+}).onSession((session, events: readonly string[], _: object, self: Command) =>
+  retry(session, self.optsWithGlobals(), events),
+);
 
-  const again = defineCommand(gateway, "retry [events...]", {
-    summary: "Put refused events back into a gateway's queue",
-    details: "Without event numbers, it takes all refused events.",
-    examples: [
-      "production gateway retry --config gateway.yaml",
-      "production gateway retry 12 --job job1… --as mia-printer",
-    ],
-  }).option("--job <job>", "Record the steps in this job");
-  again.action((events: readonly string[]) => retry(sessionOf(again), again.optsWithGlobals(), events));
+const discardCommand = command("production gateway discard [events...]", {
+  summary: "Delete events and their telemetry from a gateway's buffer",
+  details: "A pending event whose transaction was already sent may still be recorded.",
+  examples: ["production gateway discard 12 --config gateway.yaml", "production gateway discard --refused"],
+  flags: [["--refused", "Delete all refused events"]],
+}).onSession((session, events: readonly string[], _: object, self: Command) =>
+  discard(session, self.optsWithGlobals(), events),
+);
 
-  const remove = defineCommand(gateway, "discard [events...]", {
-    summary: "Delete events and their telemetry from a gateway's buffer",
-    details: "A pending event whose transaction was already sent may still be recorded.",
-    examples: ["production gateway discard 12 --config gateway.yaml", "production gateway discard --refused"],
-  }).option("--refused", "Delete all refused events");
-  remove.action((events: readonly string[]) => discard(sessionOf(remove), remove.optsWithGlobals(), events));
-}
+export const addGatewayCommands = commands(gatewayCommand, statusCommand, retryCommand, discardCommand);

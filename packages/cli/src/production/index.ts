@@ -1,14 +1,13 @@
 import { inspectJob } from "@touchmark/standards/inspection";
-import type { Command } from "commander";
-import type { SessionOf } from "../session/session.ts";
-import { addTaskCommand } from "../session/task-command.ts";
+import { commands } from "../session/command.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { addAgentCommands } from "./agent.ts";
 import { addGatewayCommands } from "./gateway.ts";
 import { addMachineCommands } from "./machine.ts";
 
-export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addMachineCommands(program, sessionOf);
-  addTaskCommand(program, inspectJob, sessionOf);
-  addAgentCommands(program, sessionOf);
-  addGatewayCommands(program, sessionOf);
-}
+export const addCommands = commands(
+  addMachineCommands,
+  taskCommand(inspectJob),
+  addAgentCommands,
+  addGatewayCommands,
+);

@@ -13,14 +13,11 @@ import {
   rotateMachineKey,
   serialPrefixOf,
 } from "@touchmark/tasks/production";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import { PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
-import type { SessionOf } from "../session/session.ts";
-import { addTaskCommand } from "../session/task-command.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { type AddCommands, command, commands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
+import { type NewKeyFlags, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
+import { runTask, taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
-import { group } from "../terminal/groups.ts";
 
 /** Stores a key named after the machine. An unregistered key of that name is from an interrupted attempt. */
 async function newMachineKey(cli: Invocation, serial: string, isPlain: boolean) {
@@ -32,18 +29,19 @@ async function newMachineKey(cli: Invocation, serial: string, isPlain: boolean) 
   }
 }
 
-/** Adds a task that gives a machine a new key. The output names the key. */
-function addKeyTask(program: Command, task: AnyTask, sessionOf: SessionOf): void {
-  addTaskCommand(program, task, sessionOf, {
-    async run(cli, entries, flags) {
+/** For a task that gives a machine a new key. The output names the key. */
+function newKeyCommand(task: AnyTask): AddCommands {
+  return taskCommand(task, {
+    flags: [PLAIN_KEYS_FLAG],
+    async run(cli, entries, flags: NewKeyFlags) {
       const given = {
-        newKey: (serial: string) => newMachineKey(cli, serial, flags["insecurePlainKeys"] === true),
+        newKey: (serial: string) => newMachineKey(cli, serial, flags.insecurePlainKeys === true),
       };
       const { report } = await performTask(cli.client, task, entries, given);
       const { record } = await resolve(cli.client, machines, `${report.fields?.["machine"]}`);
       await cli.report({ ...report, fields: { ...report.fields, key: await cli.keyNameOf(record.key) } });
     },
-  }).option(...PLAIN_KEYS_FLAG);
+  });
 }
 
 async function findMachine({ client }: Invocation, text: string) {
@@ -67,51 +65,49 @@ async function localRecipient(cli: Invocation, text: string): Promise<string> {
 }
 
 /** The reports that the state keeps, which have a proof. */
-function addConditionsCommands(noun: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(noun, "conditions <machine>", {
-    summary: "Show the latest warnings and faults that your machine reported",
-    details: `The ledger keeps the last ${MACHINE_CONDITIONS_MAX} reports. The one that was recorded last comes first, whatever its time of observation. \`touchmark chain events --from 0.0\` streams older ones.`,
-    examples: ["production machine conditions mia-printer --as mia"],
-  });
-  onRead(withCsv(command), sessionOf, async (cli, name: string) => {
-    const { id: machine, record } = await findMachine(cli, name);
-    const reports = (await cli.client.get(machineConditions, { machine, owner: record.owner })) ?? [];
-    cli.out.list(
-      ["observedAt", "level", "code", "text"],
-      reports.toReversed().map((it) => ({ ...it, observedAt: `${it.observedAt}` })),
-      `${record.serial} has reported no conditions.`,
-      { times: ["observedAt"] },
+const conditionsCommand = command("production machine conditions <machine>", {
+  summary: "Show the latest warnings and faults that your machine reported",
+  details: `The ledger keeps the last ${MACHINE_CONDITIONS_MAX} reports. The one that was recorded last comes first, whatever its time of observation. \`touchmark chain events --from 0.0\` streams older ones.`,
+  examples: ["production machine conditions mia-printer --as mia"],
+  csv: true,
+}).onRead(async (cli, name: string) => {
+  const { id: machine, record } = await findMachine(cli, name);
+  const reports = (await cli.client.get(machineConditions, { machine, owner: record.owner })) ?? [];
+  cli.out.list(
+    ["observedAt", "level", "code", "text"],
+    reports.toReversed().map((it) => ({ ...it, observedAt: `${it.observedAt}` })),
+    `${record.serial} has reported no conditions.`,
+    { times: ["observedAt"] },
+  );
+  if (reports.length === MACHINE_CONDITIONS_MAX && !cli.session.isCsv)
+    cli.out.note(
+      `These are the last ${MACHINE_CONDITIONS_MAX} reports that were recorded. \`touchmark chain events --from 0.0\` streams older ones.`,
     );
-    if (reports.length === MACHINE_CONDITIONS_MAX && !cli.session.isCsv)
-      cli.out.note(
-        `These are the last ${MACHINE_CONDITIONS_MAX} reports that were recorded. \`touchmark chain events --from 0.0\` streams older ones.`,
-      );
-  });
-}
+});
 
-export function addMachineCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "production machine");
-  for (const task of [createMachine, rotateMachineKey, acceptMachine]) addKeyTask(program, task, sessionOf);
-  addConditionsCommands(noun, sessionOf);
-  const recipient = defineCommand(noun, "recipient <machine>", {
-    summary: "Print a machine's public encryption key, for its certifier",
-    details:
-      "Run this on the machine. It creates the key next to the machine's signing key if there is none.",
-    examples: ["production machine recipient mia-printer --as mia-printer"],
-  });
-  onRead(recipient, sessionOf, async (cli, name: string) =>
-    cli.out.value("recipient", await localRecipient(cli, name)),
-  );
-  addTaskCommand(program, certifyMachine, sessionOf, {
-    omit: ["recipient"],
-    async run(cli, entries, flags) {
-      const key = `${flags["recipient"] ?? (await localRecipient(cli, `${entries["machine"]}`))}`;
-      await cli.report(
-        (await performTask(cli.client, certifyMachine, { ...entries, recipient: key })).report,
-      );
-    },
-  }).option(
-    "--recipient <key>",
-    "The output of `production machine recipient` (default: the machine's key in your key store)",
-  );
-}
+const recipientCommand = command("production machine recipient <machine>", {
+  summary: "Print a machine's public encryption key, for its certifier",
+  details: "Run this on the machine. It creates the key next to the machine's signing key if there is none.",
+  examples: ["production machine recipient mia-printer --as mia-printer"],
+}).onRead(async (cli, name: string) => cli.out.value("recipient", await localRecipient(cli, name)));
+
+const certifyMachineCommand = taskCommand(certifyMachine, {
+  flags: [
+    [
+      "--recipient <key>",
+      "The output of `production machine recipient` (default: the machine's key in your key store)",
+    ],
+  ],
+  omit: ["recipient"],
+  async run(cli, entries, flags: { readonly recipient?: string }) {
+    const recipient = flags.recipient ?? (await localRecipient(cli, `${entries["machine"]}`));
+    await runTask(cli, certifyMachine, { ...entries, recipient });
+  },
+});
+
+export const addMachineCommands = commands(
+  ...[createMachine, rotateMachineKey, acceptMachine].map(newKeyCommand),
+  conditionsCommand,
+  recipientCommand,
+  certifyMachineCommand,
+);

@@ -1,16 +1,14 @@
 /** The commands that show a recall and its units. */
 
 import { completionOf, getRecallProgress, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { eachPage } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
 import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
-import { group } from "../terminal/groups.ts";
+import { command, commands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import type { Row } from "../terminal/output.ts";
 
 const EXAMPLE = '"May crack in frost"';
@@ -63,14 +61,10 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
     return name;
   };
   const rows: Row[] = [];
-  let after: string | undefined;
-  do {
-    const page = await client.api.call(listRecalledUnits, {
-      id: recall,
-      limit: SEARCH_PAGE_MAX,
-      ...(after && { after }),
-    });
-    for (const { id, serial, status, assemblies, owner, custodian, remedy } of page.items) {
+  const read = (after: string | undefined) =>
+    client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after });
+  for await (const items of eachPage(read))
+    for (const { id, serial, status, assemblies, owner, custodian, remedy } of items) {
       const holders = {
         owner: owner && (await nameOf(owner)),
         custodian: custodian && (await nameOf(custodian)),
@@ -80,24 +74,21 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
         : assemblies.map((it) => it.serial).join(" in ");
       rows.push({ id: idToText("unit", id), serial, status, assemblies: inside, ...holders, remedy });
     }
-    after = page.next;
-  } while (after !== undefined);
   const columns = ["serial", "status", "assemblies", "owner", "custodian", "remedy"];
   cli.out.list(columns, rows, "The recall has reached no unit that you may see.", { csvColumns: ["id"] });
   cli.out.unproven("`touchmark unit verify UNIT` verifies a unit.");
 }
 
-export function addCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "service recall");
-  const show = {
-    summary: "Show a recall and its completion rate",
-    examples: [`service recall show ${EXAMPLE}`],
-  } as const;
-  onRead(defineCommand(noun, "show <recall>", show), sessionOf, showRecall);
-  const units = defineCommand(noun, "units <recall>", {
-    summary: "List the recalled units with their assemblies, holders and remedies",
-    details: "If the node restricts reading, it names the holders only of units that you may read.",
-    examples: [`service recall units ${EXAMPLE}`],
-  });
-  onRead(withCsv(units), sessionOf, listUnits);
-}
+const showCommand = command("service recall show <recall>", {
+  summary: "Show a recall and its completion rate",
+  examples: [`service recall show ${EXAMPLE}`],
+}).onRead(showRecall);
+
+const unitsCommand = command("service recall units <recall>", {
+  summary: "List the recalled units with their assemblies, holders and remedies",
+  details: "If the node restricts reading, it names the holders only of units that you may read.",
+  examples: [`service recall units ${EXAMPLE}`],
+  csv: true,
+}).onRead(listUnits);
+
+export const addCommands = commands(showCommand, unitsCommand);

@@ -9,21 +9,23 @@ import {
   resolveChannel,
 } from "@touchmark/tasks/channels";
 import { usageError } from "../terminal/errors.ts";
+import type { AddCommands } from "./command.ts";
 import type { Invocation } from "./invocation.ts";
-import type { GlobalOptions, Session, SessionOf } from "./session.ts";
+import type { GlobalOptions, Session } from "./session.ts";
 
 /** For the commands that name their channel in an argument, and start on the main chain. */
-export function onMainChain(sessionOf: SessionOf): SessionOf {
-  return (command) => {
-    const [named] = command.args;
-    const { channel } = command.optsWithGlobals<GlobalOptions>();
-    if (channel && named !== undefined && channel !== named)
-      throw usageError(
-        `the command names the channel ${named}, but --channel is ${channel}`,
-        "Leave out --channel.",
-      );
-    return sessionOf(command).on(undefined);
-  };
+export function onMainChain(add: AddCommands): AddCommands {
+  return (program, sessionOf) =>
+    add(program, (command) => {
+      const [named] = command.args;
+      const { channel } = command.optsWithGlobals<GlobalOptions>();
+      if (channel && named !== undefined && channel !== named)
+        throw usageError(
+          `the command names the channel ${named}, but --channel is ${channel}`,
+          "Leave out --channel.",
+        );
+      return sessionOf(command).on(undefined);
+    });
 }
 
 function savedChannelGenesis({ channels }: Session, name: string): ChannelGenesis {

@@ -10,23 +10,20 @@ import { directorySpool, Journal, KeyFileError, NATIVE_CRYPTO } from "@touchmark
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
 import {
-  DryRunStop,
   resolveParticipant,
   type Summary,
   TaskClient,
   type TaskClientOptions,
   type TaskReport,
 } from "@touchmark/tasks";
-import type { Command } from "commander";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { checkName, parseDuration, withExample } from "../terminal/flags.ts";
+import { checkName, parseDuration } from "../terminal/flags.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
 import { type ChipFlags, loadChips } from "./chips.ts";
-import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { savedChannelName } from "./find-channel.ts";
 import { refusalError } from "./refusals.ts";
-import type { Session, SessionOf } from "./session.ts";
+import type { Session } from "./session.ts";
 import { commandFor, shellComment } from "./suggestions.ts";
 
 export interface SigningFlags extends ChipFlags {
@@ -134,6 +131,11 @@ export class Invocation {
   get hasKey(): boolean {
     const { io, keys } = this.session;
     return (this.flags.as ?? io.env["TOUCHMARK_AS"]) !== undefined || keys.names().length === 1;
+  }
+
+  /** The participant whose key is selected. Undefined without a key, or if it is not registered. */
+  async reader(): Promise<Id<"acct"> | undefined> {
+    return this.hasKey ? await this.client.holderOf(await this.client.publicKey()) : undefined;
   }
 
   /** Finds a participant by the name of a local key, its name on the ledger, its id or an id prefix. */
@@ -274,65 +276,6 @@ function formatSummary(io: Session["io"], { title, lines, notes = [] }: Summary)
     ({ label, value }) => `  ${label.padEnd(labelWidth)}  ${value.padStart(valueWidth)}`,
   );
   return [paint(io, "bold", printable(title)), ...[...rows, ...notes].map(printable), "", ""].join("\n");
-}
-
-export interface CommandHelp {
-  /** One line, without a full stop. */
-  readonly summary: string;
-  /** Further sentences for the command's own help. */
-  readonly details?: string;
-  /** Commands without "touchmark" that work on the devnet. */
-  readonly examples: readonly [string, ...string[]];
-}
-
-/** Adds a subcommand, such as `defineCommand(order, "accept <order>", help)`. Add its flags, then its action. */
-export function defineCommand(
-  parent: Command,
-  usage: string,
-  { summary, details, examples }: CommandHelp,
-): Command {
-  const description = details === undefined ? summary : `${summary}.\n\n${details}`;
-  return withExample(parent.command(usage).summary(summary).description(description), ...examples);
-}
-
-type Handler<Args extends readonly unknown[]> = (cli: Invocation, ...args: Args) => Promise<void>;
-
-/** Sets the action of a command that only reads. `handler` gets the arguments and then the flags. */
-export function onRead<Args extends readonly unknown[]>(
-  command: Command,
-  sessionOf: SessionOf,
-  handler: Handler<Args>,
-): Command {
-  return command.action((...args: [...Args, Command]) =>
-    withInvocation(sessionOf(command), command.opts<SigningFlags>(), (cli) =>
-      handler(cli, ...withoutLast(args)),
-    ),
-  );
-}
-
-/** Like `onRead`, for a command that signs. It adds the flags --as, --for, --yes, --once and --dry-run. */
-export function onWrite<Args extends readonly unknown[]>(
-  command: Command,
-  sessionOf: SessionOf,
-  handler: Handler<Args>,
-): Command {
-  command
-    .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)")
-    .option("--for <participant>", "Act for this participant under a delegation")
-    .option("-y, --yes", "Do not ask for confirmation")
-    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice")
-    .option(...DRY_RUN_FLAG);
-  return onRead(command, sessionOf, (cli, ...args: Args) =>
-    handler(cli, ...args).catch((error: unknown) => {
-      if (!(error instanceof DryRunStop)) throw error;
-      reportDryRun(cli.out, cli.session.isJson, error);
-    }),
-  );
-}
-
-function withoutLast<Args extends readonly unknown[]>(args: [...Args, Command]): Args;
-function withoutLast(args: readonly unknown[]): readonly unknown[] {
-  return args.slice(0, -1);
 }
 
 export async function withInvocation<T>(

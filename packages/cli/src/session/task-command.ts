@@ -1,20 +1,18 @@
 /** Renders a task as a command. */
 
+import { InputError } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
-import type { AnyField, AnyTask, Entries, Entry } from "@touchmark/tasks";
-import { performTask } from "@touchmark/tasks";
+import { type AnyField, type AnyTask, type Entries, type Entry, performTask } from "@touchmark/tasks";
 import { Argument, type Command, Option } from "commander";
-import { withCsv } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";
-import { collect, requiredOption } from "../terminal/flags.ts";
+import { collect, requiredOption, withFlags } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { chipOption } from "./chips.ts";
-import { defineCommand, type Invocation, onWrite } from "./invocation.ts";
+import { type AddCommands, addCommand, type CommandDeclaration, onWrite } from "./command.ts";
+import type { Invocation } from "./invocation.ts";
 import type { SessionOf } from "./session.ts";
 import { commandOf, flagOf } from "./suggestions.ts";
-
-type Flags = Readonly<Record<string, unknown>>;
 
 function helpOf({ kind: { control }, options }: AnyField): string {
   const { label, hint = label, defaultText, isList, isPositional } = options;
@@ -58,11 +56,21 @@ function addField(command: Command, name: string, field: AnyField): () => unknow
   return add(isList ? option.argParser(collect) : option);
 }
 
-async function entryOf(cli: Invocation, field: AnyField, word: string): Promise<Entry> {
+/** How an error names a field that the user gives with a flag. */
+function flagTextOf(name: string, field: AnyField | undefined): string | undefined {
+  if (field === undefined || field.options.isPositional === true) return undefined;
+  const { control } = field.kind;
+  if (control.kind === "provided") return undefined;
+  const flags = control.kind === "choice" && control.isFlags ? control.choices : [flagOf(name, field)];
+  return flags.map((it) => `--${it}`).join(" or ");
+}
+
+async function entryOf(cli: Invocation, name: string, field: AnyField, word: string): Promise<Entry> {
   if (field.kind.control.kind !== "file") {
     // A task treats empty text as a value that was left out. An unset shell variable must not select a default.
     if (word !== "") return word;
-    throw usageError(`"${field.options.label}" is empty`, "Pass a value, or leave the argument out.");
+    const subject = flagTextOf(name, field) ?? `"${field.options.label}"`;
+    throw usageError(`${subject} is empty`, "Pass a value, or leave the argument out.");
   }
   if (field.kind.control.presets?.includes(word)) return word;
   if (word !== "-") return await fileInput(word);
@@ -70,39 +78,54 @@ async function entryOf(cli: Invocation, field: AnyField, word: string): Promise<
 }
 
 /** For a task that needs something on this computer, such as a new key file. */
-export interface LocalSteps {
+interface LocalSteps<Flags> extends Pick<CommandDeclaration, "argument" | "flags"> {
+  /** Sentences for the help that apply only to the command. */
+  readonly note?: string;
+  /** `run` prints a table that the task does not report. */
+  readonly csv?: boolean;
   /** The fields for which `run` supplies the value or the entry. */
   readonly omit?: readonly string[];
-  /** Calls `performTask`, and passes its report to `cli.report`. */
-  run(cli: Invocation, entries: Entries, flags: Flags): Promise<void>;
+  /** Runs the task, and prints its result. */
+  run(cli: Invocation, entries: Entries, flags: Flags, command: Command): Promise<void>;
 }
 
-/** Adds a task's command. A domain calls this itself only to pass `local`, and can then add flags to the result. */
-export function addTaskCommand(
-  program: Command,
-  task: AnyTask,
-  sessionOf: SessionOf,
-  local?: LocalSteps,
-): Command {
-  const words = task.name.split(".");
-  const [first, ...others] = task.examples;
-  const example = (it: string) => `${commandOf(task.name)} ${it}`.trim();
-  const command = defineCommand(group(program, words.slice(0, -1).join(" ")), words.at(-1) ?? "", {
-    ...task,
-    examples: [example(first), ...others.map(example)],
-  });
-  const fields = Object.entries(task.input)
-    .filter(([name, { kind }]) => kind.control.kind !== "provided" && !local?.omit?.includes(name))
-    .map(([name, field]) => ({ name, field, read: addField(command, name, field) }));
-  if (task.hasTable) withCsv(command);
-  if (task.usesChips) command.addOption(chipOption());
-  return onWrite(command, sessionOf, async (cli) => {
-    const entries: Record<string, Entry[]> = {};
-    for (const { name, field, read } of fields)
-      entries[name] = await Promise.all([read() ?? []].flat().map((it) => entryOf(cli, field, `${it}`)));
-    if (local !== undefined) return await local.run(cli, entries, command.opts());
-    await cli.report((await performTask(cli.client, task, entries)).report);
-  });
+/** A task's command. A domain calls this itself only to pass `local`. */
+export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSteps<Flags>): AddCommands {
+  return (program, sessionOf) => {
+    const [first, ...others] = task.examples;
+    const example = (it: string) => `${commandOf(task.name)} ${it}`.trim();
+    const added = addCommand(program, commandOf(task.name), {
+      summary: task.summary,
+      details: [task.details ?? [], local?.note ?? []].flat().join(" ") || undefined,
+      examples: [example(first), ...others.map(example)],
+      argument: local?.argument,
+      csv: task.hasTable ?? local?.csv ?? false,
+    });
+    const fields = Object.entries(task.input)
+      .filter(([name, { kind }]) => kind.control.kind !== "provided" && !local?.omit?.includes(name))
+      .map(([name, field]) => ({ name, field, read: addField(added, name, field) }));
+    withFlags(added, [...(task.usesChips ? [chipOption()] : []), ...(local?.flags ?? [])]);
+    onWrite(added, sessionOf, async (cli) => {
+      const entries: Record<string, Entry[]> = {};
+      for (const { name, field, read } of fields)
+        entries[name] = await Promise.all(
+          [read() ?? []].flat().map((it) => entryOf(cli, name, field, `${it}`)),
+        );
+      try {
+        await (local?.run(cli, entries, added.opts<Flags>(), added) ?? runTask(cli, task, entries));
+      } catch (error) {
+        if (!(error instanceof InputError) || error.field === undefined) throw error;
+        const flag = flagTextOf(error.field, task.input[error.field]);
+        if (flag !== undefined) error.message += ` (${flag})`;
+        throw error;
+      }
+    });
+  };
+}
+
+/** Runs a task, and prints its report. */
+export async function runTask(cli: Invocation, task: AnyTask, entries: Entries): Promise<void> {
+  await cli.report((await performTask(cli.client, task, entries)).report);
 }
 
 /** Adds the tasks that have no command yet. */
@@ -110,6 +133,6 @@ export function addTaskCommands(program: Command, tasks: readonly AnyTask[], ses
   for (const task of tasks) {
     const words = task.name.split(".");
     const parent = group(program, words.slice(0, -1).join(" "));
-    if (!parent.commands.some((it) => it.name() === words.at(-1))) addTaskCommand(program, task, sessionOf);
+    if (!parent.commands.some((it) => it.name() === words.at(-1))) taskCommand(task)(program, sessionOf);
   }
 }

@@ -1,32 +1,33 @@
 /** The flags of the commands that sign or submit a raw transaction. */
-import { type Command, Option } from "commander";
+import { Option } from "commander";
+import type { Flag } from "../terminal/flags.ts";
 import { DRY_RUN_FLAG } from "./dry-run.ts";
 
 export const DEFAULT_VALID_FOR = "30s";
+export const ONCE_FLAG: Flag = [
+  "--once <key>",
+  "Idempotency key: a rerun with the same key does not execute twice",
+];
 
-export function withSigningFlags(command: Command): Command {
-  return command
-    .option("--as <name>", "Signing key (required if you have several)")
-    .option("--for <account>", "Act for this participant under a delegation")
-    .option("--chain <id>", "Chain id (default: from the genesis, or else from the node)")
-    .option("--valid-for <duration>", "How long until the transaction expires", DEFAULT_VALID_FOR);
-}
+export const SIGNING_FLAGS: readonly Flag[] = [
+  ["--as <name>", "Signing key (required if you have several)"],
+  ["--for <account>", "Act for this participant under a delegation"],
+  ["--chain <id>", "Chain id (default: from the genesis, or else from the node)"],
+  ["--valid-for <duration>", "How long until the transaction expires", DEFAULT_VALID_FOR],
+];
 
-export function withSubmitFlags(command: Command): Command {
-  return command
-    .addOption(
-      new Option("--wait <until>", "Return when a node has received the transaction, or when it is final")
-        .choices(["received", "final"])
-        .default("final"),
-    )
-    .option("--spread <nodes>", "Number of nodes to send to at once", "1");
-}
+export const SUBMIT_FLAGS: readonly Flag[] = [
+  new Option("--wait <until>", "Return when a node has received the transaction, or when it is final")
+    .choices(["received", "final"])
+    .default("final"),
+  ["--spread <nodes>", "Number of nodes to send to at once", "1"],
+];
 
 /** The flags of a command that signs and submits an operation. */
-export function withTransactionFlags(command: Command): Command {
-  const signOnly = new Option("--sign-only", "Print the signed transaction instead of sending it");
-  return withSubmitFlags(withSigningFlags(command))
-    .option("--once <key>", "Idempotency key: a rerun with the same key does not execute twice")
-    .option(...DRY_RUN_FLAG)
-    .addOption(signOnly.conflicts("dryRun"));
-}
+export const TRANSACTION_FLAGS: readonly Flag[] = [
+  ...SIGNING_FLAGS,
+  ...SUBMIT_FLAGS,
+  ONCE_FLAG,
+  DRY_RUN_FLAG,
+  new Option("--sign-only", "Print the signed transaction instead of sending it").conflicts("dryRun"),
+];

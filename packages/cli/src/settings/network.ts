@@ -10,12 +10,11 @@ import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, hexToBytes, Nanos, toJson } from "@touchmark/core";
 import type { Command } from "commander";
-import type { GlobalOptions, Session, SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { command, commands } from "../session/command.ts";
+import type { GlobalOptions, Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
-import { collect, parseInteger, withExample } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
+import { collect, parseInteger } from "../terminal/flags.ts";
 import { isObject, objectOf } from "../terminal/output.ts";
 
 interface AddFlags {
@@ -35,8 +34,7 @@ function witnessesOf({ witness = [], witnessQuorum }: AddFlags): Witnesses | und
   return { urls, quorum: parseInteger("--witness-quorum", witnessQuorum ?? majority, 1, urls.length) };
 }
 
-const TRUST_DETAILS = `
-The CLI trusts the newest validator set that it has verified, and renews that trust whenever it reads the chain.
+const TRUST_DETAILS = `The CLI trusts the newest validator set that it has verified, and renews that trust whenever it reads the chain.
 After 30 days without a read (the genesis can set another period), it needs the network's witnesses or a fingerprint.
 Get the fingerprint from a validator's operator, who runs this command without an argument. Never take it from the node that you query.`;
 
@@ -81,87 +79,80 @@ function printTrust(session: Session, light: LightClient, status: "trusted" | "n
   });
 }
 
-/** Commands that manage named networks. */
-export function addNetworkCommands(program: Command, sessionOf: SessionOf): void {
-  const network = group(program, "network");
-
-  const add = network
-    .command("add <name>")
-    .description("Save a network's nodes (--node) and genesis (--trust) under a name")
-    .option("--unverified", "Save the network without a genesis, and so believe whatever its nodes report")
-    .option(
+const addCommand = command("network add <name>", {
+  summary: "Save a network's nodes (--node) and genesis (--trust) under a name",
+  examples: ["network add mint --node http://10.0.0.1:7702 --trust genesis.json"],
+  flags: [
+    ["--unverified", "Save the network without a genesis, and so believe whatever its nodes report"],
+    [
       "--witness <url>",
       "A node that confirms the validators, repeatable. Name one node per organisation",
       collect,
-    )
-    .option("--witness-quorum <count>", "How many witnesses must agree (default: more than half)")
-    .action(async (name: string, { unverified, ...flags }: AddFlags, command: Command) => {
-      const session = sessionOf(command);
-      const { node = [], trust } = command.optsWithGlobals<GlobalOptions>();
-      if (node.length === 0) throw usageError("no nodes given", "Pass at least one --node URL.");
-      if (trust === undefined && unverified !== true) {
-        const advice = "Pass the genesis file from a validator with --trust GENESIS, or pass --unverified.";
-        throw usageError("no genesis given, so the nodes' responses could not be verified", advice);
-      }
-      const nodes = node.map((url) => new Api({ url }).url);
-      const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
-      const chainId = genesis === undefined ? undefined : trustGenesis(genesis).chainId;
-      session.networks.put(name, {
-        nodes,
-        genesis: isObject(genesis) ? genesis : undefined,
-        witnesses: witnessesOf(flags),
-      });
-      session.out.record({ name, nodes: nodes.join(" "), chainId });
-    });
-  withExample(add, "network add mint --node http://10.0.0.1:7702 --trust genesis.json");
+    ],
+    ["--witness-quorum <count>", "How many witnesses must agree (default: more than half)"],
+  ],
+}).onSession(async (session, name: string, { unverified, ...flags }: AddFlags, self: Command) => {
+  const { node = [], trust } = self.optsWithGlobals<GlobalOptions>();
+  if (node.length === 0) throw usageError("no nodes given", "Pass at least one --node URL.");
+  if (trust === undefined && unverified !== true) {
+    const advice = "Pass the genesis file from a validator with --trust GENESIS, or pass --unverified.";
+    throw usageError("no genesis given, so the nodes' responses could not be verified", advice);
+  }
+  const nodes = node.map((url) => new Api({ url }).url);
+  const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
+  const chainId = genesis === undefined ? undefined : trustGenesis(genesis).chainId;
+  session.networks.put(name, {
+    nodes,
+    genesis: isObject(genesis) ? genesis : undefined,
+    witnesses: witnessesOf(flags),
+  });
+  session.out.record({ name, nodes: nodes.join(" "), chainId });
+});
 
-  const trust = network
-    .command("trust [fingerprint]")
-    .description("Show which validators are trusted, or trust those with this fingerprint")
-    .option("--own-node", "Trust the validators that the node reports. Use it only for a node that you run")
-    .option("--as <name>", "Key to sign in with, which a channel's node requires")
-    .addHelpText("after", TRUST_DETAILS)
-    .action((text: string | undefined, flags: TrustFlags, command: Command) =>
-      trustNetwork(sessionOf(command), text, flags),
-    );
-  withExample(trust, "network trust");
+const trustCommand = command("network trust [fingerprint]", {
+  summary: "Show which validators are trusted, or trust those with this fingerprint",
+  details: TRUST_DETAILS,
+  examples: ["network trust"],
+  flags: [
+    ["--own-node", "Trust the validators that the node reports. Use it only for a node that you run"],
+    ["--as <name>", "Key to sign in with, which a channel's node requires"],
+  ],
+}).onSession((session, text: string | undefined, flags: TrustFlags) => trustNetwork(session, text, flags));
 
-  const list = withCsv(network.command("list"))
-    .description("List saved networks; * marks the current one")
-    .action((_: object, command: Command) => {
-      const { networks, out } = sessionOf(command);
-      const { inUse } = networks;
-      const rows = networks.all.map(([name, { nodes, genesis }]) => ({
-        inUse: name === inUse ? "*" : "",
-        name,
-        chainId: genesis === undefined ? "" : trustGenesis(genesis).chainId,
-        nodes: nodes.join(" "),
-      }));
-      out.list(
-        ["inUse", "name", "chainId", "nodes"],
-        rows,
-        "No networks yet. Save one with `touchmark network add`.",
-      );
-    });
-  withExample(list, "network list");
+const listCommand = command("network list", {
+  summary: "List saved networks; * marks the current one",
+  examples: ["network list"],
+  csv: true,
+}).onSession(({ networks, out }) => {
+  const { inUse } = networks;
+  const rows = networks.all.map(([name, { nodes, genesis }]) => ({
+    inUse: name === inUse ? "*" : "",
+    name,
+    chainId: genesis === undefined ? "" : trustGenesis(genesis).chainId,
+    nodes: nodes.join(" "),
+  }));
+  out.list(
+    ["inUse", "name", "chainId", "nodes"],
+    rows,
+    "No networks yet. Save one with `touchmark network add`.",
+  );
+});
 
-  const use = network
-    .command("use <name>")
-    .description("Select the current network")
-    .action((name: string, _: object, command: Command) => {
-      const { networks, out } = sessionOf(command);
-      networks.use(name);
-      out.record({ inUse: name });
-    });
-  withExample(use, "network use mint");
+const useCommand = command("network use <name>", {
+  summary: "Select the current network",
+  examples: ["network use mint"],
+}).onSession(({ networks, out }, name: string) => {
+  networks.use(name);
+  out.record({ inUse: name });
+});
 
-  const remove = network
-    .command("remove <name>")
-    .description("Remove a saved network")
-    .action((name: string, _: object, command: Command) => {
-      const { networks, out } = sessionOf(command);
-      networks.remove(name);
-      out.record({ removed: name });
-    });
-  withExample(remove, "network remove mint");
-}
+const removeCommand = command("network remove <name>", {
+  summary: "Remove a saved network",
+  examples: ["network remove mint"],
+}).onSession(({ networks, out }, name: string) => {
+  networks.remove(name);
+  out.record({ removed: name });
+});
+
+/** Commands that manage named networks. */
+export const addNetworkCommands = commands(addCommand, trustCommand, listCommand, useCommand, removeCommand);

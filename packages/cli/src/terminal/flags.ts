@@ -17,6 +17,20 @@ export function withExample(command: Command, ...lines: readonly string[]): Comm
   return command.addHelpText("after", `\nExample:\n${examples}`);
 }
 
+/** An option, or its usage and help with its default or `collect`. */
+export type Flag =
+  | Option
+  | readonly [usage: string, help: string, defaultOrCollect?: string | typeof collect];
+
+export function withFlags(command: Command, flags: readonly Flag[]): Command {
+  for (const flag of flags) {
+    if (flag instanceof Option) command.addOption(flag);
+    else if (typeof flag[2] === "function") command.option(flag[0], flag[1], flag[2]);
+    else command.option(flag[0], flag[1], flag[2]);
+  }
+  return command;
+}
+
 /** The full command, such as `touchmark pay transfer`. */
 export function commandPath(command: Command): string {
   return command.parent === null ? command.name() : `${commandPath(command.parent)} ${command.name()}`;

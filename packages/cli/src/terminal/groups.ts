@@ -51,10 +51,23 @@ const NOUN_GROUPS: readonly string[] = [
 
 /** The summaries of the groups that are not named after a noun of the ledger. */
 const SUMMARIES: Readonly<Record<string, string>> = {
+  "chain proof": "Export and verify state proofs",
+  "chain tx": "Sign, send and inspect transactions",
+  "channel module": "Inspect and install the custom modules of a channel",
   "design contest": "Contest the authorship of a design",
   "design sale": "Sell a design with all its versions",
+  "governance parameter": "Show the network's governance parameters",
+  "governance proposal create": "Open a proposal and vote for it, as a validator's operator",
+  "governance timer": "Show the timers that a bug in the ledger has parked",
+  "integrations key": "Manage the API keys of the integration server",
+  "integrations webhook": "Send ledger events to other systems",
+  "node admin": "Control the running node in --home or --channel (same host, same user)",
+  "node admin api-key": "Manage API keys, which can read every record on this node",
+  "node admin file": "Inspect, verify and block the files that this node stores",
   "node audit": "Audit a stopped node's data",
+  "node genesis": "Build a genesis file with other organisations",
   "pay hold": "Set money aside, and release it later",
+  "unit chip": "Manage software chips, which `touchmark unit seal` uses as seals",
   "unit ntag": "Use NTAG 424 DNA tags, which phones can read, as seals",
 };
 

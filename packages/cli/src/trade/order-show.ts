@@ -13,41 +13,33 @@ import {
   payoutTotal,
 } from "@touchmark/tasks/trade";
 import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { suggestedCommand } from "../session/suggestions.ts";
-import { withCsv } from "../terminal/csv.ts";
-import { group } from "../terminal/groups.ts";
+import { recordJson } from "../terminal/output.ts";
 import { partsJson, printParts } from "./order-parts.ts";
 
 export const ORDER_ARGUMENT = "The order's id or id prefix, or the title of its design";
 
-export function addOrderShowCommands(program: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(group(program, "order"), "show", {
-    summary: "Show an order's status, money, deadlines, documents and next step",
-    examples: ['order show "Wheel hub" --as cy'],
-  }).argument("<order>", ORDER_ARGUMENT);
-  onRead(
-    withCsv(command, "parts", "sub-orders", "documents"),
-    sessionOf,
-    async (cli, name: string, _: object) => {
-      const id = await findAnyOrder(cli, name);
-      const page = await readOrderPage(cli.client, id);
-      if (!cli.session.isJson) return await printOrder(cli, id, page);
-      cli.out.record({
-        id: idToText("ordr", id),
-        isProven: true,
-        record: toJson(orders.value, page.order),
-        outcome: page.outcome && toJson(orderOutcomes.value, page.outcome),
-        payouts: page.payouts.map((it) => ({ ...it, payee: it.payee && idToText("acct", it.payee) })),
-        documents: page.documents.map(documentJson),
-        parts: page.order.hasBill && partsJson(page.parts),
-        next: page.next && { ...page.next, command: await commandOfStep(id, page.next) },
-      });
-    },
-  );
-}
+export const addOrderShowCommands = command("order show <order>", {
+  summary: "Show an order's status, money, deadlines, documents and next step",
+  examples: ['order show "Wheel hub" --as cy'],
+  argument: ORDER_ARGUMENT,
+  csv: ["parts", "sub-orders", "documents"],
+}).onRead(async (cli, name: string) => {
+  const id = await findAnyOrder(cli, name);
+  const page = await readOrderPage(cli.client, id);
+  if (!cli.session.isJson) return await printOrder(cli, id, page);
+  cli.out.record({
+    ...recordJson(orders, { id, record: page.order }),
+    isProven: true,
+    outcome: page.outcome && toJson(orderOutcomes.value, page.outcome),
+    payouts: page.payouts.map((it) => ({ ...it, payee: it.payee && idToText("acct", it.payee) })),
+    documents: page.documents.map(documentJson),
+    parts: page.order.hasBill && partsJson(page.parts),
+    next: page.next && { ...page.next, command: await commandOfStep(id, page.next) },
+  });
+});
 
 function commandOfStep(id: Id<"ordr">, step: OrderStep): Promise<string> {
   return suggestedCommand(suggest(step.task, idToText("ordr", id)));
@@ -55,7 +47,7 @@ function commandOfStep(id: Id<"ordr">, step: OrderStep): Promise<string> {
 
 /** A title means the reader's own order, if the reader is known, and an open order before one that has ended. */
 async function findAnyOrder(cli: Invocation, name: string): Promise<Id<"ordr">> {
-  const me = cli.hasKey ? await cli.client.holderOf(await cli.client.publicKey()) : undefined;
+  const me = await cli.reader();
   const isMine = (order: Order) => me === undefined || partyIn(order, me) !== undefined;
   for (const where of [(it: Order) => isMine(it) && it.until !== undefined, isMine]) {
     try {

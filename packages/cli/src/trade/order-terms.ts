@@ -1,20 +1,16 @@
 import { isPresetName, TERMS_PRESETS, termsTemplate } from "@touchmark/tasks/trade";
-import type { Command } from "commander";
-import { defineCommand } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { Argument } from "commander";
+import { command } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
-import { group } from "../terminal/groups.ts";
 
-export function addOrderTermsCommand(program: Command, sessionOf: SessionOf): void {
-  const presets = Object.entries(TERMS_PRESETS).map(([name, { summary }]) => `${name}: ${summary}.`);
-  defineCommand(group(program, "order"), "terms", {
-    summary: "Print a preset as a YAML file that you can edit and pass to --terms",
-    details: presets.join("\n"),
-    examples: ["order terms inspected > terms.yaml"],
-  })
-    .argument("[preset]", "The preset to start from", "basic")
-    .action((name: string, _: object, self: Command) => {
-      if (!isPresetName(name)) throw usageError(`there is no preset named ${name}`, presets.join("\n"));
-      sessionOf(self).out.value("yaml", termsTemplate(name).trimEnd());
-    });
-}
+const PRESET_LINES = Object.entries(TERMS_PRESETS).map(([name, { summary }]) => `${name}: ${summary}.`);
+
+export const addOrderTermsCommand = command("order terms", {
+  summary: "Print a preset as a YAML file that you can edit and pass to --terms",
+  details: PRESET_LINES.join("\n"),
+  examples: ["order terms inspected > terms.yaml"],
+  argument: new Argument("[preset]", "The preset to start from", "basic"),
+}).onSession((session, name: string) => {
+  if (!isPresetName(name)) throw usageError(`there is no preset named ${name}`, PRESET_LINES.join("\n"));
+  session.out.value("yaml", termsTemplate(name).trimEnd());
+});

@@ -1,54 +1,49 @@
 import { shortId } from "@touchmark/client/text";
-import { type Id, idToText, toJson } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { type Bid, bids, type Rfq, rfqs } from "@touchmark/state";
 import { formatDeadline, participantName, preferring, resolve } from "@touchmark/tasks";
 import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { withCsv } from "../terminal/csv.ts";
-import { group } from "../terminal/groups.ts";
+import { command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
+import { recordJson } from "../terminal/output.ts";
 import { documentJson, printDocuments } from "./order-show.ts";
 
-export function addRfqShowCommands(program: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(group(program, "trade rfq"), "show", {
-    summary: "Show an RFQ with its terms, and the bids that you may see",
-    examples: ['trade rfq show "Wheel hub" --as cy'],
-  }).argument("<rfq>", "The RFQ's id or id prefix, or the title of its design");
-  onRead(withCsv(command, "bids", "documents"), sessionOf, async (cli, name: string, _: object) => {
-    const { client } = cli;
-    const found = await preferring(
-      resolve(client, rfqs, name, { where: (it) => it.until !== undefined }),
-      () => resolve(client, rfqs, name),
-    );
-    const { id } = found;
-    const page = await readRfqPage(client, found);
-    const { rfq, bids: placed, order, documents } = page;
-    if (cli.session.isJson)
-      return cli.out.record({
-        id: idToText("rfq", id),
-        isProven: true,
-        record: toJson(rfqs.value, rfq),
-        bids: placed.map((it) => ({ id: idToText("bid", it.id), record: toJson(bids.value, it.record) })),
-        documents: documents.map(documentJson),
-        order: order && idToText("ordr", order),
-      });
-    await printRfq(cli, id, page);
-    const rows = await Promise.all(
-      placed.map(async (it) => ({
-        id: idToText("bid", it.id),
-        ...(await bidRow(cli, it.record, rfq.agreement.currency)),
-      })),
-    );
-    cli.out.list(["maker", "price", "due", "status"], rows, "No bids to show.", {
-      table: "bids",
-      csvColumns: ["currency", "id"],
+export const addRfqShowCommands = command("trade rfq show <rfq>", {
+  summary: "Show an RFQ with its terms, and the bids that you may see",
+  examples: ['trade rfq show "Wheel hub" --as cy'],
+  argument: "The RFQ's id or id prefix, or the title of its design",
+  csv: ["bids", "documents"],
+}).onRead(async (cli, name: string) => {
+  const { client } = cli;
+  const found = await preferring(resolve(client, rfqs, name, { where: (it) => it.until !== undefined }), () =>
+    resolve(client, rfqs, name),
+  );
+  const { id } = found;
+  const page = await readRfqPage(client, found);
+  const { rfq, bids: placed, order, documents } = page;
+  if (cli.session.isJson)
+    return cli.out.record({
+      ...recordJson(rfqs, { id, record: rfq }),
+      isProven: true,
+      bids: placed.map((it) => recordJson(bids, it)),
+      documents: documents.map(documentJson),
+      order: order && idToText("ordr", order),
     });
-    cli.out.note("");
-    await printDocuments(cli, documents);
-    cli.out.verification(true);
+  await printRfq(cli, id, page);
+  const rows = await Promise.all(
+    placed.map(async (it) => ({
+      id: idToText("bid", it.id),
+      ...(await bidRow(cli, it.record, rfq.agreement.currency)),
+    })),
+  );
+  cli.out.list(["maker", "price", "due", "status"], rows, "No bids to show.", {
+    table: "bids",
+    csvColumns: ["currency", "id"],
   });
-}
+  cli.out.note("");
+  await printDocuments(cli, documents);
+  cli.out.verification(true);
+});
 
 async function bidRow(cli: Invocation, { bidder, quote, status }: Bid, currency: string) {
   const price = quote && (await cli.amount(quote.unitPrice, currency));

@@ -1,16 +1,14 @@
 /** N-317: prints scratch-off codes, their checks and the diversion report. */
 
-import { type Diversion, listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
+import { eachPage } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { type Entries, performTask } from "@touchmark/tasks";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { addTaskCommand } from "../session/task-command.ts";
-import { withCsv } from "../terminal/csv.ts";
+import { command, commands, KEY_FLAG } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
-import { group } from "../terminal/groups.ts";
 
 async function printCodes(cli: Invocation, entries: Entries): Promise<void> {
   const { result } = await performTask(cli.client, createCodes, entries);
@@ -41,17 +39,10 @@ async function printCheck(cli: Invocation, entries: Entries): Promise<void> {
 }
 
 async function printDiversions({ client, out }: Invocation): Promise<void> {
-  const items: Diversion[] = [];
-  let after: string | undefined;
-  do {
-    const page = await client.api.call(listDiversions, {
-      participant: await client.me(),
-      limit: SEARCH_PAGE_MAX,
-      ...(after && { after }),
-    });
-    items.push(...page.items);
-    after = page.next;
-  } while (after !== undefined);
+  const participant = await client.me();
+  const read = (after: string | undefined) =>
+    client.api.call(listDiversions, { participant, limit: SEARCH_PAGE_MAX, after });
+  const items = (await Array.fromAsync(eachPage(read))).flat();
   const rows = items.map((it) => ({ ...it, unit: idToText("unit", it.unit), time: out.time(it.time) }));
   out.list(
     ["time", "serial", "source", "country", "market"],
@@ -62,14 +53,22 @@ async function printDiversions({ client, out }: Invocation): Promise<void> {
   out.unproven("Locations can be faked, so treat the report as advice.");
 }
 
-export function addCodeCommands(program: Command, sessionOf: SessionOf): void {
-  withCsv(addTaskCommand(program, createCodes, sessionOf, { run: printCodes }));
-  const check = addTaskCommand(program, checkCode, sessionOf, { run: printCheck });
-  check.description(`${check.description()} Otherwise the exit code is 11.`);
-  const diversions = defineCommand(group(program, "unit"), "diversions", {
-    summary: "List sales and scans of your units outside their intended market",
-    details: "Covers the units that you made or designed.",
-    examples: ["unit diversions --as mia"],
-  }).option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)");
-  onRead(withCsv(diversions), sessionOf, printDiversions);
-}
+const createCodesCommand = taskCommand(createCodes, {
+  csv: true,
+  run: printCodes,
+});
+
+const checkCodeCommand = taskCommand(checkCode, {
+  note: "Otherwise the exit code is 11.",
+  run: printCheck,
+});
+
+const diversionsCommand = command("unit diversions", {
+  summary: "List sales and scans of your units outside their intended market",
+  details: "Covers the units that you made or designed.",
+  examples: ["unit diversions --as mia"],
+  flags: [KEY_FLAG],
+  csv: true,
+}).onRead(printDiversions);
+
+export const addCodeCommands = commands(createCodesCommand, checkCodeCommand, diversionsCommand);

@@ -4,10 +4,8 @@ import { parseGtin } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { companyPrefixes, isCompanyPrefix, normalizeGtin } from "@touchmark/state";
 import { participantName, suggest } from "@touchmark/tasks";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { group } from "../terminal/groups.ts";
+import { command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 
 /** 8 and 12 digits can be a prefix or a GTIN, so both are tried. */
 async function findPrefix({ client }: Invocation, text: string) {
@@ -38,12 +36,9 @@ async function showPrefix(cli: Invocation, text: string): Promise<void> {
   });
 }
 
-export function addGtinCommands(program: Command, sessionOf: SessionOf): void {
-  const show = defineCommand(group(program, "unit gtin"), "show <gtin>", {
-    summary: "Show the participant that a GTIN or a company prefix belongs to",
-    details:
-      "To show an item, run `touchmark unit show GTIN/SERIAL` or `touchmark production lot show GTIN/BATCH`.",
-    examples: ["unit gtin show 9521234000013", "unit gtin show 9521234"],
-  });
-  onRead(show, sessionOf, showPrefix);
-}
+export const addGtinCommands = command("unit gtin show <gtin>", {
+  summary: "Show the participant that a GTIN or a company prefix belongs to",
+  details:
+    "To show an item, run `touchmark unit show GTIN/SERIAL` or `touchmark production lot show GTIN/BATCH`.",
+  examples: ["unit gtin show 9521234000013", "unit gtin show 9521234"],
+}).onRead(showPrefix);

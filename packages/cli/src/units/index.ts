@@ -1,5 +1,4 @@
-import type { Command } from "commander";
-import type { SessionOf } from "../session/session.ts";
+import { commands } from "../session/command.ts";
 import { addChipCommands } from "./chip.ts";
 import { addCodeCommands } from "./code.ts";
 import { addGtinCommands } from "./gtin.ts";
@@ -10,14 +9,14 @@ import { addUnitDocumentCommands } from "./unit-documents.ts";
 import { addUnitExportCommands } from "./unit-export.ts";
 import { addUnitPassportCommands } from "./unit-passport.ts";
 
-export function addCommands(program: Command, sessionOf: SessionOf): void {
-  addUnitPassportCommands(program, sessionOf);
-  addUnitDocumentCommands(program, sessionOf);
-  addUnitExportCommands(program, sessionOf);
-  addGtinCommands(program, sessionOf);
-  addSealCommands(program, sessionOf);
-  addNtagCommands(program, sessionOf);
-  addCodeCommands(program, sessionOf);
-  addNtagKeyCommands(program, sessionOf);
-  addChipCommands(program, sessionOf);
-}
+export const addCommands = commands(
+  addUnitPassportCommands,
+  addUnitDocumentCommands,
+  addUnitExportCommands,
+  addGtinCommands,
+  addSealCommands,
+  addNtagCommands,
+  addCodeCommands,
+  addNtagKeyCommands,
+  addChipCommands,
+);

@@ -5,13 +5,11 @@ import { hasCode, writeDurably } from "@touchmark/client/native";
 import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/core";
 import type { SoftwareTag, TagOptions, TagSettings } from "@touchmark/standards";
 import { parseTagUid } from "@touchmark/tasks/units";
-import type { Command } from "commander";
-import { defineCommand } from "../session/invocation.ts";
-import type { Session, SessionOf } from "../session/session.ts";
+import { command, commands } from "../session/command.ts";
+import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson, readText } from "../terminal/files.ts";
-import { requiredOption } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
+import { type Flag, requiredOption } from "../terminal/flags.ts";
 
 const OWNER_ONLY = 0o600;
 const EXAMPLE_FLAGS = "--master-key master.key --url http://127.0.0.1:7800/ntag";
@@ -46,13 +44,12 @@ async function tagFileText(tag: SoftwareTag): Promise<string> {
   return `${JSON.stringify(toJson((await standards()).softwareTagSchema, tag), undefined, 2)}\n`;
 }
 
-function withTagFlags(command: Command): Command {
-  return command
-    .addOption(requiredOption("--master-key <file>", "The file from `touchmark unit ntag create-key`"))
-    .addOption(requiredOption("--url <url>", "The verifier's public URL, followed by /ntag"))
-    .option("--tamper-loop", "The chip is an NTAG 424 DNA TagTamper")
-    .option("--plain", "Show the UID and the counter in the URL instead of encrypting them");
-}
+const TAG_FLAGS: readonly Flag[] = [
+  requiredOption("--master-key <file>", "The file from `touchmark unit ntag create-key`"),
+  requiredOption("--url <url>", "The verifier's public URL, followed by /ntag"),
+  ["--tamper-loop", "The chip is an NTAG 424 DNA TagTamper"],
+  ["--plain", "Show the UID and the counter in the URL instead of encrypting them"],
+];
 
 async function parseTagFlags({ io }: Session, flags: TagFlags) {
   const masterKey = (await standards()).parseMasterKey(flags.masterKey, await readText(io, flags.masterKey));
@@ -85,74 +82,61 @@ async function sdmFields({ picc, fileData, macInputOffset, macOffset }: TagSetti
   };
 }
 
-function addKeyCommands(noun: Command, sessionOf: SessionOf): void {
-  defineCommand(noun, "create-key <file>", {
-    summary: "Create the master key from which the keys of all tags are derived",
-    details: "Give it only to the seal issuer and the verifiers. Anyone who has it can imitate every tag.",
-    examples: ["unit ntag create-key master.key"],
-  }).action(async (file: string, _: object, command: Command) => {
-    createSecretFile(file, `${hex((await standards()).newMasterKey())}\n`);
-    const { out } = sessionOf(command);
-    out.note("Created a master key. Back it up: without it, its tags cannot be checked.");
-    out.record({ file });
-  });
+const createKeyCommand = command("unit ntag create-key <file>", {
+  summary: "Create the master key from which the keys of all tags are derived",
+  details: "Give it only to the seal issuer and the verifiers. Anyone who has it can imitate every tag.",
+  examples: ["unit ntag create-key master.key"],
+}).onSession(async ({ out }, file: string) => {
+  createSecretFile(file, `${hex((await standards()).newMasterKey())}\n`);
+  out.note("Created a master key. Back it up: without it, its tags cannot be checked.");
+  out.record({ file });
+});
 
-  const settings = defineCommand(noun, "settings <uid>", {
-    summary: "Print the keys and settings to write to a real tag",
-    details: "The output is secret. Offsets are decimal, in bytes from the start of the NDEF file (file 02).",
-    examples: [`unit ntag settings 04DE5F1EACC040 ${EXAMPLE_FLAGS}`],
+const settingsCommand = command("unit ntag settings <uid>", {
+  summary: "Print the keys and settings to write to a real tag",
+  details: "The output is secret. Offsets are decimal, in bytes from the start of the NDEF file (file 02).",
+  examples: [`unit ntag settings 04DE5F1EACC040 ${EXAMPLE_FLAGS}`],
+  flags: TAG_FLAGS,
+}).onSession(async (session, text: string, flags: TagFlags) => {
+  const { tagKeys, tagSettings } = await standards();
+  const uid = parseTagUid(text);
+  const { masterKey, options } = await parseTagFlags(session, flags);
+  const tag = tagSettings(options);
+  session.out.record({
+    UID: hex(uid),
+    URL: tag.template,
+    NDEFFile: hex(tag.ndefFile),
+    ...(await sdmFields(tag)),
+    ...Object.fromEntries(tagKeys(masterKey, uid).map((key, number) => [`Key${number}`, hex(key)])),
   });
-  withTagFlags(settings).action(async (text: string, flags: TagFlags, command: Command) => {
-    const session = sessionOf(command);
-    const { tagKeys, tagSettings } = await standards();
-    const uid = parseTagUid(text);
-    const { masterKey, options } = await parseTagFlags(session, flags);
-    const tag = tagSettings(options);
-    session.out.record({
-      UID: hex(uid),
-      URL: tag.template,
-      NDEFFile: hex(tag.ndefFile),
-      ...(await sdmFields(tag)),
-      ...Object.fromEntries(tagKeys(masterKey, uid).map((key, number) => [`Key${number}`, hex(key)])),
-    });
-  });
-}
+});
 
-function addSoftwareTagCommands(noun: Command, sessionOf: SessionOf): void {
-  const create = defineCommand(noun, "create <file>", {
-    summary: "Create a software tag in a file (for tests and demos only)",
-    examples: [`unit ntag create tag.json ${EXAMPLE_FLAGS} --tamper-loop`],
-  }).option("--uid <uid>", "The tag's UID, as 14 hex digits (default: random)");
-  withTagFlags(create).action(async (file: string, flags: TagFlags & { uid?: string }, command: Command) => {
-    const session = sessionOf(command);
-    const { newSoftwareTag, randomTagUid } = await standards();
-    const uid = flags.uid === undefined ? randomTagUid() : parseTagUid(flags.uid);
-    const { masterKey, options } = await parseTagFlags(session, flags);
-    createSecretFile(file, await tagFileText(newSoftwareTag(masterKey, uid, options)));
-    session.out.record({ file, uid: hex(uid) });
-  });
+const createCommand = command("unit ntag create <file>", {
+  summary: "Create a software tag in a file (for tests and demos only)",
+  examples: [`unit ntag create tag.json ${EXAMPLE_FLAGS} --tamper-loop`],
+  flags: [["--uid <uid>", "The tag's UID, as 14 hex digits (default: random)"], ...TAG_FLAGS],
+}).onSession(async (session, file: string, flags: TagFlags & { uid?: string }) => {
+  const { newSoftwareTag, randomTagUid } = await standards();
+  const uid = flags.uid === undefined ? randomTagUid() : parseTagUid(flags.uid);
+  const { masterKey, options } = await parseTagFlags(session, flags);
+  createSecretFile(file, await tagFileText(newSoftwareTag(masterKey, uid, options)));
+  session.out.record({ file, uid: hex(uid) });
+});
 
-  defineCommand(noun, "tap <file>", {
-    summary: "Tap a software tag, and print the URL that a phone would open",
-    examples: ["unit ntag tap tag.json"],
-  })
-    .option("--open-loop", "Break the tag's tamper loop first. This is permanent")
-    .action(async (file: string, { openLoop = false }: { openLoop?: boolean }, command: Command) => {
-      const { io, out } = sessionOf(command);
-      const { softwareTagSchema, tapSoftwareTag } = await standards();
-      const before = fromJson(softwareTagSchema, await readJson(io, file));
-      if (isRejection(before))
-        throw usageError(`${file} is not a software tag`, "Create one with `touchmark unit ntag create`.");
-      if (openLoop && !before.hasTamperLoop)
-        throw usageError(`${file} has no tamper loop`, "Create a tag with --tamper-loop.");
-      const { url, tag } = tapSoftwareTag({ ...before, isLoopOpen: before.isLoopOpen || openLoop });
-      writeDurably(file, await tagFileText(tag));
-      out.value("url", url);
-    });
-}
+const tapCommand = command("unit ntag tap <file>", {
+  summary: "Tap a software tag, and print the URL that a phone would open",
+  examples: ["unit ntag tap tag.json"],
+  flags: [["--open-loop", "Break the tag's tamper loop first. This is permanent"]],
+}).onSession(async ({ io, out }, file: string, { openLoop = false }: { openLoop?: boolean }) => {
+  const { softwareTagSchema, tapSoftwareTag } = await standards();
+  const before = fromJson(softwareTagSchema, await readJson(io, file));
+  if (isRejection(before))
+    throw usageError(`${file} is not a software tag`, "Create one with `touchmark unit ntag create`.");
+  if (openLoop && !before.hasTamperLoop)
+    throw usageError(`${file} has no tamper loop`, "Create a tag with --tamper-loop.");
+  const { url, tag } = tapSoftwareTag({ ...before, isLoopOpen: before.isLoopOpen || openLoop });
+  writeDurably(file, await tagFileText(tag));
+  out.value("url", url);
+});
 
-export function addNtagKeyCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "unit ntag");
-  addKeyCommands(noun, sessionOf);
-  addSoftwareTagCommands(noun, sessionOf);
-}
+export const addNtagKeyCommands = commands(createKeyCommand, settingsCommand, createCommand, tapCommand);

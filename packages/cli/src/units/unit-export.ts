@@ -7,14 +7,13 @@ import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { timeToText } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import type { CredentialContents, ProvenPassport } from "@touchmark/standards";
-import type { Command } from "commander";
+import { command, commands, KEY_FLAG } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { Session, SessionOf } from "../session/session.ts";
+import type { Invocation } from "../session/invocation.ts";
+import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson, saveOutput } from "../terminal/files.ts";
 import { checkBaseUrl, isLoopbackUrl, requiredOption } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines, requireGenuine } from "./authenticity-output.ts";
 
@@ -81,71 +80,65 @@ async function exportAas({ client }: Invocation, unit: Id<"unit">, flags: Export
   };
 }
 
-function addExport(noun: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(noun, "export <unit>", {
-    summary: "Export a unit as a signed product passport or a digital nameplate",
-    details:
-      "The format untp is a UN Transparency Protocol passport: a W3C Verifiable Credential that you sign with your key, and that carries the ledger's proof. The format aas is an Asset Administration Shell nameplate.",
-    examples: [
-      "unit export WHEEL-HUB-1 --format untp --did did:web:mia.example --url https://id.mia.example --as mia",
-      'unit export WHEEL-HUB-1 --format aas --street "Werkstrasse 1" --postcode 70173 --city Stuttgart',
-    ],
-  })
-    .addOption(requiredOption("--format <format>", "The format").choices(["untp", "aas"]))
-    .addOption(makerOption())
-    .option("-o, --out <path>", "Where to save it (default: SERIAL.jwt or SERIAL.aas.json)")
-    .option("--url <url>", "The public URL of your resolver, a node or a static passport (default: --node)")
-    .option("--did <did>", "For untp: your did:web")
-    .option("--as <key>", "For untp: your key, if you have several (env: TOUCHMARK_AS)")
-    .option("--street <street>", "For aas: the maker's street and number")
-    .option("--postcode <code>", "For aas: the maker's postcode")
-    .option("--city <city>", "For aas: the maker's city");
-  onRead(command, sessionOf, async (cli, name: string, flags: ExportFlags) => {
-    const { channel } = cli.session;
-    if (channel !== undefined)
-      throw usageError(
-        "a channel's records are private, so its units cannot be exported",
-        `Publish a unit with \`touchmark channel disclose ${channel} UNIT\`.`,
-      );
-    checkBaseUrl(flags.url);
-    const { id } = await findUnit(cli, name, flags);
-    const exporter = flags.format === "untp" ? exportUntp : exportAas;
-    const { passport, text, extension, fields } = await exporter(cli, id, flags);
-    const { warningCodes } = await loadStandards();
-    const { serial } = passport.product.unit;
-    const { out: file = `${serial.replace(/[^\w-]/g, "_")}.${extension}` } = flags;
-    saveOutput(file, text);
-    const { url = cli.client.api.url } = flags;
-    if (isLoopbackUrl(url))
-      cli.warn(
-        `The product's id starts with ${url}, which only this computer can reach. Before you share the file, export it again with --url and a public address.`,
-      );
-    const warnings = warningCodes(passport);
-    cli.done({
-      message: `Exported ${serial}.`,
-      fields: { file, ...fields, warnings: cli.session.isJson ? warnings : warnings.join(", ") || "none" },
-    });
+const exportCommand = command("unit export <unit>", {
+  summary: "Export a unit as a signed product passport or a digital nameplate",
+  details:
+    "The format untp is a UN Transparency Protocol passport: a W3C Verifiable Credential that you sign with your key, and that carries the ledger's proof. The format aas is an Asset Administration Shell nameplate.",
+  examples: [
+    "unit export WHEEL-HUB-1 --format untp --did did:web:mia.example --url https://id.mia.example --as mia",
+    'unit export WHEEL-HUB-1 --format aas --street "Werkstrasse 1" --postcode 70173 --city Stuttgart',
+  ],
+  flags: [
+    requiredOption("--format <format>", "The format").choices(["untp", "aas"]),
+    makerOption(),
+    ["-o, --out <path>", "Where to save it (default: SERIAL.jwt or SERIAL.aas.json)"],
+    ["--url <url>", "The public URL of your resolver, a node or a static passport (default: --node)"],
+    ["--did <did>", "For untp: your did:web"],
+    ["--as <key>", "For untp: your key, if you have several (env: TOUCHMARK_AS)"],
+    ["--street <street>", "For aas: the maker's street and number"],
+    ["--postcode <code>", "For aas: the maker's postcode"],
+    ["--city <city>", "For aas: the maker's city"],
+  ],
+}).onRead(async (cli, name: string, flags: ExportFlags) => {
+  const { channel } = cli.session;
+  if (channel !== undefined)
+    throw usageError(
+      "a channel's records are private, so its units cannot be exported",
+      `Publish a unit with \`touchmark channel disclose ${channel} UNIT\`.`,
+    );
+  checkBaseUrl(flags.url);
+  const { id } = await findUnit(cli, name, flags);
+  const exporter = flags.format === "untp" ? exportUntp : exportAas;
+  const { passport, text, extension, fields } = await exporter(cli, id, flags);
+  const { warningCodes } = await loadStandards();
+  const { serial } = passport.product.unit;
+  const { out: file = `${serial.replace(/[^\w-]/g, "_")}.${extension}` } = flags;
+  saveOutput(file, text);
+  const { url = cli.client.api.url } = flags;
+  if (isLoopbackUrl(url))
+    cli.warn(
+      `The product's id starts with ${url}, which only this computer can reach. Before you share the file, export it again with --url and a public address.`,
+    );
+  const warnings = warningCodes(passport);
+  cli.done({
+    message: `Exported ${serial}.`,
+    fields: { file, ...fields, warnings: cli.session.isJson ? warnings : warnings.join(", ") || "none" },
   });
-}
+});
 
-export function addDidDocumentCommands(program: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(group(program, "integrations"), "did-document <did>", {
-    summary: "Write the did:web document of a key, for a static web site",
-    details: "Verifiers of your product passports download it. The integration server serves its own.",
-    examples: ["integrations did-document did:web:mia.example --as mia"],
-  })
-    .option("-o, --out <path>", "Where to save the document", "did.json")
-    .option("--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)");
-  command.action(async (text: string, flags: { readonly out: string; readonly as?: string }) => {
-    const session = sessionOf(command);
-    const did = await checkDid(text);
-    const { didDocument, didDocumentUrl } = await loadStandards();
-    const document = await didDocument(did, Buffer.from(await session.publicKey(flags.as), "hex"));
-    saveOutput(flags.out, `${JSON.stringify(document, undefined, 2)}\n`);
-    session.out.note("Saved the DID document. Publish it at this URL.");
-    session.out.record({ file: flags.out, url: didDocumentUrl(did) });
-  });
-}
+export const addDidDocumentCommands = command("integrations did-document <did>", {
+  summary: "Write the did:web document of a key, for a static web site",
+  details: "Verifiers of your product passports download it. The integration server serves its own.",
+  examples: ["integrations did-document did:web:mia.example --as mia"],
+  flags: [["-o, --out <path>", "Where to save the document", "did.json"], KEY_FLAG],
+}).onSession(async (session, text: string, flags: { readonly out: string; readonly as?: string }) => {
+  const did = await checkDid(text);
+  const { didDocument, didDocumentUrl } = await loadStandards();
+  const document = await didDocument(did, Buffer.from(await session.publicKey(flags.as), "hex"));
+  saveOutput(flags.out, `${JSON.stringify(document, undefined, 2)}\n`);
+  session.out.note("Saved the DID document. Publish it at this URL.");
+  session.out.record({ file: flags.out, url: didDocumentUrl(did) });
+});
 
 function readCredential(file: string, bytesMax: number): string {
   try {
@@ -194,26 +187,19 @@ async function printCredential({ out, isJson }: Session, contents: CredentialCon
   out.note("", `Later recalls and thefts are not included. To check, run: touchmark unit verify ${id}`);
 }
 
-function addVerifyCredential(noun: Command, sessionOf: SessionOf): void {
-  const command = defineCommand(noun, "verify-credential <file>", {
-    summary: "Verify a product passport credential",
-    details:
-      "Checks its signature through did:web, its ledger proof against a genesis (see --trust), and that its claims agree with the proof. It needs no node and no key. Exits with code 9 if a check fails, and with code 11 if the credential is valid but the unit was not genuine.",
-    examples: [
-      "unit verify-credential WHEEL-HUB-1.jwt",
-      "unit verify-credential WHEEL-HUB-1.jwt --did-document did.json --trust genesis.json",
-    ],
-  }).option("--did-document <file>", "Use this DID document instead of downloading it");
-  command.action(async (file: string, flags: { readonly didDocument?: string }) => {
-    const session = sessionOf(command);
-    const contents = await verifyFile(session, file, flags.didDocument);
-    await printCredential(session, contents);
-    requireGenuine(contents.passport.authenticity);
-  });
-}
+const verifyCredentialCommand = command("unit verify-credential <file>", {
+  summary: "Verify a product passport credential",
+  details:
+    "Checks its signature through did:web, its ledger proof against a genesis (see --trust), and that its claims agree with the proof. It needs no node and no key. Exits with code 9 if a check fails, and with code 11 if the credential is valid but the unit was not genuine.",
+  examples: [
+    "unit verify-credential WHEEL-HUB-1.jwt",
+    "unit verify-credential WHEEL-HUB-1.jwt --did-document did.json --trust genesis.json",
+  ],
+  flags: [["--did-document <file>", "Use this DID document instead of downloading it"]],
+}).onSession(async (session, file: string, flags: { readonly didDocument?: string }) => {
+  const contents = await verifyFile(session, file, flags.didDocument);
+  await printCredential(session, contents);
+  requireGenuine(contents.passport.authenticity);
+});
 
-export function addUnitExportCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "unit");
-  addExport(noun, sessionOf);
-  addVerifyCredential(noun, sessionOf);
-}
+export const addUnitExportCommands = commands(exportCommand, verifyCredentialCommand);

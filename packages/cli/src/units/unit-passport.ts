@@ -8,7 +8,6 @@ import { type PublicUnit, publicUnits, type Unit, units } from "@touchmark/state
 import { participantName, readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
-import type { Command } from "commander";
 import {
   isDisclosureArgument,
   openDisclosure,
@@ -16,11 +15,10 @@ import {
   requireVouched,
 } from "../channels/disclosure-output.ts";
 import { laterLifeFields } from "../service/remanufacture.ts";
+import { command, commands } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
-import { defineCommand, type Invocation, onRead, withInvocation } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { CliError } from "../terminal/errors.ts";
-import { group } from "../terminal/groups.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines, gtinText, printAuthenticity } from "./authenticity-output.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
@@ -85,70 +83,63 @@ async function unitFields(
   };
 }
 
-function addShow(noun: Command, sessionOf: SessionOf): void {
-  const show = defineCommand(noun, "show <unit>", {
-    summary: "Show a unit's verified record, by serial number or id",
-    examples: ["unit show WHEEL-HUB-1"],
-  }).addOption(makerOption());
-  onRead(show, sessionOf, async (cli, text: string, flags: UnitFlags) => {
-    const { id, record } = await findUnit(cli, text, flags);
-    const full = await privateRecord(cli, id);
-    const authenticity = await verifyAuthenticity(cli.client.light, { unit: id });
-    const { height } = authenticity;
-    if (cli.session.isJson)
-      return cli.out.record({
-        authenticity: authenticityJson(authenticity),
-        id: idToText("unit", id),
-        height,
-        isProven: true,
-        isPublicPart: full === undefined,
-        record: full === undefined ? toJson(publicUnits.value, record) : toJson(units.value, full),
-      });
-    const fields = await unitFields(cli, id, full ?? record);
-    cli.out.note(...authenticityLines(authenticity));
-    cli.out.record(fields);
-    if (full === undefined)
-      cli.out.note(
-        "Only the public fields are shown. A party to the record can see the rest with --as NAME.",
-      );
-    cli.out.verification(true);
-    cli.hint(`unit thread ${idToText("unit", id)}`);
-  });
-}
-
-export function addUnitPassportCommands(program: Command, sessionOf: SessionOf): void {
-  const noun = group(program, "unit");
-  const verify = defineCommand(noun, "verify <unit>", {
-    summary: "Check whether a unit is genuine",
-    details:
-      "Checks its seals, flags, parts and material against a genesis (see --trust). Takes a serial number, a unit id or a seal id, and needs no key. Exits with code 11 unless the result is genuine. For a channel's unit, pass the id or the .json proof file of its disclosure.",
-    examples: ["unit verify WHEEL-HUB-1", "unit verify WHEEL-HUB-1 --maker mia --trust genesis.json"],
-  }).addOption(makerOption());
-  verify.action(async (text: string, flags: UnitFlags) => {
-    const session = sessionOf(verify);
-    // With --maker, the argument is a serial number, whatever it looks like.
-    if (flags.maker === undefined && isDisclosureArgument(text))
-      return requireVouched(printDisclosure(session, await openDisclosure(session, text)));
-    const exact = flags.maker === undefined ? parseSubject(text) : undefined;
-    // For a full id, a missing genesis or a failing node is a result ("unverified"), not an error.
-    if (exact !== undefined && (await session.trusted()) === undefined)
-      return await printAuthenticity(session, undefined, await verifyAuthenticity(undefined, exact));
-    await withInvocation(session, {}, async (cli) => {
-      const subject = exact ?? (await findSubject(cli, text, flags));
-      await printAuthenticity(session, cli.client, await verifyAuthenticity(cli.client.light, subject));
+const showCommand = command("unit show <unit>", {
+  summary: "Show a unit's verified record, by serial number or id",
+  examples: ["unit show WHEEL-HUB-1"],
+  flags: [makerOption()],
+}).onRead(async (cli, text: string, flags: UnitFlags) => {
+  const { id, record } = await findUnit(cli, text, flags);
+  const full = await privateRecord(cli, id);
+  const authenticity = await verifyAuthenticity(cli.client.light, { unit: id });
+  const { height } = authenticity;
+  if (cli.session.isJson)
+    return cli.out.record({
+      authenticity: authenticityJson(authenticity),
+      id: idToText("unit", id),
+      height,
+      isProven: true,
+      isPublicPart: full === undefined,
+      record: full === undefined ? toJson(publicUnits.value, record) : toJson(units.value, full),
     });
-  });
+  const fields = await unitFields(cli, id, full ?? record);
+  cli.out.note(...authenticityLines(authenticity));
+  cli.out.record(fields);
+  if (full === undefined)
+    cli.out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
+  cli.out.verification(true);
+  cli.hint(`unit thread ${idToText("unit", id)}`);
+});
 
-  const thread = defineCommand(noun, "thread <unit>", {
-    summary: "Show a unit's verified digital thread",
-    details: "Shows its origin, events and parts, verified against a genesis (see --trust).",
-    examples: ["unit thread WHEEL-HUB-1"],
-  }).addOption(makerOption());
-  onRead(thread, sessionOf, async (cli, text: string, flags: UnitFlags) => {
-    const { id } = await findUnit(cli, text, flags);
-    const formatter = new ThreadFormatter(cli.client.api, cli.client.light.trusted);
-    if (cli.session.isJson) return cli.out.record(await formatter.json(id));
-    cli.out.note(...(await formatter.lines(id)));
+const verifyCommand = command("unit verify <unit>", {
+  summary: "Check whether a unit is genuine",
+  details:
+    "Checks its seals, flags, parts and material against a genesis (see --trust). Takes a serial number, a unit id or a seal id, and needs no key. Exits with code 11 unless the result is genuine. For a channel's unit, pass the id or the .json proof file of its disclosure.",
+  examples: ["unit verify WHEEL-HUB-1", "unit verify WHEEL-HUB-1 --maker mia --trust genesis.json"],
+  flags: [makerOption()],
+}).onSession(async (session, text: string, flags: UnitFlags) => {
+  // With --maker, the argument is a serial number, whatever it looks like.
+  if (flags.maker === undefined && isDisclosureArgument(text))
+    return requireVouched(printDisclosure(session, await openDisclosure(session, text)));
+  const exact = flags.maker === undefined ? parseSubject(text) : undefined;
+  // For a full id, a missing genesis or a failing node is a result ("unverified"), not an error.
+  if (exact !== undefined && (await session.trusted()) === undefined)
+    return await printAuthenticity(session, undefined, await verifyAuthenticity(undefined, exact));
+  await withInvocation(session, {}, async (cli) => {
+    const subject = exact ?? (await findSubject(cli, text, flags));
+    await printAuthenticity(session, cli.client, await verifyAuthenticity(cli.client.light, subject));
   });
-  addShow(noun, sessionOf);
-}
+});
+
+const threadCommand = command("unit thread <unit>", {
+  summary: "Show a unit's verified digital thread",
+  details: "Shows its origin, events and parts, verified against a genesis (see --trust).",
+  examples: ["unit thread WHEEL-HUB-1"],
+  flags: [makerOption()],
+}).onRead(async (cli, text: string, flags: UnitFlags) => {
+  const { id } = await findUnit(cli, text, flags);
+  const formatter = new ThreadFormatter(cli.client.api, cli.client.light.trusted);
+  if (cli.session.isJson) return cli.out.record(await formatter.json(id));
+  cli.out.note(...(await formatter.lines(id)));
+});
+
+export const addUnitPassportCommands = commands(verifyCommand, threadCommand, showCommand);

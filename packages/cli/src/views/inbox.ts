@@ -1,13 +1,10 @@
 /** Shows what waits for a participant, with the commands that deal with each item. */
 
-import type { InboxItem } from "@touchmark/api";
-import { getInbox } from "@touchmark/api";
+import { getInbox, type InboxItem } from "@touchmark/api";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
-import type { Command } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
+import { command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { shellQuote, suggestedCommand } from "../session/suggestions.ts";
-import { withCsv } from "../terminal/csv.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 
@@ -33,20 +30,18 @@ async function print(cli: Invocation, item: InboxItem, key: string | undefined):
   io.out(`${lines.join("\n")}\n\n`);
 }
 
-export function addInboxCommands(program: Command, sessionOf: SessionOf): void {
-  const inbox = defineCommand(program, "inbox", {
-    summary: "Show what waits for you, by deadline, with the command for each item",
-    details: "Replace words in capitals, such as PRICE, with your own values.",
-    examples: ["inbox --as mia"],
+export const addInboxCommands = command("inbox", {
+  summary: "Show what waits for you, by deadline, with the command for each item",
+  details: "Replace words in capitals, such as PRICE, with your own values.",
+  examples: ["inbox --as mia"],
+  csv: true,
+}).onRead(async (cli, flags: { readonly as?: string }) => {
+  const { client } = cli;
+  const { items, isComplete } = await client.api.call(getInbox, {
+    participant: await client.me(),
+    signal: client.signal,
   });
-  onRead(withCsv(inbox), sessionOf, async (cli, flags: { readonly as?: string }) => {
-    const { client } = cli;
-    const { items, isComplete } = await client.api.call(getInbox, {
-      participant: await client.me(),
-      signal: client.signal,
-    });
-    for (const item of items) await print(cli, item, flags.as);
-    if (items.length === 0) cli.out.list(COLUMNS, [], "Nothing waits for you.");
-    if (!isComplete) cli.warn("The inbox is too large to show completely. Some items may be missing.");
-  });
-}
+  for (const item of items) await print(cli, item, flags.as);
+  if (items.length === 0) cli.out.list(COLUMNS, [], "Nothing waits for you.");
+  if (!isComplete) cli.warn("The inbox is too large to show completely. Some items may be missing.");
+});

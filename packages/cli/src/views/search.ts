@@ -17,20 +17,18 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { lots, publicLots, rfqs, standards } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
-import { type Command, Option } from "commander";
-import { defineCommand, type Invocation, onRead } from "../session/invocation.ts";
-import type { SessionOf } from "../session/session.ts";
-import { parseLimit, withCsv } from "../terminal/csv.ts";
+import { Option } from "commander";
+import { command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
+import { parseLimit } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, parseInteger } from "../terminal/flags.ts";
-import { group } from "../terminal/groups.ts";
 import type { Row } from "../terminal/output.ts";
 
 const DEFAULT_LIMIT = "20";
 const LIMIT_MAX = 100_000;
 const BPS_PER_PERCENT = 100;
-const DESIGN_GROUP = "Design filters:";
-const MAKER_GROUP = "Maker filters (with --makers):";
+const POLICIES = ["open", "licensed", "private"];
 
 interface SearchFlags {
   readonly makers?: boolean;
@@ -51,80 +49,77 @@ interface SearchFlags {
   readonly maxDisputed?: string;
 }
 
-export function addSearchCommands(program: Command, sessionOf: SessionOf): void {
-  const search = defineCommand(program, "search [words...]", {
-    summary: "Search the catalogue of designs, or find makers",
-    details:
-      "A design matches if every word is in its title, description, tags or designer's name. Without words, the newest designs are listed.",
-    examples: [
-      'search "wheel hub"',
-      "search --designer ada --max-price 5 --sort price",
-      "search --makers --process fdm --region EU",
-    ],
-  })
-    .option("--makers", "Find makers instead of designs, by most completed orders")
-    .option("--limit <count>", "The most results to show", DEFAULT_LIMIT)
-    .optionsGroup(DESIGN_GROUP)
-    .option("--tag <tag>", "Only designs with this tag (repeatable)", collect)
-    .option("--designer <participant>", "Only designs that this participant owns")
-    .addOption(
-      new Option("--policy <policy>", "Only designs with this licensing policy").choices([
-        "open",
-        "licensed",
-        "private",
-      ]),
-    )
-    .option("--licence <name>", "Only designs under this licence, such as CC-BY-4.0")
-    .option("--format <extension>", "Only designs in this file format, such as stl")
-    .option("--currency <code>", "Only designs priced in this currency")
-    .option("--max-price <amount>", "The highest royalty per unit, such as 2.50")
-    .addOption(
-      new Option("--sort <order>", "The order of the results (default: relevance)").choices(DESIGN_SORTS),
-    )
-    .optionsGroup(MAKER_GROUP)
-    .option("--process <process>", "Only makers with a machine for this process, such as fdm")
-    .option("--material <material>", "Only makers with a machine for this material, such as PLA")
-    .option(
-      "--region <region>",
-      "Where that machine is: EU, a country such as DE, or a subdivision such as DE-BY",
-    )
-    .option("--certified <standard>", "Only makers or machines that are certified under this standard")
-    .option("--min-completed <count>", "Only makers that have completed orders for at least this many buyers")
-    .option(
-      "--max-disputed <percent>",
-      "Only makers with disputes from at most this percentage of their buyers",
-    )
-    .optionsGroup("Options:");
-  onRead(withCsv(search), sessionOf, async (cli, words: readonly string[], flags: SearchFlags) => {
-    checkFilters(search, words, flags.makers === true);
-    await (flags.makers === true ? showMakers(cli, flags) : showDesigns(cli, words.join(" "), flags));
-  });
-}
+const DESIGN_FLAGS = [
+  new Option("--tag <tag>", "Only designs with this tag (repeatable)").argParser(collect),
+  new Option("--designer <participant>", "Only designs that this participant owns"),
+  new Option("--policy <policy>", "Only designs with this licensing policy").choices(POLICIES),
+  new Option("--licence <name>", "Only designs under this licence, such as CC-BY-4.0"),
+  new Option("--format <extension>", "Only designs in this file format, such as stl"),
+  new Option("--currency <code>", "Only designs priced in this currency"),
+  new Option("--max-price <amount>", "The highest royalty per unit, such as 2.50"),
+  new Option("--sort <order>", "The order of the results (default: relevance)").choices(DESIGN_SORTS),
+].map((it) => it.helpGroup("Design filters:"));
 
-export function addMatchCommand(program: Command, sessionOf: SessionOf): void {
-  const match = defineCommand(group(program, "trade rfq"), "match <rfq>", {
-    summary: "List the makers that can bid on an RFQ, and why",
-    examples: ['trade rfq match "Wheel hub" --all --as cy'],
-  })
-    .option("--all", "Also list the makers that miss a criterion")
-    .option("--limit <count>", "The most makers to show", DEFAULT_LIMIT);
-  onRead(withCsv(match), sessionOf, showMatches);
-}
+const MAKER_FLAGS = [
+  new Option("--process <process>", "Only makers with a machine for this process, such as fdm"),
+  new Option("--material <material>", "Only makers with a machine for this material, such as PLA"),
+  new Option(
+    "--region <region>",
+    "Where that machine is: EU, a country such as DE, or a subdivision such as DE-BY",
+  ),
+  new Option("--certified <standard>", "Only makers or machines that are certified under this standard"),
+  new Option(
+    "--min-completed <count>",
+    "Only makers that have completed orders for at least this many buyers",
+  ),
+  new Option(
+    "--max-disputed <percent>",
+    "Only makers with disputes from at most this percentage of their buyers",
+  ),
+].map((it) => it.helpGroup("Maker filters (with --makers):"));
 
-export function addTraceCommand(program: Command, sessionOf: SessionOf): void {
-  const trace = defineCommand(group(program, "production lot"), "trace <lot>", {
-    summary: "List the units made from a lot, also after splits and merges",
-    details: "In members mode, it lists the units that you hold or made.",
-    examples: ["production lot trace PLA --as mia"],
-  }).option("--limit <count>", "The most units to show", "1000");
-  onRead(withCsv(trace), sessionOf, showTrace);
-}
+export const addSearchCommands = command("search [words...]", {
+  summary: "Search the catalogue of designs, or find makers",
+  details:
+    "A design matches if every word is in its title, description, tags or designer's name. Without words, the newest designs are listed.",
+  examples: [
+    'search "wheel hub"',
+    "search --designer ada --max-price 5 --sort price",
+    "search --makers --process fdm --region EU",
+  ],
+  flags: [
+    ["--makers", "Find makers instead of designs, by most completed orders"],
+    ["--limit <count>", "The most results to show", DEFAULT_LIMIT],
+    ...DESIGN_FLAGS,
+    ...MAKER_FLAGS,
+  ],
+  csv: true,
+}).onRead(async (cli, words: readonly string[], flags: SearchFlags) => {
+  checkFilters(flags, words);
+  await (flags.makers === true ? showMakers(cli, flags) : showDesigns(cli, words.join(" "), flags));
+});
 
-function checkFilters(search: Command, words: readonly string[], isForMakers: boolean): void {
-  const otherGroup = isForMakers ? DESIGN_GROUP : MAKER_GROUP;
-  const misplaced = search.options.find(
-    (it) => it.helpGroupHeading === otherGroup && search.getOptionValue(it.attributeName()) !== undefined,
-  );
+export const addMatchCommand = command("trade rfq match <rfq>", {
+  summary: "List the makers that can bid on an RFQ, and why",
+  examples: ['trade rfq match "Wheel hub" --all --as cy'],
+  flags: [
+    ["--all", "Also list the makers that miss a criterion"],
+    ["--limit <count>", "The most makers to show", DEFAULT_LIMIT],
+  ],
+  csv: true,
+}).onRead(showMatches);
+
+export const addTraceCommand = command("production lot trace <lot>", {
+  summary: "List the units made from a lot, also after splits and merges",
+  details: "In members mode, it lists the units that you hold or made.",
+  examples: ["production lot trace PLA --as mia"],
+  flags: [["--limit <count>", "The most units to show", "1000"]],
+  csv: true,
+}).onRead(showTrace);
+
+function checkFilters(flags: SearchFlags, words: readonly string[]): void {
+  const isForMakers = flags.makers === true;
+  const misplaced = (isForMakers ? DESIGN_FLAGS : MAKER_FLAGS).find((it) => it.attributeName() in flags);
   if (misplaced !== undefined && isForMakers)
     throw usageError(
       `${misplaced.long} filters designs, not makers`,

@@ -1,36 +1,33 @@
 /** The second part of the rewards demo: an RFQ with a bonus for early bids. */
-import { Amount, DAY, Duration, type Id, MILLISECOND } from "@touchmark/core";
+import { Amount, DAY, Duration } from "@touchmark/core";
 import { bids, rfqs } from "@touchmark/state";
 import type { PublishedDesign } from "@touchmark/tasks/designs";
-import { finishJob, startJob } from "@touchmark/tasks/production";
-import { awardedOrder, createBid, createRfq, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import type { Actors } from "../actors.ts";
-import { COMMUNITY_CURRENCY, communityBalance, formatCommunityMoney as money } from "./community-currency.ts";
-import { type Demo, mismatchError } from "./demo.ts";
-import { equipMaker } from "./products.ts";
+import { awardedOrder, createBid, createRfq } from "@touchmark/tasks/trade";
+import { watchBalances } from "./balances.ts";
+import { COMMUNITY_CURRENCY, formatCommunityMoney as money } from "./community-currency.ts";
+import { biddingPeriod, type Demo, mismatchError, POLL_MS } from "./demo.ts";
+import { fulfilOrder } from "./steps.ts";
 
 const BONUS = 300;
 const PRICES = { max: 2_500, mia: 2_000 } as const;
 /** Mia's price, less 1.5% for the community fund. */
 const MAKERS_PAY = 1_970;
-const PARTIES = ["carol", "mia", "max"] as const;
-/** Bidding lasts this many times as long as one round of balance reads took, so that a slow host has time. */
 const BIDDING_TIME_FACTOR = 100;
 const BIDDING_MS_MIN = 5_000;
-const POLL_MS = 200;
 
 export async function runBonusTender({ actors, out }: Demo, { version }: PublishedDesign): Promise<void> {
   const start = performance.now();
-  const readBalances = () => Promise.all(PARTIES.map((it) => communityBalance(actors, it)));
-  const before = await readBalances();
-  const biddingMs = Math.max(BIDDING_MS_MIN, Math.ceil(BIDDING_TIME_FACTOR * (performance.now() - start)));
+  const balances = await watchBalances(actors, ["carol", "mia", "max"], {
+    currency: COMMUNITY_CURRENCY.code,
+  });
+  const closesIn = biddingPeriod(start, BIDDING_TIME_FACTOR, BIDDING_MS_MIN);
   const carol = await actors.as("carol");
   const { rfq } = await createRfq(carol, {
     ...{ version, qty: 1, currency: COMMUNITY_CURRENCY.code },
     maxUnitPrice: Amount.of(PRICES.max),
     bonus: Amount.of(BONUS),
     dueIn: Duration.of(14n * DAY),
-    closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
+    closesIn,
     terms: { bond: Amount.of(100), arbiterFee: Amount.of(100) },
   });
   out.note(
@@ -51,29 +48,14 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
     awardedOrder(carol, rfq),
   ]);
   if (bonus === undefined || order === undefined) throw mismatchError("the RFQ has no bonus or no winner");
-  await deliver(actors, order);
+  await fulfilOrder(actors, order, "mia", "carol");
   const earned = Number((BigInt(BONUS) * (bonus.until - priorityAt)) / (bonus.until - bonus.from));
   out.note(
     `Mia delivers. Her bid left ${Math.floor((100 * earned) / BONUS)}% of the bidding time, which earns ${money(earned)}.`,
-    "",
   );
-  const [after, expected] = [await readBalances(), [-PRICES.mia - earned, MAKERS_PAY + earned, 0]];
-  const rows = PARTIES.map((party, at) => {
-    return { party, change: money((after[at] ?? 0) - (before[at] ?? 0)), expected: money(expected[at] ?? 0) };
+  await balances.check(out, {
+    carol: [-PRICES.mia - earned, "the price and the bonus"],
+    mia: [MAKERS_PAY + earned, "the price less the fund's 1.5%, and the bonus"],
+    max: [0, "a losing bid earns no bonus"],
   });
-  out.list(["party", "change", "expected"], rows, "No parties.");
-  if (rows.some((it) => it.change !== it.expected))
-    throw mismatchError("the bonus differs from the expected amount");
-}
-
-async function deliver(actors: Actors, order: Id<"ordr">): Promise<void> {
-  const [mia, { machine, lot }] = await Promise.all([actors.as("mia"), equipMaker(actors, "mia")]);
-  const { job } = await startJob(mia, {
-    target: { order },
-    machine,
-    lots: [lot],
-  });
-  await finishJob(mia, { job });
-  await shipOrder(mia, { order });
-  await receiveOrder(await actors.as("carol"), { order });
 }

@@ -1,8 +1,8 @@
 /** FI-4, FI-5, FI-14: the supply-chain finance demo. Alice buys from Otto, whose suppliers are Bob, Carol and Dave. */
 
-import { op, TransactionError } from "@touchmark/client";
+import { op } from "@touchmark/client";
 import { Amount, DAY, Duration, type Id, SECOND } from "@touchmark/core";
-import { balances, invoices, type Op, orderOutcomes, receivables } from "@touchmark/state";
+import { invoices, orderOutcomes, receivables } from "@touchmark/state";
 import {
   acceptAdvance,
   acceptReceivable,
@@ -12,17 +12,27 @@ import {
   sellReceivable,
   transferReceivable,
 } from "@touchmark/tasks/finance";
-import { finishJob, startJob } from "@touchmark/tasks/production";
-import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
+import { acceptOrder, createOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import { giveMoney } from "../faucet.ts";
-import { type Demo, formatCents, mismatchError } from "./demo.ts";
+import { fund } from "../faucet.ts";
+import { watchBalances } from "./balances.ts";
+import {
+  type Demo,
+  expectEqual,
+  expectRefusal,
+  formatCents,
+  itemOf,
+  mismatchError,
+  POLL_MS,
+  sendUnchecked,
+} from "./demo.ts";
 import { equipMaker, publishProduct } from "./products.ts";
+import { fulfilOrder } from "./steps.ts";
 
 const UNIT_PRICE = Amount.of(50_000);
 const ROYALTY = Amount.of(500);
-const STARTING_BALANCE = Amount.of(300_000);
+const STARTING_BALANCE = 300_000;
 const NET_60 = Duration.of(60n * DAY);
 const BPS = 10_000;
 /** What Otto, Bob and Carol each pass on to their supplier. */
@@ -30,22 +40,10 @@ const TIERS = { bob: Amount.of(40_000), carol: Amount.of(15_001), dave: Amount.o
 const DISCOUNT = 1_200;
 const LOAN = { price: Amount.of(20_000), repayment: Amount.of(20_400) } as const;
 const ADVANCE = { amount: Amount.of(30_000), repayment: Amount.of(30_600) } as const;
-const POLL_MS = 200;
 
 const PEOPLE = ["alice", "otto", "bob", "carol", "dave", "financier"] as const;
 type Person = (typeof PEOPLE)[number];
 type Gains = Readonly<Partial<Record<Person, number>>>;
-
-/** Each participant's money, whether free or held, with a proof. */
-function provenTotals(actors: Actors): Promise<readonly number[]> {
-  return Promise.all(
-    PEOPLE.map(async (name) => {
-      const client = await actors.as(name);
-      const balance = await client.get(balances, { account: actors.account(name), currency: CURRENCY });
-      return (balance?.free ?? 0) + (balance?.held ?? 0);
-    }),
-  );
-}
 
 /** Runs a part of the story, and checks that it changed exactly these balances. */
 async function chapter<T>(
@@ -55,13 +53,12 @@ async function chapter<T>(
   act: () => Promise<T>,
 ): Promise<T> {
   out.note("", title);
-  const before = await provenTotals(actors);
+  const watch = await watchBalances(actors, PEOPLE, { withHeld: true });
   const result = await act();
-  const after = await provenTotals(actors);
-  for (const [i, name] of PEOPLE.entries()) {
-    const [gain, wanted] = [(after[i] ?? 0) - (before[i] ?? 0), expected[name] ?? 0];
-    if (gain !== wanted)
-      throw mismatchError(`the balance of ${name} changed by ${gain} cents, expected ${wanted}`);
+  const changes = await watch.changes();
+  for (const name of PEOPLE) {
+    const gain = changes[name] ?? 0;
+    expectEqual(`the change of ${name}'s balance`, gain, expected[name] ?? 0);
     const text = `${gain < 0 ? "-" : "+"}${formatCents(Math.abs(gain))}`;
     if (gain !== 0) out.note(`    ${name.padEnd(10)}${text.padStart(14)}`);
   }
@@ -82,20 +79,8 @@ async function order(
 
 /** Makes and delivers the units. Returns the invoice that the proven outcome names, if any. */
 async function fulfil(actors: Actors, id: Id<"ordr">): Promise<Id<"inv"> | undefined> {
-  const [otto, alice, { machine, lot }] = await Promise.all([
-    actors.as("otto"),
-    actors.as("alice"),
-    equipMaker(actors, "otto"),
-  ]);
-  const { job } = await startJob(otto, {
-    target: { order: id },
-    machine,
-    lots: [lot],
-  });
-  await finishJob(otto, { job });
-  await shipOrder(otto, { order: id });
-  await receiveOrder(alice, { order: id });
-  const outcome = await alice.get(orderOutcomes, id);
+  await fulfilOrder(actors, id, "otto", "alice");
+  const outcome = await (await actors.as("alice")).get(orderOutcomes, id);
   if (outcome?.kind !== "settled") throw mismatchError("the order did not settle");
   return outcome.invoice;
 }
@@ -125,24 +110,6 @@ async function pass(
   return offered.receivable;
 }
 
-/** Skips the SDK's checks, so that the ledger itself must refuse. */
-async function expectRefusal(
-  { actors, out }: Demo,
-  by: Person,
-  attempt: string,
-  operation: Op,
-  code: string,
-): Promise<void> {
-  const actual = await (await actors.as(by))
-    .submit(attempt, operation, () => operation)
-    .then(
-      () => "success",
-      (error: unknown) => (error instanceof TransactionError ? error.code : Promise.reject(error)),
-    );
-  if (actual !== code) throw mismatchError(`"${attempt}" ended with ${actual}, expected ${code}`);
-  out.note(`    ${attempt}: refused with ${code}`);
-}
-
 async function tryTwice(demo: Demo, sold: Id<"rcv">, pledged: Id<"rcv">): Promise<void> {
   const { actors } = demo;
   const until = (await actors.as("otto")).after(DAY);
@@ -162,8 +129,13 @@ async function tryTwice(demo: Demo, sold: Id<"rcv">, pledged: Id<"rcv">): Promis
     ["bob", "Bob pledges it again", { ...pledge, receivable: pledged }, "RECEIVABLE_PLEDGED"],
   ] as const;
   await Promise.all(
-    attempts.map(([by, attempt, fields, code]) =>
-      expectRefusal(demo, by, attempt, op("receivable.offer", fields), code),
+    attempts.map(async ([by, attempt, fields, code]) =>
+      expectRefusal(
+        demo,
+        code,
+        `    ${attempt}`,
+        sendUnchecked(await actors.as(by), op("receivable.offer", fields)),
+      ),
     ),
   );
 }
@@ -172,9 +144,8 @@ async function tryTwice(demo: Demo, sold: Id<"rcv">, pledged: Id<"rcv">): Promis
 async function tradeInvoice(demo: Demo, invoice: Id<"inv">, face: number): Promise<void> {
   const { actors } = demo;
   const [alice, otto] = await Promise.all([actors.as("alice"), actors.as("otto")]);
-  const [receivable] = (await otto.require(invoices, invoice)).receivables;
-  if (receivable === undefined || (await otto.require(receivables, receivable)).amount !== face)
-    throw mismatchError(`Otto does not hold a receivable of ${face} cents`);
+  const receivable = itemOf((await otto.require(invoices, invoice)).receivables);
+  expectEqual("Otto's receivable", (await otto.require(receivables, receivable)).amount, face);
   const [bobs, carols, daves] = Object.values(TIERS).map(formatCents);
   const tiers = `Otto pays Bob with ${bobs} of the invoice. Bob passes ${carols} to Carol, and Carol ${daves} to Dave.`;
   const bob = await chapter(demo, tiers, {}, async () => {
@@ -218,12 +189,11 @@ export async function runChainFinanceDemo(demo: Demo): Promise<void> {
     "== Supply-chain finance ==",
     `Alice buys gearbox housings from Otto at ${formatCents(UNIT_PRICE)} each.`,
   );
-  const payers = ["alice", "otto", "financier"].map((it) => actors.account(it));
   const [{ version }, alice] = await Promise.all([
     publishProduct(actors, { title: "Gearbox housing", price: ROYALTY }),
     actors.as("alice"),
     equipMaker(actors, "otto"),
-    giveMoney(actors, payers, STARTING_BALANCE),
+    fund(actors, ["alice", "otto", "financier"], STARTING_BALANCE),
   ]);
   const dues = ROYALTY + (UNIT_PRICE * (await alice.parameter("fundBps"))) / BPS;
   const share = UNIT_PRICE - dues;

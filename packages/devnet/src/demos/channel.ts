@@ -3,29 +3,23 @@
 import { randomBytes } from "node:crypto";
 import { NodePassportSource, readDisclosure, reportOf } from "@touchmark/client/light";
 import { parseMeasurement } from "@touchmark/client/text";
-import { Amount, DAY, Duration, type Id } from "@touchmark/core";
-import { balances, channelPools } from "@touchmark/state";
+import { Amount, type Id } from "@touchmark/core";
+import { channelPools } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { createCertificate } from "@touchmark/tasks/certification";
 import { depositToChannel, disclose, linkClients, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { hashFile } from "@touchmark/tasks/files";
-import {
-  acceptLot,
-  createLot,
-  finishJob,
-  inspectUnits,
-  startJob,
-  transferLot,
-} from "@touchmark/tasks/production";
-import { acceptOrder, createOrder, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
-import { activateSeals, attachSeals, createSeals, installUnit } from "@touchmark/tasks/units";
+import { createLot, inspectUnits } from "@touchmark/tasks/production";
+import { acceptOrder, createOrder } from "@touchmark/tasks/trade";
+import { installUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CHANNEL_NAME } from "../channel.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import { chipsNamed, MATERIAL, setUpProgramme } from "../equipment.ts";
-import { giveMoney } from "../faucet.ts";
-import { type Demo, formatCents, mismatchError } from "./demo.ts";
+import { handOverLot, MATERIAL, setUpProgramme } from "../equipment.ts";
+import { fund } from "../faucet.ts";
+import { type BalanceWatch, watchBalances } from "./balances.ts";
+import { type Demo, formatCents, itemOf, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
+import { certifyUnits, fulfilOrder, sealUnits } from "./steps.ts";
 
 const MEMBERS = ["mia", "max", "sue"] as const;
 type Member = (typeof MEMBERS)[number];
@@ -62,13 +56,12 @@ export async function runChannelDemo(demo: Demo): Promise<void> {
     "== Private channel ==",
     `Mia, a manufacturer, and her suppliers Max and Sue run the channel "${CHANNEL_NAME}", with one node each.`,
   );
-  const payers = Object.keys(DEPOSITS).map((it) => main.account(it));
   const [channel] = await Promise.all([
     demo.channel.start(),
-    giveMoney(main, payers, Amount.of(DEPOSITS.mia)),
+    fund(main, Object.keys(DEPOSITS), DEPOSITS.mia),
   ]);
   const chains = { id: demo.channel.id, main, channel };
-  const before = await readBalances(chains);
+  const watches = await Promise.all([main, channel].map((it) => watchBalances(it, MEMBERS)));
   await moveMoney(chains, depositToChannel, DEPOSITS);
   out.note(
     `Mia deposits ${formatCents(DEPOSITS.mia)} from the main chain, and Max ${formatCents(DEPOSITS.max)}.`,
@@ -85,7 +78,7 @@ export async function runChannelDemo(demo: Demo): Promise<void> {
     `Max withdraws ${formatCents(WITHDRAWALS.max)} to the main chain, and Sue ${formatCents(WITHDRAWALS.sue)}.`,
     "",
   );
-  await checkBalances(demo, chains, before);
+  await checkBalances(demo, chains, watches);
   await discloseWinch(demo, chains, unit);
 }
 
@@ -108,48 +101,30 @@ async function moveMoney(
 
 /** Returns one of the gearboxes. */
 async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
-  const [mia, max, { machine, lot }, { version }] = await Promise.all([
+  const [mia, max, { version }] = await Promise.all([
     actors.as("mia"),
     actors.as("max"),
-    equipMaker(actors, "max"),
     publishProduct(actors, { title: "Planetary gearbox", designer: "mia" }),
+    equipMaker(actors, "max"),
   ]);
   const text = `Confidential supply agreement ${randomBytes(8).toString("hex")}`;
   const { order } = await createOrder(mia, {
-    ...{
-      version,
-      maker: actors.account("max"),
-      qty: GEARBOXES,
-      currency: CURRENCY,
-      unitPrice: GEARBOX_PRICE,
-    },
+    version,
+    maker: actors.account("max"),
+    qty: GEARBOXES,
+    currency: CURRENCY,
+    unitPrice: GEARBOX_PRICE,
     contract: await hashFile(sampleFile("agreement.txt", text)),
   });
   await acceptOrder(max, { order });
-  const { job } = await startJob(max, {
-    target: { order },
-    machine,
-    lots: [lot],
-  });
-  const [first] = (await finishJob(max, { job })).units;
-  await shipOrder(max, { order });
-  await receiveOrder(mia, { order });
-  if (first === undefined) throw mismatchError("no gearbox was produced");
-  return first.unit;
+  return itemOf(await fulfilOrder(actors, order, "max", "mia"));
 }
 
 async function buyMaterial(actors: Actors): Promise<Id<"lot">> {
   const [sue, { standard }] = await Promise.all([actors.as("sue"), equipMaker(actors, "max")]);
   const programme = await setUpProgramme(actors, standard);
-  const { lot } = await createLot(sue, {
-    material: MATERIAL,
-    quantity: parseMeasurement("40kg"),
-    programme,
-  });
-  const price = { amount: MATERIAL_PRICE, currency: CURRENCY };
-  await transferLot(sue, { lot, to: actors.account("mia"), price, expires: Duration.of(DAY) });
-  await acceptLot(await actors.as("mia"), { lot });
-  return lot;
+  const { lot } = await createLot(sue, { material: MATERIAL, quantity: parseMeasurement("40kg"), programme });
+  return await handOverLot(sue, await actors.as("mia"), lot, { amount: MATERIAL_PRICE, currency: CURRENCY });
 }
 
 async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): Promise<Id<"unit">> {
@@ -159,40 +134,18 @@ async function buildWinch(actors: Actors, gearbox: Id<"unit">, lot: Id<"lot">): 
     equipMaker(actors, "mia"),
   ]);
   const { units, serials } = await makeStock(actors, design, { lots: [lot] });
-  const [unit] = units;
-  if (unit === undefined) throw mismatchError("no winch was produced");
+  const unit = itemOf(units);
   await installUnit(mia, { unit: gearbox, into: unit, slot: "gearbox" });
   // A new part voids the earlier inspection.
   await inspectUnits(mia, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
-  await createCertificate(await actors.as("certifier"), {
-    kind: "unit",
-    subject: unit,
-    standard,
-    verdict: "pass",
-  });
-  const chips = await chipsNamed(actors, serials.join(), 1);
-  await createSeals(await actors.as("sealer"), { chips });
-  await attachSeals(mia, { units, chips, slot: "body" });
-  await activateSeals(await actors.as("ivo"), { units, chips });
+  await certifyUnits(actors, units, standard);
+  await sealUnits(actors, units, serials.join());
   return unit;
 }
 
-type Balances = Readonly<Record<string, readonly number[]>>;
-
-/** Each member's proven balance on the main chain and in the channel. */
-async function readBalances({ main, channel }: Chains): Promise<Balances> {
-  const read = async (actors: Actors, name: string) =>
-    (await (await actors.as(name)).get(balances, { account: actors.account(name), currency: CURRENCY }))
-      ?.free ?? 0;
-  const rows = MEMBERS.map(
-    async (name) => [name, await Promise.all([read(main, name), read(channel, name)])] as const,
-  );
-  return Object.fromEntries(await Promise.all(rows));
-}
-
-async function checkBalances({ out, channel }: Demo, chains: Chains, before: Balances): Promise<void> {
-  const after = await readBalances(chains);
-  const change = (name: Member, chain: number) => (after[name]?.[chain] ?? 0) - (before[name]?.[chain] ?? 0);
+async function checkBalances({ out, channel }: Demo, chains: Chains, watches: readonly BalanceWatch[]) {
+  const changes = await Promise.all(watches.map((it) => it.changes()));
+  const change = (name: Member, chain: number) => changes[chain]?.[name] ?? 0;
   const rows = MEMBERS.map((name) => ({
     member: name,
     "main chain": formatCents(change(name, 0)),

@@ -2,23 +2,17 @@
 
 import { formatMoney } from "@touchmark/client/text";
 import { Amount } from "@touchmark/core";
-import { balances, currencies, proposals } from "@touchmark/state";
-import { hashFile } from "@touchmark/tasks/files";
+import { currencies, proposals } from "@touchmark/state";
 import { proposeCurrency, voteOnProposal, waitForProposal } from "@touchmark/tasks/governance";
-import { attestReserves, mintMoney } from "@touchmark/tasks/payments";
-import { type Actors, sampleFile } from "../actors.ts";
+import { mintMoney } from "@touchmark/tasks/payments";
+import type { Actors } from "../actors.ts";
+import { coverWithReserves } from "../faucet.ts";
 import { mismatchError } from "./demo.ts";
 
 export const COMMUNITY_CURRENCY = { code: "ISAR", decimals: 2 } as const;
 
 export function formatCommunityMoney(amount: number): string {
   return formatMoney(amount, COMMUNITY_CURRENCY);
-}
-
-/** The participant's proven free balance. */
-export async function communityBalance(actors: Actors, name: string): Promise<number> {
-  const key = { account: actors.account(name), currency: COMMUNITY_CURRENCY.code };
-  return (await (await actors.as(name)).get(balances, key))?.free ?? 0;
 }
 
 async function licenseCurrency(actors: Actors): Promise<void> {
@@ -41,17 +35,8 @@ export async function issueCommunityCurrency(
   amounts: Readonly<Record<string, number>>,
 ): Promise<void> {
   await licenseCurrency(actors);
-  const [attestor, bank, currency] = [
-    await actors.as("attestor"),
-    await actors.as("bank"),
-    COMMUNITY_CURRENCY.code,
-  ];
-  const { supply } = await attestor.require(currencies, currency);
-  const reserves = Amount.of(Object.values(amounts).reduce((sum, it) => sum + it, supply));
-  const report = await hashFile(
-    sampleFile("reserves.txt", `Imaginary reserves of ${reserves} for ${currency}`),
-  );
-  await attestReserves(attestor, { amount: reserves, currency, report });
+  const [bank, currency] = [await actors.as("bank"), COMMUNITY_CURRENCY.code];
+  await coverWithReserves(actors, Amount.of(Object.values(amounts).reduce((sum, it) => sum + it)), currency);
   await Promise.all(
     Object.entries(amounts).map(([name, amount]) =>
       mintMoney(bank, { to: actors.account(name), amount: Amount.of(amount), currency }),

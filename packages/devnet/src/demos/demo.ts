@@ -1,14 +1,16 @@
 import type { MaintenanceItem } from "@touchmark/api";
 import { type Api, TransactionError } from "@touchmark/client";
 import { formatMoney } from "@touchmark/client/text";
-import type { Id } from "@touchmark/core";
-import type { ContractTerms } from "@touchmark/state";
+import { Duration, type Id, MILLISECOND } from "@touchmark/core";
+import type { ContractTerms, Op } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import type { readContractStatements } from "@touchmark/tasks/contracts";
 import type { Actors } from "../actors.ts";
 import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
+
+export const POLL_MS = 200;
 
 export type Row = Readonly<Record<string, unknown>>;
 
@@ -33,18 +35,33 @@ export interface Demo {
   readonly channel: DevnetChannel;
 }
 
-/** The balance that is neither held nor frozen, in cents, as reported by the first node. */
-export async function balanceOf({ actors, apis: [api] }: Demo, name: string): Promise<number> {
-  const balances = await api?.balances(actors.account(name));
-  return balances?.items.find((it) => it.currency === CURRENCY)?.balance.free ?? 0;
-}
-
 export function mismatchError(message: string): DevnetError {
   return new DevnetError(
     "DEMO_MISMATCH",
     message,
     "This is a bug. Please report it, and keep the devnet's directory.",
   );
+}
+
+export function expectEqual(subject: string, actual: unknown, expected: unknown): void {
+  if (JSON.stringify(actual) === JSON.stringify(expected)) return;
+  throw mismatchError(`${subject}: got ${JSON.stringify(actual)}, expected ${JSON.stringify(expected)}`);
+}
+
+export function itemOf<T>(items: readonly T[], index = 0): T {
+  const item = items[index];
+  if (item === undefined) throw mismatchError(`got ${items.length} records, expected more than ${index}`);
+  return item;
+}
+
+/** Bidding lasts `factor` times as long as the steps since `start` took, so that a slow host has time. */
+export function biddingPeriod(start: number, factor: number, minMs = 3_000): Duration {
+  return Duration.of(BigInt(Math.max(minMs, Math.ceil(factor * (performance.now() - start)))) * MILLISECOND);
+}
+
+/** Sends the operation without a task's own checks, so that the ledger is the one to refuse. */
+export function sendUnchecked(client: TaskClient, operation: Op): Promise<unknown> {
+  return client.submit(operation.kind, operation, () => operation);
 }
 
 /** Reports that the ledger refused an attempt, which `text` describes, with this code. */

@@ -1,24 +1,17 @@
 /** The manufacturing demo's designs. Ada and Ben are designers, and Otto is a maker. */
 
 import { searchDesigns } from "@touchmark/api";
-import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import type { Input, TaskClient } from "@touchmark/tasks";
 import { createCertificate } from "@touchmark/tasks/certification";
-import {
-  createDesign,
-  createKit,
-  grantLicence,
-  type PublishedDesign,
-  reviseDesign,
-} from "@touchmark/tasks/designs";
-import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
+import { createDesign, grantLicence, type PublishedDesign, reviseDesign } from "@touchmark/tasks/designs";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { MATERIAL } from "../equipment.ts";
 import { hinge, modelFiles } from "./models.ts";
-import type { Workshop } from "./workshop.ts";
+import { publishKit } from "./products.ts";
 
 export const PASSING_MEASUREMENTS = Object.entries({
   bore: "10.012mm",
@@ -56,7 +49,7 @@ async function publishOrRevise(
 /** Publishes Ada's design and Ben's remix, and returns the remix. `run` keeps the files unique across demos. */
 export async function publishHinges(
   actors: Actors,
-  { standard }: Workshop,
+  standard: Id<"stnd">,
   run: string,
 ): Promise<PublishedDesign> {
   const original = await publishOrRevise(await actors.as("ada"), {
@@ -103,26 +96,11 @@ export async function license(
   return (await grantLicence(await actors.as("ben"), { version, ...terms })).licence;
 }
 
-/** Publishes Otto's kit (tested print settings). He must first make and inspect a test unit. */
-export async function publishSettings(
-  actors: Actors,
-  workshop: Workshop,
-  version: Id<"vers">,
-  run: string,
-): Promise<Id<"kit">> {
-  const licence = await license(actors, version, "otto", { quota: 0, tests: 1 });
-  const otto = await actors.as("otto");
-  const settings = sampleFile("hinge.ini", `; demo ${run}\nlayer_height = 0.2\nfill_density = 40%\n`);
-  const { job } = await startJob(otto, {
-    ...workshop.otto,
-    target: { version },
-    type: "test",
-    licence,
-    settings: await digestOfSource(settings.source),
+export async function publishSettings(actors: Actors, version: Id<"vers">, run: string): Promise<Id<"kit">> {
+  return await publishKit(actors, version, {
+    licence: await license(actors, version, "otto", { quota: 0, tests: 1 }),
+    settings: sampleFile("hinge.ini", `; demo ${run}\nlayer_height = 0.2\nfill_density = 40%\n`),
+    measurements: PASSING_MEASUREMENTS,
+    fee: Amount.of(80),
   });
-  const made = await finishJob(otto, { job });
-  const units = made.units.map((it) => it.unit);
-  await inspectUnits(otto, { units, instrument: workshop.ottosGauge, measurements: PASSING_MEASUREMENTS });
-  await closeJob(otto, { job });
-  return (await createKit(otto, { job, settings, fee: Amount.of(80) })).kit;
 }

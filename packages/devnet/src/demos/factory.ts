@@ -3,15 +3,17 @@
 import { parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, MILLISECOND } from "@touchmark/core";
-import { balances, orders, rfqs } from "@touchmark/state";
+import { orders, rfqs } from "@touchmark/state";
 import { memoryStore, type TaskClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
-import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
+import { createLot } from "@touchmark/tasks/production";
 import { awardedOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import { giveMoney } from "../faucet.ts";
-import { type Demo, formatCents, mismatchError } from "./demo.ts";
+import { handOverLot } from "../equipment.ts";
+import { fund } from "../faucet.ts";
+import { watchBalances } from "./balances.ts";
+import { biddingPeriod, type Demo, formatCents, mismatchError } from "./demo.ts";
 import { cornerBracket, spurGear } from "./models.ts";
 import { equipMaker, publishProduct } from "./products.ts";
 
@@ -34,11 +36,9 @@ const EXPECTED = {
   ada: [240, "royalties (2 × 1.00 and 2 × 0.20)"],
 } as const;
 
-const STARTING_BALANCE = Amount.of(20_000);
+const STARTING_BALANCE = 20_000;
 const POLL_MS = 250;
-/** Bidding lasts this many times as long as publishing a design took, so that a slow host has time. */
 const BIDDING_TIME_FACTOR = 1.5;
-const BIDDING_MS_MIN = 3_000;
 /** The whole run takes about four bidding periods. */
 const BIDDING_PERIODS_MAX = 30;
 
@@ -46,8 +46,7 @@ async function supplyBearings(actors: Actors, maker: Maker): Promise<void> {
   const step = `${maker} bearings`;
   const sue = await actors.once("sue", step);
   const { lot } = await createLot(sue, { material: "bearing-608", quantity: parseMeasurement("10000pcs") });
-  await transferLot(sue, { lot, to: actors.account(maker), expires: DAY });
-  await acceptLot(await actors.once(maker, step), { lot });
+  await handOverLot(sue, await actors.once(maker, step), lot);
 }
 
 async function publishDesigns(actors: Actors) {
@@ -68,7 +67,7 @@ async function publishDesigns(actors: Actors) {
       { version: bracket.version, qty: 2 },
     ],
   });
-  const biddingMs = Math.max(BIDDING_MS_MIN, Math.ceil(BIDDING_TIME_FACTOR * (performance.now() - start)));
+  const biddingMs = Number(biddingPeriod(start, BIDDING_TIME_FACTOR) / MILLISECOND);
   return { version, all: [version, hub.version, bracket.version], biddingMs };
 }
 
@@ -161,12 +160,6 @@ async function trade(demo: Demo, designs: Designs): Promise<Id<"ordr">> {
   }
 }
 
-async function provenBalances(actors: Actors): Promise<readonly number[]> {
-  const read = async (name: string) =>
-    await (await actors.as(name)).get(balances, { account: actors.account(name), currency: CURRENCY });
-  return await Promise.all(Object.keys(EXPECTED).map(async (name) => (await read(name))?.free ?? 0));
-}
-
 async function checkParts({ actors, out }: Demo, id: Id<"ordr">): Promise<void> {
   const client = await actors.as(BUYER);
   const parts = await readOrderParts(client, { id, record: await client.require(orders, id) });
@@ -187,22 +180,10 @@ export async function runFactoryDemo(demo: Demo): Promise<void> {
   );
   const [designs] = await Promise.all([
     publishDesigns(actors),
-    giveMoney(
-      actors,
-      [BUYER, ...MAKERS].map((it) => actors.account(it)),
-      STARTING_BALANCE,
-    ),
+    fund(actors, [BUYER, ...MAKERS], STARTING_BALANCE),
     ...MAKERS.flatMap((it) => [equipMaker(actors, it), supplyBearings(actors, it)]),
   ]);
-  const before = await provenBalances(actors);
+  const balances = await watchBalances(actors, Object.keys(EXPECTED));
   await checkParts(demo, await trade(demo, designs));
-  const after = await provenBalances(actors);
-  const rows = Object.entries(EXPECTED).map(([participant, [amount, reason]], at) => {
-    const change = formatCents((after[at] ?? 0) - (before[at] ?? 0));
-    return { participant, change, expected: formatCents(amount), reason };
-  });
-  out.note("");
-  out.list(["participant", "change", "expected", "reason"], rows, "No payments.");
-  if (rows.some((it) => it.change !== it.expected))
-    throw mismatchError("the balances differ from the expected amounts");
+  await balances.check(out, EXPECTED);
 }

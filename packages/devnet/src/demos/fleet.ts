@@ -18,7 +18,7 @@ import {
   signReading,
 } from "@touchmark/tasks/service";
 import { installUnit, removeUnit } from "@touchmark/tasks/units";
-import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
+import { type Demo, expectEqual, expectRefusal, itemOf, sendUnchecked } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 
 const SERVICE_HOURS = 500;
@@ -56,12 +56,7 @@ async function makeParts(
     makeStock(actors, design, { qty }),
     declareServicePlan(await actors.as("ada"), { ...plan, unmeteredMax: Duration.of(5n * MINUTE) }),
   ]);
-  return (at: number): Part => {
-    const [unit, serial] = [units[at], serials[at]];
-    if (unit === undefined || serial === undefined)
-      throw mismatchError(`the job made too few units of ${title}`);
-    return { unit, serial };
-  };
+  return (at: number): Part => ({ unit: itemOf(units, at), serial: itemOf(serials, at) });
 }
 
 async function setUp(demo: Demo): Promise<Fleet> {
@@ -108,8 +103,7 @@ function reading({ owner }: Fleet, { unit, device }: Engine, hours: number): Pro
 
 /** `client` must be the one that made the last change, because only its reads are certain to include it. */
 async function expectHours(client: TaskClient, { unit, serial }: Part, hours: number): Promise<void> {
-  const total = (await readUnitUsage(client, unit)).meters[0]?.total;
-  if (total !== hours) throw mismatchError(`${serial} has ${total} hours, expected ${hours}`);
+  expectEqual(`the hours of ${serial}`, (await readUnitUsage(client, unit)).meters[0]?.total, hours);
 }
 
 async function showDue({ demo, owner, engines }: Fleet, expected: readonly string[]): Promise<void> {
@@ -120,9 +114,8 @@ async function showDue({ demo, owner, engines }: Fleet, expected: readonly strin
   demo.out.note("");
   demo.out.maintenance(items);
   demo.out.note("");
-  const actual = items.map((it) => `${it.limit} ${it.status}`).join(", ");
-  if (actual !== expected.join(", "))
-    throw mismatchError(`the index reports ${actual}, expected ${expected.join(", ")}`);
+  const actual = items.map((it) => `${it.limit} ${it.status}`);
+  expectEqual("the maintenance that is due", actual, expected);
 }
 
 async function runAndRollBack(fleet: Fleet): Promise<void> {
@@ -140,15 +133,9 @@ async function runAndRollBack(fleet: Fleet): Promise<void> {
   await Promise.all([expectHours(owner, fans[0], 620), expectHours(owner, fans[1], 460)]);
   demo.out.note("The engines report 620 and 460 hours. Their fans accrue the same hours.");
   await showDue(fleet, ["service overdue", "life ok", "service due", "life ok"]);
-  // The task would catch this before signing, so the operation is sent directly.
-  const lower = await reading(fleet, first, 100);
-  const attempt = owner.submit("demo.rollback", lower, () => op("meter.submit", lower));
-  await expectRefusal(
-    fleet.demo,
-    "METER_ROLLBACK",
-    `Mia turns the meter of ${first.serial} back to 100 hours`,
-    attempt,
-  );
+  const rollBack = sendUnchecked(owner, op("meter.submit", await reading(fleet, first, 100)));
+  const text = `Mia turns the meter of ${first.serial} back to 100 hours`;
+  await expectRefusal(demo, "METER_ROLLBACK", text, rollBack);
 }
 
 async function swapAndExpire(fleet: Fleet): Promise<void> {
@@ -176,7 +163,7 @@ async function swapAndExpire(fleet: Fleet): Promise<void> {
   await showDue(fleet, ["service ok", "life ok", "life overdue", "service ok"]);
   const hide = installUnit(owner, { unit: second.unit, into: first.unit, slot: "auxiliary" });
   await expectRefusal(
-    fleet.demo,
+    demo,
     "LIFE_EXPIRED",
     "Mia tries to install the whole engine, with the fan inside",
     hide,
@@ -192,7 +179,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
   ]);
   const fit = installUnit(owner, { unit: other.unit, into: engine.unit, slot: "fan" });
   await expectRefusal(
-    fleet.demo,
+    demo,
     "INSPECTION_REQUIRED",
     `Mia drops ${other.serial}, reports it, and tries to install it`,
     fit,
@@ -213,10 +200,7 @@ async function damageAndRepair(fleet: Fleet): Promise<void> {
     readServiceHistory(workshop, engine.unit, 10),
   ]);
   const fitted = items.flatMap((it) => it.record.installed).length;
-  if (faults.length > 0 || fitted !== 2)
-    throw mismatchError(
-      `${engine.serial} has ${faults.length} faults and ${fitted} replacements, expected 0 and 2`,
-    );
+  expectEqual(`the faults and replacements of ${engine.serial}`, [faults.length, fitted], [0, 2]);
   demo.out.note(
     "Max inspects and installs it. The certifier adds 20 hours that it ran on a test bench.",
     `${engine.serial} is serviceable again, and its history proves ${fitted} fan replacements. To see it:`,

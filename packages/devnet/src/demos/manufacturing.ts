@@ -1,11 +1,13 @@
-import { Amount, type Id } from "@touchmark/core";
-import { giveMoney } from "../faucet.ts";
+import type { Id } from "@touchmark/core";
+import { fund } from "../faucet.ts";
 import { assignDemoGtins } from "../gtins.ts";
+import { watchBalances } from "./balances.ts";
 import { publishCatalogue } from "./catalogue.ts";
-import { balanceOf, type Demo, formatCents, mismatchError } from "./demo.ts";
+import { type Demo, formatCents, itemOf } from "./demo.ts";
 import { publishHinges, publishSettings } from "./designs.ts";
-import { certifyUnits, downloadModel, handOver, produceUnits, runTender, sealUnits } from "./order.ts";
-import { setUpWorkshop } from "./workshop.ts";
+import { handOver, produceUnits, runTender } from "./order.ts";
+import { equipMaker } from "./products.ts";
+import { certifyUnits, decryptFile, sealUnits } from "./steps.ts";
 
 /** The expected payouts in cents, calculated by hand. They add up to `PRICE`. */
 const PAYOUTS = {
@@ -17,14 +19,14 @@ const PAYOUTS = {
   mia: [13_485, "manufacturing"],
 } as const;
 const PRICE = 16_197;
-const STARTING_BALANCE = Amount.of(30_000);
+const STARTING_BALANCE = 30_000;
 
 /**
  * The manufacturing demo. It follows an order from design to delivery, then checks the payouts and
  * verifies one unit's digital thread. Returns that unit.
  */
-export async function runManufacturingDemo(demo: Demo): Promise<Id<"unit">> {
-  demo.out.note(
+export async function runManufacturingDemo({ actors, out }: Demo): Promise<Id<"unit">> {
+  out.note(
     "",
     "== Manufacturing ==",
     "Cy orders three 3D-printed hinges. Every step is recorded on the ledger.",
@@ -34,74 +36,46 @@ export async function runManufacturingDemo(demo: Demo): Promise<Id<"unit">> {
   const step = async <T>(description: string, action: () => Promise<T>): Promise<T> => {
     const start = performance.now();
     const result = await action();
-    demo.out.note(`${((performance.now() - start) / 1_000).toFixed(1).padStart(5)} s  ${description}`);
+    out.note(`${((performance.now() - start) / 1_000).toFixed(1).padStart(5)} s  ${description}`);
     return result;
   };
-  const { actors } = demo;
-  const payers = ["cy", "mia", "max", "moe"].map((it) => actors.account(it));
-  await step("Fund the buyer and the makers", () => giveMoney(actors, payers, STARTING_BALANCE));
-  const workshop = await step("Equip Otto with a printer, a gauge and certified material", () =>
-    setUpWorkshop(actors),
+  await step("Fund the buyer and the makers", () =>
+    fund(actors, ["cy", "mia", "max", "moe"], STARTING_BALANCE),
+  );
+  const { standard } = await step("Equip Otto with a printer, a gauge and certified material", () =>
+    equipMaker(actors, "otto"),
   );
   const [{ version, file }] = await step("Publish a catalogue, with Ada's hinge and Ben's remix of it", () =>
-    Promise.all([publishHinges(actors, workshop, run), publishCatalogue(actors)]),
+    Promise.all([publishHinges(actors, standard, run), publishCatalogue(actors)]),
   );
   const kit = await step("Test and publish Otto's print settings", () =>
-    publishSettings(actors, workshop, version, run),
+    publishSettings(actors, version, run),
   );
-  const before = await balances(demo);
+  const balances = await watchBalances(actors, ["cy", ...Object.keys(PAYOUTS)]);
   const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () =>
     runTender(actors, version, kit),
   );
-  await step("Download the design with Mia's licence, and decrypt it", () => downloadModel(actors, file));
-  const units = await step("Print three hinges on Mia's printer; Ivo inspects them", () =>
-    produceUnits(actors, order, workshop),
+  await step("Download the design with Mia's licence, and decrypt it", async () =>
+    decryptFile(await actors.as("mia"), file),
+  );
+  const { units, lot } = await step("Print three hinges on Mia's printer; Ivo inspects them", () =>
+    produceUnits(actors, order, standard),
   );
   const [chips] = await step("Certify each hinge, and seal it with a chip", () =>
     Promise.all([
-      sealUnits(actors, units, run),
-      certifyUnits(actors, units, workshop),
-      assignDemoGtins(actors, units, workshop.mia.lots),
+      sealUnits(actors, units, `demo-${run}`),
+      certifyUnits(actors, units, standard),
+      assignDemoGtins(actors, itemOf(units), lot),
     ]),
   );
   await step("Deliver; Cy scans the chips, which releases the payment", () => handOver(actors, order, chips));
-  await checkPayouts(demo, before);
-  const [unit] = units;
-  if (unit === undefined) throw mismatchError("no units were produced");
-  await showThread(demo, unit);
-  return unit;
-}
-
-type Balances = ReadonlyMap<string, number>;
-
-async function balances(demo: Demo): Promise<Balances> {
-  const found = new Map<string, number>();
-  for (const name of ["cy", ...Object.keys(PAYOUTS)]) found.set(name, await balanceOf(demo, name));
-  return found;
-}
-
-async function checkPayouts(demo: Demo, before: Balances): Promise<void> {
-  const after = await balances(demo);
-  const gained = (name: string) => (after.get(name) ?? 0) - (before.get(name) ?? 0);
-  const rows = Object.entries(PAYOUTS).map(([payee, [amount, reason]]) => {
-    return { payee, received: formatCents(gained(payee)), expected: formatCents(amount), reason };
-  });
-  demo.out.note(
-    "",
-    `Cy paid ${formatCents(-gained("cy"))}, which the ledger split in a single transaction:`,
-    "",
-  );
-  demo.out.list(["payee", "received", "expected", "reason"], rows, "No payouts.");
-  if (rows.some((it) => it.received !== it.expected) || gained("cy") !== -PRICE)
-    throw mismatchError("the payouts differ from the expected amounts");
-}
-
-/** Verifies a unit's digital thread with a light client that trusts only the genesis. */
-async function showThread(demo: Demo, unit: Id<"unit">): Promise<void> {
-  demo.out.note(
+  out.note("", `Cy paid ${formatCents(PRICE)}, which the ledger split in a single transaction:`);
+  await balances.check(out, { ...PAYOUTS, cy: [-PRICE, "three hinges and their inspection"] });
+  out.note(
     "",
     "The first hinge's authenticity and full history (its digital thread), checked against the genesis file:",
     "",
   );
-  await demo.out.thread(await demo.actors.as("cy"), unit);
+  await out.thread(await actors.as("cy"), itemOf(units));
+  return itemOf(units);
 }

@@ -10,12 +10,12 @@ import { Amount, bytesToHex, Height, type Txid, toJson } from "@touchmark/core";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { CURRENCY, type Devnet, metricsUrl } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
-import { giveMoney } from "../faucet.ts";
-import { balanceOf, type Demo, formatCents, mismatchError, type Row } from "./demo.ts";
+import { fund } from "../faucet.ts";
+import { type Demo, formatCents, itemOf, mismatchError, type Row } from "./demo.ts";
 
 const PAYERS = ["alice", "bob", "carol", "dave"];
 const ROUNDS = 3;
-const MINTED = Amount.of(100_000);
+const MINTED = 100_000;
 const EXECUTION_TIMEOUT_MS = 300_000;
 const POLL_INTERVAL_MS = 50;
 const TIMESTAMP_POLLS_MAX = 40;
@@ -32,11 +32,7 @@ export async function runPaymentsDemo(demo: Demo): Promise<void> {
   const { out, actors } = demo;
   const { devnet } = actors;
   out.note("", "== Payments ==", `A bank issues ${formatCents(MINTED)} each to ${PAYERS.join(", ")}.`);
-  await giveMoney(
-    actors,
-    PAYERS.map((it) => actors.account(it)),
-    MINTED,
-  );
+  await fund(actors, PAYERS, MINTED);
   out.note(
     `They send ${ROUNDS * PAYERS.length} payments at the same time, through different nodes. The agreed order:`,
     "",
@@ -116,8 +112,7 @@ async function waitForExecution(api: Api, txid: Txid, signal: AbortSignal) {
   throw new DevnetError("DEMO_TIMEOUT", message, "See that node's log.", cause);
 }
 
-async function compareNodes(demo: Demo, height: Height): Promise<void> {
-  const { apis, out, actors } = demo;
+async function compareNodes({ apis, out, actors }: Demo, height: Height): Promise<void> {
   const { signal } = actors;
   const blocks = await Promise.all(apis.map((api) => api.block(height, { signal })));
   const roots = [...new Set(blocks.map((it) => bytesToHex(it.stateRoot)))];
@@ -128,7 +123,8 @@ async function compareNodes(demo: Demo, height: Height): Promise<void> {
     const responses = await Promise.all(apis.map((api) => api.balances(actors.account(account))));
     if (new Set(responses.map((it) => JSON.stringify(toJson(balancesResponse, it)))).size !== 1)
       throw mismatchError(`the nodes disagree on the balance of ${account}`);
-    rows.push({ account, balance: formatCents(await balanceOf(demo, account)) });
+    const free = itemOf(responses).items.find((it) => it.currency === CURRENCY)?.balance.free;
+    rows.push({ account, balance: formatCents(free ?? 0) });
   }
   out.note("");
   out.list(["account", "balance"], rows, "No balances.");

@@ -4,7 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { verifyRightOfUse } from "@touchmark/client/light";
 import { Amount, DAY, Duration, equalBytes, type Id, Nanos, SECOND, type Signer } from "@touchmark/core";
-import { balances, contracts, type Op, units } from "@touchmark/state";
+import { contracts, units } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   acceptContract,
@@ -26,8 +26,18 @@ import {
   signReading,
 } from "@touchmark/tasks/service";
 import { CURRENCY } from "../devnet-home.ts";
-import { giveMoney } from "../faucet.ts";
-import { type Demo, expectRefusal, formatCents, mismatchError } from "./demo.ts";
+import { fund } from "../faucet.ts";
+import { watchBalances } from "./balances.ts";
+import {
+  type Demo,
+  expectEqual,
+  expectRefusal,
+  formatCents,
+  itemOf,
+  mismatchError,
+  POLL_MS,
+  sendUnchecked,
+} from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
 
 const PERIOD_SECONDS = 3n;
@@ -44,7 +54,6 @@ const PRICES = {
 const HOURS = [180, 480, 60, 240, 240];
 /** The customer withholds the readings of the later periods. */
 const REPORTED_PERIODS = 3;
-const POLL_INTERVAL_MS = 200;
 
 interface Lease {
   readonly demo: Demo;
@@ -61,18 +70,14 @@ async function setUp(demo: Demo): Promise<Lease> {
     publishProduct(actors, { title: "Generator" }),
     actors.as("mia"),
     actors.as("dave", 1 % apis.length),
-    giveMoney(actors, [actors.account("dave")], Amount.of(PRICES.cap * HOURS.length + PRICES.deposit)),
+    fund(actors, ["dave"], PRICES.cap * HOURS.length + PRICES.deposit),
   ]);
   const hours = { meter: "hours", maxRate: { amount: 1_000, per: SECOND } } as const;
   const [stock] = await Promise.all([
     makeStock(actors, design),
-    declareServicePlan(await actors.as("ada"), {
-      version: design.version,
-      maxRate: [hours],
-    }),
+    declareServicePlan(await actors.as("ada"), { version: design.version, maxRate: [hours] }),
   ]);
-  const [unit] = stock.units;
-  if (unit === undefined) throw mismatchError("the job made no generator");
+  const unit = itemOf(stock.units);
   const device = signerOf(newKey());
   await authoriseService(provider, {
     units: [unit],
@@ -93,11 +98,6 @@ async function setUp(demo: Demo): Promise<Lease> {
     `A month costs ${formatCents(PRICES.periodPrice)} plus ${formatCents(PRICES.usagePrice)} per hour, at least ${formatCents(PRICES.minimum)} and at most ${formatCents(PRICES.cap)}.`,
   );
   return { demo, provider, customer, unit, device, contract };
-}
-
-/** Sends the operation without the task's own checks, so that the ledger is the one to refuse. */
-function sendUnchecked(client: TaskClient, attempt: Op): Promise<unknown> {
-  return client.submit(attempt.kind, attempt, () => attempt);
 }
 
 async function unlock({ demo, customer, unit, contract }: Lease, termEnd: Nanos): Promise<void> {
@@ -134,7 +134,7 @@ async function report({ customer, device, unit }: Lease, start: Nanos, periods: 
 
 async function waitForPeriod({ customer, contract }: Lease, number: number): Promise<void> {
   while (acceptedAccount(await customer.require(contracts, contract)).settled < number)
-    await customer.sleep(POLL_INTERVAL_MS);
+    await customer.sleep(POLL_MS);
 }
 
 async function runTerm(lease: Lease): Promise<Nanos> {
@@ -182,19 +182,8 @@ function expectedTotal(start: Nanos, statements: readonly NumberedStatement[]): 
     total += price * (read - billed) - Number((BigInt(PRICES.availabilityCredit) * downtime) / PERIOD);
     billed = read;
   }
-  if (billed !== HOURS.length)
-    throw mismatchError(`readings cover ${billed} months, expected ${HOURS.length}`);
+  expectEqual("the months that readings cover", billed, HOURS.length);
   return total;
-}
-
-/** The proven free and held money of the provider and of the customer. */
-function readWorth({ provider, customer }: Lease): Promise<readonly number[]> {
-  return Promise.all(
-    [provider, customer].map(async (client) => {
-      const balance = await client.get(balances, { account: await client.me(), currency: CURRENCY });
-      return (balance?.free ?? 0) + (balance?.held ?? 0);
-    }),
-  );
 }
 
 export async function runPowerByTheHourDemo(demo: Demo): Promise<void> {
@@ -202,7 +191,7 @@ export async function runPowerByTheHourDemo(demo: Demo): Promise<void> {
   out.note("", "== Power by the hour ==");
   const lease = await setUp(demo);
   const { provider, customer, unit, contract } = lease;
-  const before = await readWorth(lease);
+  const balances = await watchBalances(demo.actors, ["mia", "dave"], { withHeld: true });
   const start = await runTerm(lease);
   const text = "Dave tries to return the generator and recover his deposit without a final reading";
   await expectRefusal(
@@ -223,12 +212,9 @@ export async function runPowerByTheHourDemo(demo: Demo): Promise<void> {
   const statements = await readContractStatements(provider, contract, closed);
   await out.statements(provider, closed.terms, statements);
   const total = expectedTotal(start, statements);
-  const gains = (await readWorth(lease)).map((it, at) => it - (before[at] ?? 0));
-  if (gains.join() !== [total, -total].join())
-    throw mismatchError(`Mia and Dave gained ${gains.join(" and ")} cents, expected ${total} and ${-total}`);
+  expectEqual("the changes of the balances", await balances.changes(), { mia: total, dave: -total });
   const refund = PRICES.cap * HOURS.length + PRICES.deposit - total;
-  if (closed.outcome?.refunded !== refund)
-    throw mismatchError(`the refund is ${closed.outcome?.refunded} cents, expected ${refund}`);
+  expectEqual("the refund", closed.outcome?.refunded, refund);
   const { custodian, contract: lock } = await provider.require(units, unit);
   if (lock !== undefined || custodian === undefined || !equalBytes(custodian, await provider.me()))
     throw mismatchError("the generator has not returned to Mia");

@@ -1,10 +1,11 @@
 /** Small designs and inspected stock units, for demos that begin where manufacturing ends. */
 import { randomBytes } from "node:crypto";
-import { digestOfSource, parseMaterial, parseTolerances } from "@touchmark/client/files";
+import { digestOfSource, type FileInput, parseMaterial, parseTolerances } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, type Id } from "@touchmark/core";
-import { createDesign, type DesignOptions, type PublishedDesign } from "@touchmark/tasks/designs";
-import { finishJob, inspectUnits, serialPrefixOf, startJob } from "@touchmark/tasks/production";
+import type { Input } from "@touchmark/tasks";
+import { createDesign, createKit, type DesignOptions, type PublishedDesign } from "@touchmark/tasks/designs";
+import { closeJob, finishJob, inspectUnits, serialPrefixOf, startJob } from "@touchmark/tasks/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import {
@@ -119,4 +120,22 @@ export async function makeStock(
   const units = (await finishJob(client, { job, serials })).units.map((it) => it.unit);
   await inspectUnits(client, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
   return { job, machine, units, serials };
+}
+
+type KitInput = Pick<Input<typeof startJob.input>, "licence"> &
+  Pick<Input<typeof inspectUnits.input>, "measurements"> & {
+    readonly settings: FileInput;
+    readonly fee: Amount;
+  };
+
+/** Publishes Otto's kit (tested print settings). He must first make and inspect a test unit. */
+export async function publishKit(actors: Actors, version: Id<"vers">, input: KitInput): Promise<Id<"kit">> {
+  const { settings, fee, licence, measurements } = input;
+  const [otto, { machine, gauge, lot }] = await Promise.all([actors.as("otto"), equipMaker(actors, "otto")]);
+  const test = { target: { version }, type: "test", machine, lots: [lot], licence } as const;
+  const { job } = await startJob(otto, { ...test, settings: await digestOfSource(settings.source) });
+  const units = (await finishJob(otto, { job })).units.map((it) => it.unit);
+  await inspectUnits(otto, { units, instrument: gauge, measurements });
+  await closeJob(otto, { job });
+  return (await createKit(otto, { job, settings, fee })).kit;
 }

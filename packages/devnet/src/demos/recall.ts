@@ -5,8 +5,7 @@ import { verifyAuthenticity } from "@touchmark/client/light";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, equalBytes, type Id } from "@touchmark/core";
 import { holds, recallFunds } from "@touchmark/state";
-import { readBalances } from "@touchmark/tasks/payments";
-import { acceptLot, createLot, mergeLots, splitLot, transferLot } from "@touchmark/tasks/production";
+import { createLot, mergeLots, splitLot } from "@touchmark/tasks/production";
 import { acceptRemedy, createRecall, fundRecall, offerRemedy } from "@touchmark/tasks/recalls";
 import {
   acceptUnit,
@@ -18,10 +17,12 @@ import {
 } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
-import { MATERIAL } from "../equipment.ts";
-import { giveMoney } from "../faucet.ts";
-import { type Demo, formatCents, mismatchError } from "./demo.ts";
+import { handOverLot, MATERIAL } from "../equipment.ts";
+import { fund } from "../faucet.ts";
+import { watchBalances } from "./balances.ts";
+import { type Demo, expectEqual, formatCents, itemOf } from "./demo.ts";
 import { equipMaker, makeStock, publishProduct } from "./products.ts";
+import { sellUnit } from "./steps.ts";
 
 const REASON = "Damp filament: the part may crack. Stop using it.";
 const REFUND = Amount.of(1_250);
@@ -30,27 +31,10 @@ const REFUNDS_ESCROWED = 3;
 type UnitName = "wheel A" | "wheel B" | "wheel C" | "wheel D" | "axle" | "trolley";
 type Units = Readonly<Record<UnitName, Id<"unit">>>;
 
-function expectSame(subject: string, actual: unknown, expected: unknown): void {
-  if (JSON.stringify(actual) === JSON.stringify(expected)) return;
-  throw mismatchError(`${subject}: got ${JSON.stringify(actual)}, expected ${JSON.stringify(expected)}`);
-}
-
-function itemOf<T>(items: readonly T[], index: number): T {
-  const item = items[index];
-  if (item === undefined) throw mismatchError(`got ${items.length} records, expected more than ${index}`);
-  return item;
-}
-
 async function supplyLot(actors: Actors, quantity: string): Promise<Id<"lot">> {
   const [sue, mia] = await Promise.all([actors.as("sue"), actors.as("mia")]);
-  const { lot } = await createLot(sue, {
-    material: MATERIAL,
-    quantity: parseMeasurement(quantity),
-    programme: "none",
-  });
-  await transferLot(sue, { lot, to: actors.account("mia"), price: undefined, expires: DAY });
-  await acceptLot(mia, { lot });
-  return lot;
+  const input = { material: MATERIAL, quantity: parseMeasurement(quantity), programme: "none" } as const;
+  return await handOverLot(sue, mia, (await createLot(sue, input)).lot);
 }
 
 /** Mia splits both lots and blends one part of each. The units use up the lots, apart from a small remainder. */
@@ -76,7 +60,7 @@ async function manufacture({
     publishProduct(actors, { title: "Trolley wheel" }),
     publishProduct(actors, { title: "Trolley frame" }),
     equipMaker(actors, "mia"),
-    giveMoney(actors, [actors.account("sue")], Amount.of(REFUND * REFUNDS_ESCROWED)),
+    fund(actors, ["sue"], REFUND * REFUNDS_ESCROWED),
   ]);
   out.note("Sue supplies two lots of PLA. Mia splits both, and blends a part of each.");
   const make = async (design: typeof wheel, lot: Id<"lot">, qty = 1) =>
@@ -100,24 +84,11 @@ async function manufacture({
   return { damp, units: { ...wheels, axle: itemOf(made, 4), trolley: itemOf(made, 5) } };
 }
 
-async function offer(actors: Actors, unit: Id<"unit">, to: string): Promise<void> {
-  await transferUnit(await actors.as("mia"), {
-    unit,
-    to: actors.account(to),
-    expires: DAY,
-  });
-}
-
-async function sell(actors: Actors, unit: Id<"unit">, to: string): Promise<void> {
-  await offer(actors, unit, to);
-  await acceptUnit(await actors.as(to), { unit });
-}
-
 async function sellTrolley(actors: Actors, units: Units): Promise<void> {
   const mia = await actors.as("mia");
   await installUnit(mia, { unit: units["wheel A"], into: units.axle, slot: "left" });
   await installUnit(mia, { unit: units.axle, into: units.trolley, slot: "rear" });
-  await sell(actors, units.trolley, "cy");
+  await sellUnit(actors, units.trolley, "mia", "cy");
 }
 
 /** Wheel D is meant for the US and has a scratch-off code. Its code is checked twice in France. */
@@ -133,14 +104,14 @@ async function divert(actors: Actors, unit: Id<"unit">): Promise<void> {
     await checkCode(carl, input),
     await checkCode(carl, input),
   ];
-  expectSame(
+  expectEqual(
     "the checks of the code",
     results.map((it) => it.result),
     ["wrong code", "first use", "already used"],
   );
   const { items } = await mia.api.call(listDiversions, { participant: actors.account("mia") });
   const reported = items.filter((it) => equalBytes(it.unit, unit)).map((it) => [it.source, it.country]);
-  expectSame("the diversions of wheel D", reported, [["code", "FR"]]);
+  expectEqual("the diversions of wheel D", reported, [["code", "FR"]]);
 }
 
 /** Reads as a participant that has just signed, so that no proof is older than its last step. */
@@ -159,28 +130,23 @@ async function expectRecalled(
   );
   const recalled = results.filter((it) => it.result === "recalled").map((it) => it.name);
   out.note(`  Verified passports that show the recall: ${recalled.join(", ")}`);
-  expectSame("the recalled units", recalled, expected);
+  expectEqual("the recalled units", recalled, expected);
 }
 
 async function sellRecalled(actors: Actors, unit: Id<"unit">): Promise<void> {
-  await offer(actors, unit, "bob");
+  await transferUnit(await actors.as("mia"), { unit, to: actors.account("bob"), expires: DAY });
   const bob = await actors.as("bob");
   const refusal = await acceptUnit(bob, { unit }).catch((it: unknown) =>
     it instanceof InputError ? it.code : Promise.reject(it),
   );
-  expectSame("a purchase without an acknowledgement", refusal, "RECALL_UNACKNOWLEDGED");
+  expectEqual("a purchase without an acknowledgement", refusal, "RECALL_UNACKNOWLEDGED");
   await acceptUnit(bob, { unit, acknowledgeRecall: true });
-}
-
-async function freeMoney(actors: Actors, name: string): Promise<number> {
-  return (await readBalances(await actors.as(name))).find((it) => it.currency === CURRENCY)?.free ?? 0;
 }
 
 async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<void> {
   const { actors, out } = demo;
   const [sue, cy, alice] = await Promise.all([actors.as("sue"), actors.as("cy"), actors.as("alice")]);
-  const balances = () => Promise.all([freeMoney(actors, "sue"), freeMoney(actors, "alice")]);
-  const [sueBefore, aliceBefore] = await balances();
+  const balances = await watchBalances(actors, ["sue", "alice"]);
   await fundRecall(sue, {
     recall,
     currency: CURRENCY,
@@ -201,19 +167,17 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
   await acceptRemedy(cy, { unit: units["wheel A"], remedy: "repair" });
   out.note("Sue repairs wheel A inside the trolley, and Cy accepts the repair.");
   await expectRecalled(demo, "cy", units, ["wheel B", "wheel C"]);
-  const fund = await sue.get(recallFunds, recall);
-  const left = fund && (await sue.get(holds, fund.hold))?.left;
+  const escrow = await sue.get(recallFunds, recall);
+  const left = escrow && (await sue.get(holds, escrow.hold))?.left;
   const unclaimed = REFUND * (REFUNDS_ESCROWED - 1);
-  expectSame("the money left in the fund", left, unclaimed);
-  const [sueAfter, aliceAfter] = await balances();
-  expectSame(
-    "the changes of Sue's and Alice's balances",
-    [sueAfter - sueBefore, aliceAfter - aliceBefore],
-    [-REFUND * REFUNDS_ESCROWED, REFUND],
-  );
+  expectEqual("the money left in the fund", left, unclaimed);
+  expectEqual("the changes of the balances", await balances.changes(), {
+    sue: -REFUND * REFUNDS_ESCROWED,
+    alice: REFUND,
+  });
   out.note(`The fund still holds ${formatCents(unclaimed)}. What nobody claims returns to Sue in a day.`);
   const progress = await sue.api.call(getRecallProgress, { id: recall });
-  expectSame(
+  expectEqual(
     "the progress",
     [progress.units, progress.repaired, progress.refunded, progress.pendingLinks],
     [3, 1, 1, 0],
@@ -227,7 +191,7 @@ export async function runRecallDemo(demo: Demo): Promise<void> {
   const { damp, units } = await manufacture(demo);
   await Promise.all([
     sellTrolley(actors, units),
-    sell(actors, units["wheel B"], "alice"),
+    sellUnit(actors, units["wheel B"], "mia", "alice"),
     divert(actors, units["wheel D"]),
   ]);
   out.note(
@@ -237,12 +201,9 @@ export async function runRecallDemo(demo: Demo): Promise<void> {
     "Wheel D is meant for the US. Its scratch-off code is used in France, which Mia's diversion report shows.",
   );
   out.note("  The first check of the code succeeds. The second reports that it was already used.");
-  const { recall, links, parts } = await createRecall(await actors.as("sue"), {
-    lot: damp,
-    reason: REASON,
-  });
+  const { recall, links, parts } = await createRecall(await actors.as("sue"), { lot: damp, reason: REASON });
   // The links lead to two split lots, the blend and two jobs. Only wheel A is installed.
-  expectSame("the links and installed parts", [links, parts], [5, 1]);
+  expectEqual("the links and installed parts", [links, parts], [5, 1]);
   out.note(
     "",
     `Sue recalls the first lot. The command finds ${links} links in the index, and the ledger verifies each.`,

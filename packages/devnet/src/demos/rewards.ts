@@ -1,35 +1,34 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
 
-import { digestOfSource } from "@touchmark/client/files";
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import { type RewardActivity, type RewardWork, rewards } from "@touchmark/state";
-import { createKit, type PublishedDesign } from "@touchmark/tasks/designs";
-import { closeJob, finishJob, inspectUnits, startJob } from "@touchmark/tasks/production";
+import type { PublishedDesign } from "@touchmark/tasks/designs";
 import { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
-import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
+import { watchBalances } from "./balances.ts";
 import { runBonusTender } from "./bid-bonus.ts";
 import {
   COMMUNITY_CURRENCY,
-  communityBalance,
   issueCommunityCurrency,
   formatCommunityMoney as money,
 } from "./community-currency.ts";
-import { type Demo, expectRefusal, mismatchError } from "./demo.ts";
-import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "./products.ts";
+import { type Demo, expectEqual, expectRefusal, itemOf, mismatchError } from "./demo.ts";
+import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishKit, publishProduct } from "./products.ts";
+import { sellUnit } from "./steps.ts";
 
 const { code: ISAR } = COMMUNITY_CURRENCY;
 const BUDGET = 5_000;
 const CAP = 600;
 const RATES = { production: 200, kit: 500, repair: 300, recycling: 50 } as const;
-/** What each participant should receive from the programme, calculated by hand. */
+/** The change of each balance, calculated by hand. */
 const PAYOUTS = {
   mia: [400, "two of three local units (2 × 2.00)"],
   otto: [500, "first tested kit"],
   moe: [300, "repair"],
   sue: [50, "recycling"],
   max: [0, "made in the Netherlands"],
+  carol: [-BUDGET, "the budget"],
 } as const;
 const PAID = 1_250;
 
@@ -49,7 +48,7 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
   out.note(
     `The validators have licensed ${ISAR}. Commands on this devnet now need --currency EUR or --currency ${ISAR}.`,
   );
-  const before = await freeBalances(actors);
+  const balances = await watchBalances(actors, Object.keys(PAYOUTS), { currency: ISAR });
   const { reward } = await createReward(await actors.as("carol"), {
     name: "Circular Bavaria",
     currency: ISAR,
@@ -68,7 +67,17 @@ export async function runRewardsDemo(demo: Demo): Promise<void> {
     `Carol escrows ${money(BUDGET)}, with a cap of ${money(CAP)} for each company. Ivo checks the claims.`,
   );
   await claimAndDecide(demo, reward, design);
-  await checkPayouts(demo, reward, before);
+  const { paid, reserved, available } = await (await actors.as("ivo")).require(rewards, reward);
+  await balances.check(out, PAYOUTS);
+  expectEqual(
+    "the paid, reserved and available budget",
+    [paid, reserved, available],
+    [PAID, 0, BUDGET - PAID],
+  );
+  out.note(
+    "",
+    `${money(available)} of the budget is left. It returns to Carol in 30 days, unless it is claimed.`,
+  );
   await runBonusTender(demo, design);
 }
 
@@ -79,13 +88,16 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
   const [bavarian, dutch, kit] = await Promise.all([
     makeStock(actors, design, { qty: 4 }),
     makeStock(actors, design, { maker: "max" }),
-    publishTestedKit(actors, design),
+    publishKit(actors, design.version, {
+      settings: sampleFile("bracket.ini", `; ${Date.now()}\nlayer_height = 0.2\n`),
+      measurements: PRODUCT_MEASUREMENTS,
+      fee: Amount.of(0),
+    }),
   ]);
   out.note(
     "Mia makes four brackets in Bavaria, and Max one in the Netherlands. Otto publishes the first tested settings.",
   );
-  const [local, [foreign]] = [bavarian.units, dutch.units];
-  if (foreign === undefined) throw mismatchError("Max made no unit");
+  const [local, foreign] = [bavarian.units, itemOf(dutch.units)];
   const [[doubted, ...accepted], ofKit] = await Promise.all([
     claim("mia", "production", local.slice(0, 3)),
     claim("otto", "kit", [kit]),
@@ -110,54 +122,10 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
   out.note("Ivo rejects one of Mia's three claims, and approves all the others.");
 }
 
-async function publishTestedKit(actors: Actors, { version }: PublishedDesign): Promise<Id<"kit">> {
-  const [otto, { machine, gauge, lot }] = await Promise.all([actors.as("otto"), equipMaker(actors, "otto")]);
-  const settings = sampleFile("bracket.ini", `; ${Date.now()}\nlayer_height = 0.2\n`);
-  const { job } = await startJob(otto, {
-    ...{ target: { version }, type: "test", machine, lots: [lot] },
-    settings: await digestOfSource(settings.source),
-  });
-  const units = (await finishJob(otto, { job })).units.map((it) => it.unit);
-  await inspectUnits(otto, { units, instrument: gauge, measurements: PRODUCT_MEASUREMENTS });
-  await closeJob(otto, { job });
-  return (await createKit(otto, { job, settings, fee: Amount.of(0) })).kit;
-}
-
 async function repairAndRecycle(actors: Actors, unit: Id<"unit">): Promise<void> {
   const [max, moe, sue] = await Promise.all([actors.as("max"), actors.as("moe"), actors.as("sue")]);
   await authoriseService(max, { units: [unit], organisation: actors.account("moe"), validFor: DAY });
   await recordService(moe, { unit, work: "repair", summary: "Bonded a cracked clamp" });
-  await transferUnit(max, { unit, to: actors.account("sue"), expires: DAY });
-  await acceptUnit(sue, { unit });
+  await sellUnit(actors, unit, "max", "sue");
   await recycleUnit(sue, { unit, yields: [] });
-}
-
-async function freeBalances(actors: Actors): Promise<ReadonlyMap<string, number>> {
-  const names = [...Object.keys(PAYOUTS), "carol"];
-  return new Map(
-    await Promise.all(names.map(async (it) => [it, await communityBalance(actors, it)] as const)),
-  );
-}
-
-async function checkPayouts(
-  { actors, out }: Demo,
-  id: Id<"rwrd">,
-  before: ReadonlyMap<string, number>,
-): Promise<void> {
-  const { paid, reserved, available } = await (await actors.as("ivo")).require(rewards, id);
-  const after = await freeBalances(actors);
-  const gained = (name: string) => (after.get(name) ?? 0) - (before.get(name) ?? 0);
-  const rows = Object.entries(PAYOUTS).map(([payee, [amount, reason]]) => {
-    return { payee, received: money(gained(payee)), expected: money(amount), reason };
-  });
-  out.note("");
-  out.list(["payee", "received", "expected", "reason"], rows, "No payouts.");
-  out.note(
-    "",
-    `${money(available)} of the budget is left. It returns to Carol in 30 days, unless it is claimed.`,
-  );
-  const isBudgetRight =
-    paid === PAID && reserved === 0 && available === BUDGET - PAID && gained("carol") === -BUDGET;
-  if (!isBudgetRight || rows.some((it) => it.received !== it.expected))
-    throw mismatchError("the rewards differ from the expected amounts");
 }

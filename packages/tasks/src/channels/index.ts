@@ -21,6 +21,7 @@ export * from "./relayer.ts";
 export {
   type ChannelRequest,
   type ChannelRequestInput,
+  readChannelRequest,
   requestChannelMembership,
   requireChannelName,
   verifyChannelRequest,

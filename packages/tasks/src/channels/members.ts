@@ -7,6 +7,7 @@ import {
   actionSchema,
   type ChannelLink,
   channelLink,
+  channels,
   keys,
   openProposalKey,
   openProposals,
@@ -16,14 +17,15 @@ import {
   validatorSet,
   validators,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { openProposal, type Tally, tallyProposal, waitForProposal } from "../governance/proposals.ts";
 import { voteOnProposal } from "../governance/votes.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
-import { channelClientOf, channelField, memberField } from "./channel-field.ts";
+import { channelClientOf, channelField, mainChainOf, memberField } from "./channel-field.ts";
 import { FAULT_TOLERANT_MEMBERS_MIN } from "./join.ts";
-import { type ChannelRequest, memberRequestOf } from "./request.ts";
+import { type ChannelRequest, memberRequestOf, readChannelRequest } from "./request.ts";
 
 export type MembershipChange =
   | { readonly kind: "done" }
@@ -44,7 +46,7 @@ async function membersOf(channel: TaskClient): Promise<ChannelLink["members"]> {
 }
 
 /** `request` is from `verifyChannelRequest`. Invite the organisation only if the result is not `voting`. */
-export async function addChannelMember(
+export async function voteToAddMember(
   channel: TaskClient,
   request: ChannelRequest,
 ): Promise<MembershipChange | NodeReplacement> {
@@ -123,7 +125,7 @@ async function confirmReplacement(
 }
 
 /** Tells a member how many more must vote. */
-export async function reportVotes(
+async function reportVotes(
   channel: TaskClient,
   { proposal, tally }: Extract<MembershipChange, { kind: "voting" }>,
 ): Promise<TaskReport> {
@@ -140,6 +142,36 @@ export async function reportVotes(
 }
 
 const openChannel = channelField(["OPEN"]);
+
+export const addChannelMember = task({
+  name: "channel.add",
+  title: "Add a member",
+  summary: "Vote to add a member, and write its invitation once it is added",
+  details:
+    "A quorum of the members must send the same request. If the request is from a member that has lost its node, one member is enough. Only the command line writes the invitation, because that needs your node.",
+  examples: ["supply supply-request-dana.json --as mia"],
+  input: {
+    channel: openChannel,
+    request: field
+      .textFile("Request", "The organisation's request to join", async (text, file, context) => {
+        const main = await mainChainOf(context.client);
+        const { name } = await main.require(channels, await context.valueOf(openChannel));
+        return await readChannelRequest(main, name, file, text);
+      })
+      .flag("request-file")
+      .positional(),
+  },
+  signsOn: (client, { channel }) => channelClientOf(client, channel),
+  execute: async (channel, { request }) => ({ request, change: await voteToAddMember(channel, request) }),
+  async report({ client, input, result: { request, change } }) {
+    if (change.kind === "voting")
+      return await reportVotes(await channelClientOf(client, input.channel), change);
+    const name = request.participant.name ?? idToText("acct", request.account);
+    return change.kind === "done"
+      ? { message: `${name} is a member.`, fields: { status: "ADDED" } }
+      : { message: `The new node of ${name} needs an invitation.`, fields: { status: "REPLACING" } };
+  },
+});
 
 export const removeChannelMember = task({
   name: "channel.remove",

@@ -3,7 +3,7 @@
  * genesis and those for a `member.add` proposal, so one file serves founders and later members.
  */
 
-import { InputError } from "@touchmark/client";
+import { InputError, inputErrorFrom } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import {
   binary,
@@ -231,6 +231,24 @@ export async function verifyChannelRequest(
     );
   await requireMainChainIdentity(main, request.account, request.participant);
   return request;
+}
+
+/** Like `verifyChannelRequest`, for the text of a file. An error names the file. */
+export async function readChannelRequest(
+  main: TaskClient,
+  channel: string,
+  file: string,
+  contents: string,
+): Promise<ChannelRequest> {
+  try {
+    return await verifyChannelRequest(main, channel, JSON.parse(contents));
+  } catch (error) {
+    if (error instanceof SyntaxError)
+      throw inputErrorFrom(error, `${file} is not valid JSON`, "Check that it is the right file.");
+    if (error instanceof InputError)
+      throw inputErrorFrom(error, `${file}: ${error.message}`, error.advice, error.code);
+    throw error;
+  }
 }
 
 /** Throws unless the entry has the current key, name, country and legal digest of a verified account. */

@@ -1,5 +1,6 @@
 export { describeCustodyImpact } from "./custodians.ts";
 export * from "./documents.ts";
+export { downloadFile } from "./download.ts";
 export { type FetchFileInput, type FetchFileResult, fetchFile } from "./fetch-file.ts";
 export { type FileRef, fileOwnerOf, mayReadFile } from "./file-access.ts";
 export * from "./file-challenges.ts";

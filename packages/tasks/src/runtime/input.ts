@@ -125,7 +125,11 @@ export class TaskInput implements FieldContext {
       const value = this.given[name] ?? (await this.parse(name, field));
       return value !== undefined && field.kind.prepare ? await field.kind.prepare(value, this) : value;
     };
-    const value = this.values.get(name) ?? prepared();
+    const withField = (error: unknown): never => {
+      if (error instanceof InputError) error.field ??= name;
+      throw error;
+    };
+    const value = this.values.get(name) ?? prepared().catch(withField);
     this.values.set(name, value);
     return value;
   }

@@ -101,9 +101,9 @@ function Storage({ file: { stored, threshold, custodians } }: { readonly file: F
   );
 }
 
-/** The list of readers has the buttons that grant and revoke access. */
+/** The list of readers has the buttons that grant and revoke access. A download has its own button. */
 const TASKS = tasksIn(fileTasks).filter(
-  (it) => it !== fileTasks.grantFile && it !== fileTasks.revokeFileGrant,
+  (it) => it !== fileTasks.grantFile && it !== fileTasks.revokeFileGrant && it !== fileTasks.downloadFile,
 );
 
 function Actions({ file }: { readonly file: FileView }) {

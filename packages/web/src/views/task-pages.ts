@@ -1,5 +1,6 @@
 /** The pages of the tasks that need a value from the browser, such as a new key, and so have no default form. */
 export const TASK_PAGES: Readonly<Record<string, string>> = {
+  "file.download": "/files",
   "production.machine.create": "/workshop",
   "production.machine.rotate": "/workshop",
   "production.machine.accept": "/workshop",

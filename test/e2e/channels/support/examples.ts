@@ -25,7 +25,7 @@ export async function runExample(
   const first = out;
   out = "";
   expect(await run(argv, io), `${first}${out}`).toBe(EXIT.ok);
-  // A repeated removal finds its vote on the ledger, and has no step to resume.
-  if (task.name !== "channel.remove") expect(out, first).toContain("was started earlier");
+  // A repeated change of the members finds its vote on the ledger, and has no step to resume.
+  if (!["channel.add", "channel.remove"].includes(task.name)) expect(out, first).toContain("was started earlier");
   return out;
 }

@@ -1,0 +1,43 @@
+/** The part of `channel add` that needs the local node. */
+
+import { join } from "node:path";
+import { bytesToHex, fromJson, isRejection, type Json } from "@touchmark/core";
+import { ledgerSecretFromText } from "@touchmark/state";
+import { type ChannelRequest, channelPeers, sealInvitation } from "@touchmark/tasks/channels";
+import { callAdmin } from "../session/admin-call.ts";
+import type { Session } from "../session/session.ts";
+import { usageError } from "../terminal/errors.ts";
+import { readText } from "../terminal/files.ts";
+import { channelFileName, writeJson } from "./channel-setup.ts";
+
+const NODE_ADVICE = "Check the node's log, and repeat the command.";
+
+/** The peers come from the running node, so they are current however the members have changed. */
+async function invitationFor(session: Session, { channel, node }: ChannelRequest): Promise<Json> {
+  const path = join(session.nodeHome, "config", "ledger.secret");
+  const peers = fromJson(
+    channelPeers,
+    (await callAdmin(session, { kind: "addresses" }, NODE_ADVICE))["items"],
+  );
+  if (isRejection(peers))
+    throw usageError(`the node reported invalid peer addresses (${peers})`, NODE_ADVICE);
+  const secret = ledgerSecretFromText(await readText(session.io, path));
+  if (secret === undefined) throw usageError(`${path} is corrupt`, "Ask another member to run this command.");
+  const { genesis } = session.channels.get(channel);
+  return await sealInvitation(genesis, { secret, peers }, node === undefined ? [] : [node.encryptionKey]);
+}
+
+/** Writes the invitation, and returns the name of its file. `replaces` is the key of a member's lost node. */
+export async function invite(
+  session: Session,
+  request: ChannelRequest,
+  replaces: Uint8Array | undefined,
+  file = channelFileName("invitation", request),
+): Promise<string> {
+  if (replaces !== undefined && request.node !== undefined) {
+    const keys = { key: bytesToHex(request.node.key), replaces: bytesToHex(replaces) };
+    await callAdmin(session, { kind: "allowReplacement", ...keys }, NODE_ADVICE);
+  }
+  writeJson(file, await invitationFor(session, request));
+  return file;
+}

@@ -1,0 +1,52 @@
+import { InputError, type SealChip } from "@touchmark/client";
+import { equalBytes, idToText } from "@touchmark/core";
+import { type PublicSeal, sealUids } from "@touchmark/state";
+import { checkSeal, chipOf } from "../chips/seal-scans.ts";
+import { field } from "../fields/field.ts";
+import { makerField } from "../fields/units.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { findSeal } from "./seal-fields.ts";
+
+const NOT_GENUINE_ADVICE = "Do not accept the item as genuine.";
+
+export const scanSeal = task({
+  name: "unit.seal.scan",
+  title: "Scan a seal",
+  summary: "Challenge a unit's chip, and check that the item is genuine",
+  examples: ["WHEEL-HUB-1 --as cy"],
+  usesChips: true,
+  input: {
+    unit: field
+      .text("Unit or seal", "The unit's serial number or id, or the seal's id")
+      .optional()
+      .positional(),
+    slot: field.text("Slot", "Which seal, if the unit has several").optional(),
+    maker: makerField,
+    /** The chip on the item. The default is the one among the client's chips that has the seal's UID. */
+    chip: field.provided<SealChip>("Chip", (it) => it.uid).optional(),
+  },
+  // N-162: `checkSeal` has a run of its own, because a scan must never be resumed.
+  async execute(client, { unit, slot, maker, chip }) {
+    if (unit !== undefined) {
+      const isGiven = (it: PublicSeal) => chip !== undefined && equalBytes(it.uid, chip.uid);
+      const found = await findSeal(client, { text: unit, slot, maker }, isGiven);
+      // A chip with another UID is challenged too, so that a fake gets the same result as every other wrong chip.
+      return await checkSeal(client, { seal: found.seal, chip: chip ?? chipOf(found, await client.chips()) });
+    }
+    if (chip === undefined)
+      throw new InputError("nothing to scan", "Give a unit's serial number, or a chip.");
+    const seal = await client.get(sealUids, chip.uid);
+    if (seal === undefined)
+      throw new InputError("this chip is not a registered seal", NOT_GENUINE_ADVICE, "NOT_GENUINE");
+    return await checkSeal(client, { seal, chip });
+  },
+  report: ({ result: { result, isPresent, unit } }) => ({
+    message: "The item is genuine. Its record is sound, and its chip answered a new challenge.",
+    failure:
+      result === "genuine" && isPresent
+        ? undefined
+        : new InputError(`the result is "${result}"`, NOT_GENUINE_ADVICE, "NOT_GENUINE", {
+            fix: unit && suggest("unit.verify", idToText("unit", unit)),
+          }),
+  }),
+});
