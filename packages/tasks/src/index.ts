@@ -25,10 +25,11 @@ export type {
   Viewer,
 } from "./runtime/field.ts";
 export * from "./runtime/ids.ts";
-export { applies, currencyOfRecord, type Entries, TaskInput, viewerOf } from "./runtime/input.ts";
+export { applies, currencyOfRecord, type Entries, readEntries, TaskInput, viewerOf } from "./runtime/input.ts";
 export { getIfReadable } from "./runtime/ledger-reads.ts";
 export * from "./runtime/preview.ts";
 export * from "./runtime/receipt.ts";
+export { explainRefusal } from "./runtime/refusals.ts";
 export { type BuildStep, isStepKey, type Run, type StepOptions, storageName } from "./runtime/run.ts";
 export { memoryStore } from "./runtime/store.ts";
 export * from "./runtime/summary.ts";

@@ -1,5 +1,7 @@
 /** Runs the channel guide's blocks for setup, membership and recovery, in the order of one channel's life. */
 
+import { addChannelMember } from "@touchmark/tasks/channels";
+import { runExample } from "./support/examples.ts";
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
@@ -7,7 +9,7 @@ import { Api, op } from "@touchmark/client";
 import { trustGenesis } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
-import { giveMoney } from "@touchmark/devnet";
+import { apiUrl, giveMoney } from "@touchmark/devnet";
 import { balances, channels } from "@touchmark/state";
 import { resolveParticipant, TaskClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
@@ -255,7 +257,10 @@ describe("one channel, with a separate home for each organisation", () => {
     const stale = await mia.failure("touchmark channel add supply supply-request-sue.json --yes");
     expect(stale).toContain("KEY_USED");
     await follow(returnRequest);
-    for (const member of [max, moe, otto])
+    const example = { "supply-request-dana.json": "supply-request-sue.json" };
+    const miasHost = { home: mia.home, url: apiUrl(main.devnet, 0) };
+    expect(await runExample(addChannelMember, miasHost, example)).toContain("2 more members must");
+    for (const member of [moe, otto])
       await member.run("touchmark channel add supply supply-request-sue.json --yes");
     await sue.run("touchmark channel join supply --invitation supply-invitation-sue.json --yes");
     sue.start(START);

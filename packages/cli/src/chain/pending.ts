@@ -2,11 +2,11 @@ import { ClientError, describeTransaction, type Outcome, readTransaction } from 
 import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
 import { isStepKey } from "@touchmark/tasks";
-import { command, commands } from "../session/command.ts";
 import { outcomeRow, settle } from "../session/outcomes.ts";
 import type { Session } from "../session/session.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { CliError, EXIT, usageError, notFoundError } from "../terminal/errors.ts";
 import { objectOf, rowsOf, textOf } from "../terminal/output.ts";
+import { command, commands } from "../session/command.ts";
 
 const NONE_PENDING = "No transactions are pending.";
 
@@ -109,12 +109,7 @@ const forgetCommand = command("chain tx forget <txid>", {
 }).onSession(async (session, txid: string) => {
   const found = pendingTransactions(session).find((it) => it.txid === txid);
   if (found === undefined)
-    throw new CliError(
-      "NOT_PENDING",
-      EXIT.notFound,
-      `${txid} is not pending`,
-      "See `touchmark chain tx pending`.",
-    );
+    throw notFoundError(`${txid} is not pending`, "See `touchmark chain tx pending`.", "NOT_PENDING");
   if (found.run !== undefined) found.run.remove();
   else await Journal.pending(session.journalHome).replace(found.key, found.entry, undefined);
   session.out.record({ forgotten: txid });

@@ -7,8 +7,8 @@ import { type ChannelRequest, channelPeers, sealInvitation } from "@touchmark/ta
 import { callAdmin } from "../session/admin-call.ts";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
-import { readText } from "../terminal/files.ts";
-import { channelFileName, writeJson } from "./channel-setup.ts";
+import { readText, writeJson } from "../terminal/files.ts";
+import { channelFileName } from "./channel-setup.ts";
 
 const NODE_ADVICE = "Check the node's log, and repeat the command.";
 

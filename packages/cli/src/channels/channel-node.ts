@@ -5,24 +5,13 @@ import { createServer, isIP } from "node:net";
 import { join } from "node:path";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
-import {
-  currentEncryptionKey,
-  encryptionKeyPathOf,
-  readEncryptionKeys,
-  runNodeCommand,
-  writeDurably,
-} from "@touchmark/client/native";
+import { currentEncryptionKey, encryptionKeyPathOf, readEncryptionKeys, runNodeCommand, writeDurably } from "@touchmark/client/native";
 import { bytesToHex, type Signer } from "@touchmark/core";
 import { ledgerSecretToText } from "@touchmark/state";
-import type {
-  ChannelAccess,
-  ChannelGenesis,
-  ChannelPeers,
-  ChannelRequestInput,
-} from "@touchmark/tasks/channels";
+import type { ChannelAccess, ChannelGenesis, ChannelPeers, ChannelRequestInput } from "@touchmark/tasks/channels";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson } from "../terminal/files.ts";
+import { readJson, writeJson } from "../terminal/files.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { objectOf } from "../terminal/output.ts";
 
@@ -98,7 +87,7 @@ export class ChannelNode {
     ];
     if (this.isPrepared) this.addPeers(others);
     else {
-      writeDurably(genesisFile, `${JSON.stringify(genesis.json, undefined, 2)}\n`);
+      writeJson(genesisFile, genesis.json);
       writeDurably(secretFile, ledgerSecretToText(secret));
       this.init(["--genesis", genesisFile, "--ledger-secret", secretFile], address, others);
     }

@@ -3,13 +3,12 @@
 import { timeToText } from "@touchmark/client/text";
 import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
 import { CHAIN_NAMES, type ChainName, isFailure, Relayer, type RelayRound } from "@touchmark/tasks/channels";
-import { command } from "../session/command.ts";
 import { onMainChain, savedChannelId } from "../session/find-channel.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
-import { printable } from "../terminal/output.ts";
 import { RelayMetrics } from "./relay-metrics.ts";
+import { command } from "../session/command.ts";
 
 const INTERVAL_MIN = Duration.of(100n * MILLISECOND);
 const PORT_MAX = 65_535;
@@ -45,11 +44,8 @@ class RelayLog {
   }
 
   line(level: "info" | "warn", chain: ChainName | undefined, message: string): void {
-    const { out, session } = this.cli;
-    const time = new Date().toISOString();
-    if (session.isJson) return out.record({ time, level, chain, message });
     const where = chain === undefined ? "" : `${CHAIN_LABELS[chain]}: `;
-    session.io.out(`${time}  ${level}  ${where}${printable(message)}\n`);
+    this.cli.out.log({ level, chain, message }, `${level}  ${where}${message}`);
   }
 
   round({ state, executed, problems }: RelayRound): void {

@@ -3,27 +3,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Api, ClientError } from "@touchmark/client";
-import { readPublicKey, writeDurably } from "@touchmark/client/native";
+import { readPublicKey } from "@touchmark/client/native";
 import { equalBytes, idToText, type Json } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
 import { participantName, storageName } from "@touchmark/tasks";
-import {
-  type ChannelGenesis,
-  type ChannelInvitation,
-  type ChannelPlan,
-  type ChannelRequest,
-  channelGenesisOf,
-  isRetiredChannelKey,
-  joinChannel,
-  openInvitation,
-  parseInvitation,
-  planChannel,
-  provenPeers,
-  readChannelRequest,
-  requestChannelMembership,
-  requireChannelName,
-} from "@touchmark/tasks/channels";
-import { command, commands } from "../session/command.ts";
+import { type ChannelGenesis, type ChannelInvitation, type ChannelPlan, type ChannelRequest, channelGenesisOf, isRetiredChannelKey, joinChannel, openInvitation, parseInvitation, planChannel, provenPeers, readChannelRequest, requestChannelMembership, requireChannelName } from "@touchmark/tasks/channels";
 import { onMainChain } from "../session/find-channel.ts";
 import { type Invocation, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
@@ -33,10 +17,11 @@ import { parseRole } from "../session/roles.ts";
 import type { Session } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson, readText } from "../terminal/files.ts";
-import { collect, type Flag, requiredOption } from "../terminal/flags.ts";
+import { readJson, readText, writeJson } from "../terminal/files.ts";
+import { collect, requiredOption, type Flag } from "../terminal/flags.ts";
 import { objectOf } from "../terminal/output.ts";
 import { ChannelNode, type ChannelNodeFlags } from "./channel-node.ts";
+import { command, commands } from "../session/command.ts";
 
 interface RequestFlags extends ChannelNodeFlags {
   readonly role?: readonly string[];
@@ -67,9 +52,6 @@ export function channelFileName(
   return `${[channel, kind, ...words].join("-")}.json`;
 }
 
-export function writeJson(file: string, json: Json): void {
-  writeDurably(file, `${JSON.stringify(json, undefined, 2)}\n`);
-}
 
 function savedGenesis({ channels }: Session, name: string): ChannelGenesis | undefined {
   return channels.names.includes(name) ? channelGenesisOf(channels.get(name).genesis) : undefined;

@@ -1,31 +1,19 @@
 /** Adds the channel tasks. The CLI knows a channel by its saved name, and can read and write local files. */
 
-import { InputError, TransactionError } from "@touchmark/client";
+import { InputError } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { channels } from "@touchmark/state";
 import { type AnyTask, type Entries, performTask, TaskInput } from "@touchmark/tasks";
-import {
-  addChannelMember,
-  clientsOf,
-  closeChannel,
-  confirmRecovery,
-  depositToChannel,
-  disclose,
-  exportDisclosure,
-  removeChannelMember,
-  settleChannel,
-  withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+import { addChannelMember, clientsOf, closeChannel, confirmRecovery, depositToChannel, disclose, exportDisclosure, removeChannelMember, settleChannel, withdrawFromChannel } from "@touchmark/tasks/channels";
 import { rethrowInChannel } from "../session/channel-hints.ts";
-import { commands } from "../session/command.ts";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
 import type { Invocation } from "../session/invocation.ts";
-import { refusalError } from "../session/refusals.ts";
 import { shellQuote } from "../session/suggestions.ts";
-import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { saveOutput } from "../terminal/files.ts";
 import { invite } from "./channel-invite.ts";
+import { commands } from "../session/command.ts";
+import { taskCommand } from "../session/task-command.ts";
 
 /** Asks the main chain, because a channel that lacks founders may have no block to prove anything with. */
 async function requireFounders(main: Invocation, name: string): Promise<void> {
@@ -54,18 +42,15 @@ async function openChannel(main: Invocation, task: AnyTask, entries: Entries) {
   const { id, saved } = await findChannel(main, `${entries["channel"]}`);
   const session = main.session.on(saved);
   if (saved !== undefined && TRANSFERS.includes(task)) await requireFounders(main, saved);
-  const explain = async (error: unknown): Promise<never> => {
+  const explain = (error: unknown): never => {
     if (task === settleChannel && error instanceof InputError && error.code === "ACCESS_DENIED")
       throw new InputError(
         error.message,
         `Run \`touchmark node admin api-key issue NAME --channel ${saved}\`, save the key in a file, and pass it with --channel-api-key-file.`,
         error.code,
       );
-    if (!SIGNED_IN_CHANNEL.includes(task)) throw error;
-    const isRefusal = error instanceof TransactionError;
-    return rethrowInChannel(session)(
-      isRefusal ? await refusalError(error, (await main.on(session)).client) : error,
-    );
+    if (SIGNED_IN_CHANNEL.includes(task)) rethrowInChannel(session)(error);
+    throw error;
   };
   return { given: { channel: id }, session, explain };
 }

@@ -3,25 +3,7 @@ import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import {
-  ACCESS_MODES,
-  type Access,
-  Actors,
-  CURRENCY,
-  DEMOS,
-  type Demo,
-  type DemoOutput,
-  DevnetChannel,
-  DevnetService,
-  existingDevnet,
-  giveMoney,
-  NodeProcesses,
-  openDevnet,
-  openFollower,
-  runManufacturingDemo,
-  setUp,
-  withOperatorApis,
-} from "@touchmark/devnet";
+import { ACCESS_MODES, type Access, Actors, CURRENCY, DEMOS, type Demo, type DemoOutput, DevnetChannel, DevnetService, existingDevnet, giveMoney, NodeProcesses, openDevnet, openFollower, runManufacturingDemo, setUp, withOperatorApis } from "@touchmark/devnet";
 import { type Command, Option } from "commander";
 import { statementRows } from "../contracts/contract-output.ts";
 import { runNodeBinary } from "../node/node.ts";
@@ -202,7 +184,6 @@ async function runDevnet(
 function demoOutput(out: Output): DemoOutput {
   return {
     note: (...lines) => out.note(...lines),
-    record: (row) => out.record(row),
     list: (columns, rows, emptyMessage) => out.list(columns, rows, emptyMessage),
     thread: async ({ api, options }, unit) =>
       out.note(...(await new ThreadFormatter(api, options.trusted).lines(unit))),

@@ -1,13 +1,12 @@
 /** Commands that show a file and its access log. */
 
-import { ApiError } from "@touchmark/client";
+import { getIfReadable, participantName, type TaskClient } from "@touchmark/tasks";
 import { formatSize, shortId, timeToText } from "@touchmark/client/text";
 import { bytesToHex, type Digest, type Id, idToText, toJson } from "@touchmark/core";
 import { contentDigestOf, fileDigests, files } from "@touchmark/state";
-import { participantName, type TaskClient } from "@touchmark/tasks";
 import { fileAccessLog, readFileDetails, resolveFile } from "@touchmark/tasks/files";
-import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
+import { command, commands } from "../session/command.ts";
 
 interface FileFlags {
   readonly kit?: true;
@@ -61,10 +60,7 @@ const showCommand = command("file show <file>", {
 
 /** The file in which a challenger states what is wrong. Only its readers can look it up. */
 async function statementOf({ client, session }: Invocation, registrant: Id<"acct">, digest: Digest) {
-  const id = await client.get(fileDigests, { registrant, digest }).catch((error: unknown) => {
-    if (error instanceof ApiError && error.status === 403) return undefined;
-    throw error;
-  });
+  const id = await getIfReadable(client, fileDigests, { registrant, digest });
   return id && (session.isCsv ? idToText : shortId)("file", id);
 }
 

@@ -5,10 +5,10 @@ import { bytesToHex, type Id, idToText, type Nanos } from "@touchmark/core";
 import { type Participant, participants } from "@touchmark/state";
 import { describeCredit } from "@touchmark/tasks/trade";
 import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
-import { command, commands } from "../session/command.ts";
 import { withInvocation } from "../session/invocation.ts";
-import { CliError, EXIT } from "../terminal/errors.ts";
 import type { Row } from "../terminal/output.ts";
+import { command, commands } from "../session/command.ts";
+import { notFoundError } from "../terminal/errors.ts";
 
 function untilText(until: Nanos | undefined): string {
   return until === undefined ? "" : ` until ${timeToText(until)}`;
@@ -70,12 +70,7 @@ const showCommand = command("participant show <account>", {
     ? (await light.read(participants, id)).value
     : (await session.api.participant(id, asOf(height))).record;
   if (record === undefined)
-    throw new CliError(
-      "RECORD_NOT_FOUND",
-      EXIT.notFound,
-      `${text} not found`,
-      "Check the id, and that you are using the right network.",
-    );
+    throw notFoundError(`${text} not found`);
   session.out.record({
     ...participantFields(id, record),
     ...(session.isJson ? { isProven: light !== undefined } : {}),

@@ -3,22 +3,12 @@
 import { once } from "node:events";
 import { Journal } from "@touchmark/client/native";
 import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
-import { command, commands } from "../session/command.ts";
-import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect } from "../terminal/flags.ts";
-import { printable } from "../terminal/output.ts";
-import { INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations, withDatabase } from "./settings.ts";
+import { INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations, databaseCommand } from "./settings.ts";
 import { addWebhookCommands } from "./webhook.ts";
+import { command, commands } from "../session/command.ts";
 
-function logTo({ io, isJson }: Session, level: "info" | "warn"): (message: string) => void {
-  return (message) => {
-    const time = new Date().toISOString();
-    io.out(
-      `${isJson ? JSON.stringify({ time, level, message }) : `${time}  ${level}  ${printable(message)}`}\n`,
-    );
-  };
-}
 
 const serveCommand = command("integrations serve", {
   summary: "Run the integration server until interrupted",
@@ -30,7 +20,8 @@ const serveCommand = command("integrations serve", {
   const { session, client } = cli;
   const { library, plan } = await loadIntegrations(session, flags);
   if (flags.check) return cli.done({ message: "The configuration is valid." });
-  const log = { info: logTo(session, "info"), warn: logTo(session, "warn") };
+  const logAt = (level: string) => (message: string) => session.out.log({ level, message }, `${level}  ${message}`);
+const log = { info: logAt("info"), warn: logAt("warn") };
   const { apis, trusted, crypto, key, spool, timeoutMs } = client.options;
   const store = Journal.unattendedStore(plan.settings.dataDirectory);
   const options = { apis, trusted, crypto, key, spool, timeoutMs, store, onWarning: log.warn };
@@ -46,9 +37,9 @@ function parseQuota(text: string): number {
   return bytes;
 }
 
-type Flags = IntegrationFlags & { readonly scope?: readonly string[]; readonly captureQuota?: string };
+type Flags = { readonly scope?: readonly string[]; readonly captureQuota?: string };
 
-const createCommand = command("integrations key create <name>", {
+const createCommand = databaseCommand("integrations key create <name>", {
   summary: "Create an API key and print it once",
   details: "Run it without --scope to see the scopes.",
   examples: ["integrations key create erp --scope webhooks --as mia"],
@@ -58,10 +49,8 @@ const createCommand = command("integrations key create <name>", {
       "--capture-quota <size>",
       "The total size of the EPCIS documents that the key may capture (default: 1GiB)",
     ],
-    ...INTEGRATION_FLAGS,
   ],
-}).onRead(({ session }, name: string, flags: Flags) =>
-  withDatabase(session, flags, (db, { library }) => {
+}).onOpen(({ cli, db, library }, name: string, flags: Flags) => {
     const known = new Map(library.INTEGRATIONS.flatMap((it) => Object.entries(it.scopes)));
     const scopes = flags.scope ?? [];
     const unknown = scopes.find((it) => !known.has(it));
@@ -72,54 +61,44 @@ const createCommand = command("integrations key create <name>", {
       );
     const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
     const secret = new library.ApiKeys(db).create(name, scopes, quota);
-    if (session.isJson) return session.out.record({ name, scopes, key: secret });
-    session.io.err("Store this API key now. It cannot be shown again.\n");
-    session.io.out(`${secret}\n`);
-  }),
-);
+    if (cli.session.isJson) return cli.session.out.record({ name, scopes, key: secret });
+    cli.session.io.err("Store this API key now. It cannot be shown again.\n");
+    cli.session.io.out(`${secret}\n`);
+  });
 
-const setQuotaCommand = command("integrations key set-quota <name> <size>", {
+const setQuotaCommand = databaseCommand("integrations key set-quota <name> <size>", {
   summary: "Change the total size of the EPCIS documents that an API key may capture",
   examples: ["integrations key set-quota acme 2GiB --as mia"],
-  flags: INTEGRATION_FLAGS,
-}).onRead((cli, name: string, size: string, flags: IntegrationFlags) =>
-  withDatabase(cli.session, flags, (db, { library }) => {
+}).onOpen(({ cli, db, library }, name: string, size: string) => {
     const captureQuotaBytes = parseQuota(size);
     new library.ApiKeys(db).setCaptureQuota(name, captureQuotaBytes);
     const message = `The capture quota of ${name} is now ${formatSize(captureQuotaBytes)}.`;
     cli.done({ message, fields: { name, captureQuotaBytes } });
-  }),
-);
+  });
 
-const listCommand = command("integrations key list", {
+const listCommand = databaseCommand("integrations key list", {
   summary: "List the API keys",
   examples: ["integrations key list --as mia"],
-  flags: INTEGRATION_FLAGS,
-  csv: true,
-}).onRead(({ session, out }, flags: IntegrationFlags) =>
-  withDatabase(session, flags, (db, { library }) => {
+   csv: true,
+}).onOpen(({ cli, db, library }) => {
     const jobs = new library.CaptureJobs(db);
     const rows = new library.ApiKeys(db)
       .list()
       .map((it) => ({ ...it, scopes: it.scopes.join(" "), capturedBytes: jobs.usedBytes(it.name) }));
-    out.list(
+    cli.out.list(
       ["name", "scopes", "created", "capturedBytes", "captureQuotaBytes"],
       rows,
       "No API keys. Create one with `touchmark integrations key create`.",
     );
-  }),
-);
+  });
 
-const revokeCommand = command("integrations key revoke <name>", {
+const revokeCommand = databaseCommand("integrations key revoke <name>", {
   summary: "Revoke an API key and stop its webhooks",
   examples: ["integrations key revoke erp --as mia"],
-  flags: INTEGRATION_FLAGS,
-}).onRead((cli, name: string, flags: IntegrationFlags) =>
-  withDatabase(cli.session, flags, (db, { library }) => {
+}).onOpen(({ cli, db, library }, name: string) => {
     new library.ApiKeys(db).revoke(name);
     cli.done({ message: `Revoked the API key ${name}.`, fields: { name } });
-  }),
-);
+  });
 
 export const addIntegrationCommands = commands(
   serveCommand,

@@ -1,18 +1,20 @@
 /** The configuration and the database that the `integrations` commands share. */
+import type { Invocation } from "../session/invocation.ts";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
-import type * as Integrations from "@touchmark/integrations";
 import type { Session } from "../session/session.ts";
 import { readText } from "../terminal/files.ts";
+import { command, type CommandDeclaration } from "../session/command.ts";
 import type { Flag } from "../terminal/flags.ts";
+import type * as Integrations from "@touchmark/integrations";
 
 export interface IntegrationFlags {
   readonly config?: string;
   readonly as?: string;
 }
 
-export interface LoadedIntegrations {
+interface LoadedIntegrations {
   readonly library: typeof Integrations;
   readonly config: ConfigSection;
   readonly plan: Integrations.ServerPlan;
@@ -45,16 +47,25 @@ export async function loadIntegrations(
   return { library, config, plan: library.planServer(library.INTEGRATIONS, config, defaults) };
 }
 
-export async function withDatabase<T>(
-  session: Session,
-  flags: IntegrationFlags,
-  use: (db: Integrations.Database, loaded: LoadedIntegrations) => T | Promise<T>,
-): Promise<T> {
-  const loaded = await loadIntegrations(session, flags);
-  const db = new loaded.library.Database(loaded.plan.settings.dataDirectory);
-  try {
-    return await use(db, loaded);
-  } finally {
-    db.close();
-  }
+/** What a command that opens the server's database receives. */
+export interface DatabaseContext extends LoadedIntegrations {
+  readonly cli: Invocation;
+  readonly db: Integrations.Database;
+}
+
+/** Declares a command that opens the server's database, whether or not the server is running. */
+export function databaseCommand(usage: string, { flags = [], ...declaration }: CommandDeclaration) {
+  const declared = command(usage, { ...declaration, flags: [...flags, ...INTEGRATION_FLAGS] });
+  return {
+    onOpen: <Args extends unknown[]>(handler: (context: DatabaseContext, ...args: Args) => unknown) =>
+      declared.onRead(async (cli, ...args: Args) => {
+        const loaded = await loadIntegrations(cli.session, cli.session.options);
+        const db = new loaded.library.Database(loaded.plan.settings.dataDirectory);
+        try {
+          await handler({ ...loaded, cli, db }, ...args);
+        } finally {
+          db.close();
+        }
+      }),
+  };
 }

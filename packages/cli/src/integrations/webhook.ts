@@ -1,11 +1,11 @@
 /** Manages the webhooks of the integration server. The commands work whether or not it is running. */
 import type { Webhook, WebhookStore } from "@touchmark/integrations";
-import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { collect, type Flag } from "../terminal/flags.ts";
-import { INTEGRATION_FLAGS, type IntegrationFlags, withDatabase } from "./settings.ts";
+import { commands } from "../session/command.ts";
+import { databaseCommand } from "./settings.ts";
 
-interface WebhookFlags extends IntegrationFlags {
+interface WebhookFlags {
   readonly event?: readonly string[];
   readonly about?: readonly string[];
   readonly from?: string;
@@ -14,7 +14,7 @@ interface WebhookFlags extends IntegrationFlags {
 const EXAMPLE_ID = "wh_1f0c4be27a9d3e55";
 const COLUMNS = ["id", "url", "owner", "status", "cursor", "delivered", "error"];
 
-const createCommand = command("integrations webhook add <url>", {
+const createCommand = databaseCommand("integrations webhook add <url>", {
   summary: "Send ledger events to a URL, and print the signing secret once",
   details:
     "The URL must be a public HTTPS address, unless its origin is in webhooks.allowed-origins in the configuration file. `touchmark integrations serve` sends the events.",
@@ -23,10 +23,8 @@ const createCommand = command("integrations webhook add <url>", {
     ["--event <name>", "An event, or a prefix such as order.*, repeatable (default: all)", collect],
     ["--about <id>", "Only events that contain this id, repeatable", collect],
     ["--from <cursor>", "Start after this cursor; 0.0 is genesis (default: new events only)"],
-    ...INTEGRATION_FLAGS,
   ],
-}).onRead((cli, target: string, flags: WebhookFlags) =>
-  withDatabase(cli.session, flags, async (db, { library, config }) => {
+}).onOpen(async ({ cli, db, library, config }, target: string, flags: WebhookFlags) => {
     const { policy } = library.readWebhookSettings(config.section("webhooks"));
     const { href: url } = await policy.check(target);
     const cursor = await library.startCursor(cli.client, flags.from);
@@ -37,23 +35,20 @@ const createCommand = command("integrations webhook add <url>", {
       fields: { id, secret },
       next: ["integrations serve", "integrations webhook list"],
     });
-  }),
-);
+  });
 
 type Change = (cli: Invocation, store: WebhookStore, webhook: Webhook, flags: WebhookFlags) => unknown;
 
 /** A command for one webhook. */
 function webhookCommand(verb: string, summary: string, change: Change, ...more: readonly Flag[]) {
-  return command(`integrations webhook ${verb} <id>`, {
+  return databaseCommand(`integrations webhook ${verb} <id>`, {
     summary,
     examples: [`integrations webhook ${verb} ${EXAMPLE_ID} --as mia`],
-    flags: [...more, ...INTEGRATION_FLAGS],
-  }).onRead((cli, id: string, flags: WebhookFlags) =>
-    withDatabase(cli.session, flags, async (db, { library }) => {
+    flags: more,
+}).onOpen(async ({ cli, db, library }, id: string, flags: WebhookFlags) => {
       const store = new library.WebhookStore(db);
       await change(cli, store, store.getOrThrow(id), flags);
-    }),
-  );
+    });
 }
 
 const showCommand = webhookCommand(
@@ -88,17 +83,14 @@ const removeCommand = webhookCommand("remove", "Remove a webhook", (cli, store, 
   cli.done({ message: "Removed the webhook.", fields: { id: webhook.id } });
 });
 
-const listCommand = command("integrations webhook list", {
+const listCommand = databaseCommand("integrations webhook list", {
   summary: "List the webhooks with their delivery status",
   examples: ["integrations webhook list --as mia"],
-  flags: INTEGRATION_FLAGS,
-  csv: true,
-}).onRead(({ session, out }, flags: IntegrationFlags) =>
-  withDatabase(session, flags, (db, { library }) => {
+   csv: true,
+}).onOpen(({ cli, db, library }) => {
     const rows = new library.WebhookStore(db).list().map((it) => ({ ...it }));
-    out.list(COLUMNS, rows, "No webhooks. Add one with `touchmark integrations webhook add`.");
-  }),
-);
+    cli.out.list(COLUMNS, rows, "No webhooks. Add one with `touchmark integrations webhook add`.");
+  });
 
 export const addWebhookCommands = commands(
   createCommand,

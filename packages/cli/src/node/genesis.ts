@@ -1,25 +1,18 @@
+import { parseRole } from "../session/roles.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { GenesisDraft, genesisParameter } from "@touchmark/client";
 import { newLedgerSecret, signerOf } from "@touchmark/client/keys";
 import { writeDurably } from "@touchmark/client/native";
 import { timeFromText } from "@touchmark/client/text";
-import {
-  bytesToHex,
-  closestMatch,
-  hexToBytes,
-  idToText,
-  isRejection,
-  portableHasher,
-  toDigest,
-} from "@touchmark/core";
-import { ledgerSecretToText, ROLES, type Role } from "@touchmark/state";
+import { bytesToHex, hexToBytes, idToText, isRejection, portableHasher, toDigest } from "@touchmark/core";
+import { ledgerSecretToText, ROLES } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { Option } from "commander";
-import { command, commands } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
-import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson } from "../terminal/files.ts";
+import { usageError, notFoundError } from "../terminal/errors.ts";
+import { readJson, writeJson } from "../terminal/files.ts";
 import { collect, requiredOption } from "../terminal/flags.ts";
+import { command, commands } from "../session/command.ts";
 
 /** N-120: commands that let several organisations build a genesis by passing one file around. */
 
@@ -36,9 +29,6 @@ function channelDraft({ channel, channels }: Session): GenesisDraft {
   return GenesisDraft.parse(channels.get(channel).genesis);
 }
 
-function writeDraft(file: string, draft: GenesisDraft): void {
-  writeDurably(file, `${JSON.stringify(draft.json, undefined, 2)}\n`);
-}
 
 /** The name of a key in the local key store, or undefined if only the public key is known. */
 type KeyName = string | undefined;
@@ -103,7 +93,7 @@ const createCommand = command("node genesis create <file>", {
   });
   // The secret is written first: a genesis whose secret is lost can never start.
   if (secret !== undefined) writeDurably(secretFile, ledgerSecretToText(secret));
-  writeDraft(file, draft);
+  writeJson(file, draft.json);
   session.out.note(
     `Created ${file}.`,
     ...(secret === undefined ? [PUBLIC_NOTE] : secretNotes(secretFile)),
@@ -132,7 +122,7 @@ interface ParticipantOptions {
   readonly country: string;
   readonly legal: string;
   readonly recoveryKey?: string;
-  readonly role?: readonly Role[];
+  readonly role?: readonly string[];
   readonly issues?: readonly string[];
   readonly attests?: readonly string[];
 }
@@ -148,31 +138,23 @@ const addParticipantCommand = command("node genesis add-participant <file>", {
     requiredOption("--country <code>", "ISO country code, such as DE"),
     requiredOption("--legal <file>", "Document that identifies the legal entity, or its SHA-256"),
     ["--recovery-key <key>", "Offline key that can replace a lost key"],
-    new Option("--role <role>", "Role to grant (repeatable)").choices(ROLES).argParser(collectRole),
+    new Option("--role <role>", "Role to grant (repeatable)").choices(ROLES).argParser(collect),
     ["--issues <currency>", "Currency that the participant issues (repeatable)", collect],
     ["--attests <currency>", "Currency whose reserves the participant attests (repeatable)", collect],
   ],
 }).onSession(async (session, file: string, options: ParticipantOptions) => {
+  const roles = (options.role ?? []).map(parseRole);
   const draft = await readDraft(session, file);
   const { key, localName } = await resolveKey(session, options.as);
   const recovery =
     options.recoveryKey === undefined ? undefined : await resolveKey(session, options.recoveryKey);
-  const { name, country, role: roles = [], issues = [], attests = [] } = options;
+  const { name, country, issues = [], attests = [] } = options;
   const legalDigest = legalDigestOf(options.legal);
   const entry = { key, recoveryKey: recovery?.key, legalDigest, name, country, roles };
   draft.putParticipant(entry, { issues, attests });
   await signAndSave(session, file, draft, [localName, recovery?.localName]);
 });
 
-function collectRole(value: string, previous: readonly Role[] | undefined): readonly Role[] {
-  const role = ROLES.find((it) => it === value);
-  const suggestion = closestMatch(value, ROLES);
-  if (role !== undefined) return [...(previous ?? []), role];
-  throw usageError(
-    `unknown role ${value}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`,
-    `Valid roles: ${ROLES.join(", ")}.`,
-  );
-}
 
 const addValidatorCommand = command("node genesis add-validator <file>", {
   summary: "Add a validator, and sign the entry if the key is yours",
@@ -198,14 +180,9 @@ async function signAndSave(session: Session, file: string, draft: GenesisDraft, 
   for (const name of names) signed += draft.sign(signerOf(await session.keys.read(name)));
   if (signed === 0 && names.length > 0) {
     const advice = "Add an entry with `touchmark node genesis add-participant`.";
-    throw new CliError(
-      "ENTRY_MISSING",
-      EXIT.notFound,
-      `${file} has no entry for ${names.join(", ")}`,
-      advice,
-    );
+    throw notFoundError(`${file} has no entry for ${names.join(", ")}`, advice, "ENTRY_MISSING");
   }
-  writeDraft(file, draft);
+  writeJson(file, draft.json);
   const missing = draft.signatures.filter((it) => it.state !== "signed").length;
   session.out.record({ file, signed, missing, chainId: chainIdOf(draft) });
 }

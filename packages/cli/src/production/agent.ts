@@ -6,12 +6,11 @@ import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
 import { machines } from "@touchmark/state";
 import type { TaskClientOptions } from "@touchmark/tasks";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
-import { command, FOR_FLAG, KEY_FLAG } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { parseDuration } from "../terminal/flags.ts";
-import { printable } from "../terminal/output.ts";
+import { command, KEY_FLAG, FOR_FLAG } from "../session/command.ts";
 
 const INTERVAL_MIN = Duration.of(100n * MILLISECOND);
 const KIND_WIDTH = "cancelled".length;
@@ -62,13 +61,9 @@ async function unlockMachines(cli: Invocation, policy: AgentPolicy): Promise<Tas
   return (key) => Promise.resolve(signers.find((it) => Buffer.compare(it.publicKey, key) === 0));
 }
 
-function print({ out, session }: Invocation, { kind, subject, message }: AgentEvent): void {
-  const time = new Date().toISOString();
-  if (session.isJson) return out.record({ time, kind, subject, message });
+function print({ out }: Invocation, { kind, subject, message }: AgentEvent): void {
   const about = subject === undefined ? "" : `${shortIdText(subject)}  `;
-  session.io.out(
-    `${time}  ${kind.padEnd(KIND_WIDTH)}  ${about}${printable(message.replaceAll("\n", " "))}\n`,
-  );
+  out.log({ kind, subject, message }, `${kind.padEnd(KIND_WIDTH)}  ${about}${message.replaceAll("\n", " ")}`);
 }
 
 export const addAgentCommands = command("production agent <policy>", {
@@ -90,7 +85,7 @@ export const addAgentCommands = command("production agent <policy>", {
   const machineKeys = await unlockMachines(cli, policy);
   if (flags.check) return cli.done({ message: "The policy is valid.", next: [`production agent ${path}`] });
   const agent = await Agent.open(
-    { ...client.options, key: await client.signer(), preview: false },
+    { ...client.options, key: await client.signer() },
     {
       policy,
       machineKeys,

@@ -8,12 +8,11 @@ import type { BufferStatus, GatewayConfig, GatewayResult } from "@touchmark/gate
 import { jobs } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import type { Command } from "commander";
-import { command, commands } from "../session/command.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
-import { printable } from "../terminal/output.ts";
+import { command, commands } from "../session/command.ts";
 
 const MALFORMED_SHOWN_MAX = 10;
 const DATA_SHOWN_MAX = 60;
@@ -36,12 +35,8 @@ async function bufferOf(session: Session, { config }: GatewayFlags) {
   return (await loadPackage()).readBufferConfig(config, await readText(session.io, config));
 }
 
-function logOf({ io, isJson }: Session, source: string) {
-  const print = (level: string, message: string) => {
-    const time = new Date().toISOString();
-    const line = `${time}  ${level.padEnd("warn".length)}  ${source}: ${printable(message)}`;
-    io.out(`${isJson ? JSON.stringify({ time, level, source, message }) : line}\n`);
-  };
+function logOf({ out }: Session, source: string) {
+  const print = (level: string, message: string) => out.log({ level, source, message }, `${level}  ${source}: ${message}`);
   return { info: (it: string) => print("info", it), warn: (it: string) => print("warn", it) };
 }
 

@@ -6,18 +6,12 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes } from "@touchmark/core";
 import { keys, MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
 import { type AnyTask, performTask, resolve, resolvePreferred } from "@touchmark/tasks";
-import {
-  acceptMachine,
-  certifyMachine,
-  createMachine,
-  rotateMachineKey,
-  serialPrefixOf,
-} from "@touchmark/tasks/production";
-import { type AddCommands, command, commands } from "../session/command.ts";
+import { acceptMachine, certifyMachine, createMachine, rotateMachineKey, serialPrefixOf } from "@touchmark/tasks/production";
 import type { Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import { runTask, taskCommand } from "../session/task-command.ts";
-import { CliError, EXIT } from "../terminal/errors.ts";
+import { command, commands, type AddCommands } from "../session/command.ts";
+import { notFoundError } from "../terminal/errors.ts";
 
 /** Stores a key named after the machine. An unregistered key of that name is from an interrupted attempt. */
 async function newMachineKey(cli: Invocation, serial: string, isPlain: boolean) {
@@ -56,12 +50,7 @@ async function localRecipient(cli: Invocation, text: string): Promise<string> {
   const name = await cli.keyNameOf(record.key);
   if (name !== undefined) return recipientToText((await cli.session.keys.encryptionKey(name)).publicKey);
   const advice = `Run \`touchmark production machine recipient ${shortId("mach", id)}\` on the machine. A certifier passes its output with --recipient.`;
-  throw new CliError(
-    "NOT_FOUND",
-    EXIT.notFound,
-    `the key of ${record.serial} is not in your key store`,
-    advice,
-  );
+  throw notFoundError(`the key of ${record.serial} is not in your key store`, advice, "NOT_FOUND");
 }
 
 /** The reports that the state keeps, which have a proof. */

@@ -7,9 +7,10 @@ import { type Id, idToText, toJson } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
 import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
-import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import type { Row } from "../terminal/output.ts";
+import { command, commands } from "../session/command.ts";
+import { RecordFormatter } from "../session/record-formatter.ts";
 
 const EXAMPLE = '"May crack in frost"';
 
@@ -53,13 +54,8 @@ async function showRecall(cli: Invocation, text: string): Promise<void> {
 async function listUnits(cli: Invocation, text: string): Promise<void> {
   const { client, session } = cli;
   const recall = await resolveRecall(client, text);
-  const names = new Map<string, Promise<string>>();
-  const nameOf = (id: Id<"acct">) => {
-    const key = idToText("acct", id);
-    const name = session.isJson ? Promise.resolve(key) : (names.get(key) ?? participantName(client, id));
-    names.set(key, name);
-    return name;
-  };
+  const names = new RecordFormatter(client);
+  const nameOf = (id: Id<"acct">) => (session.isJson ? idToText("acct", id) : names.nameOf(id));
   const rows: Row[] = [];
   const read = (after: string | undefined) =>
     client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after });

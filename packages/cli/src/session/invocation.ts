@@ -4,26 +4,18 @@ import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { TransactionError } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { directorySpool, Journal, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
-import {
-  resolveParticipant,
-  type Summary,
-  TaskClient,
-  type TaskClientOptions,
-  type TaskReport,
-} from "@touchmark/tasks";
+import { resolveParticipant, type Summary, TaskClient, type TaskClientOptions, type TaskReport } from "@touchmark/tasks";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration } from "../terminal/flags.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
 import { type ChipFlags, loadChips } from "./chips.ts";
 import { savedChannelName } from "./find-channel.ts";
-import { refusalError } from "./refusals.ts";
-import type { Session } from "./session.ts";
+import { type Session } from "./session.ts";
 import { commandFor, shellComment } from "./suggestions.ts";
 
 export interface SigningFlags extends ChipFlags {
@@ -96,7 +88,6 @@ export class Invocation {
         remove: (name) => Promise.resolve(void this.finished.add(name)),
       },
       spool: directorySpool(this.spoolDirectory),
-      preview: true,
       dryRun: session.isDryRun,
       confirm: (summary) => this.confirm(summary),
       onProgress: (progress) => this.progress.show(progress),
@@ -287,8 +278,6 @@ export async function withInvocation<T>(
   const cli = await Invocation.open(session, flags);
   try {
     return await use(cli);
-  } catch (error) {
-    throw error instanceof TransactionError ? await refusalError(error, cli.client) : error;
   } finally {
     await cli.close();
   }

@@ -1,13 +1,6 @@
 /** Rewrites a record's JSON form for reading, with names, decimal money and units. */
-import {
-  entityOfKind,
-  formatMeasurement,
-  isAccessError,
-  shortId,
-  type Units,
-  unitsOf,
-} from "@touchmark/client/text";
-import { Amount, idFromText, isRejection, type Json, Quantity, type Shape, toId } from "@touchmark/core";
+import { type Id, idToText, Amount, idFromText, isRejection, type Json, Quantity, type Shape, toId } from "@touchmark/core";
+import { entityOfKind, formatMeasurement, isAccessError, shortId, type Units, unitsOf } from "@touchmark/client/text";
 import { isNamedKind, isTitledKind, participantName, recordName, type TaskClient } from "@touchmark/tasks";
 import { CliError } from "../terminal/errors.ts";
 import { formatTime, isObject, type JsonObject } from "../terminal/output.ts";
@@ -35,6 +28,10 @@ export class RecordFormatter {
     return shape.kind === "variant"
       ? await this.fields(shape.kinds[`${json["kind"]}`] ?? {}, json, units)
       : json;
+  }
+
+  nameOf(account: Id<"acct">): Promise<string> {
+    return this.label("acct", idToText("acct", account));
   }
 
   /** A participant's name, or a short id with the name of its record. */

@@ -151,6 +151,13 @@ export class Output {
     if (!this.isJson) for (const line of lines) this.io.out(`${formatValue(line)}\n`);
   }
 
+  /** Prints one timestamped line of a long-running command. With --json, `fields` replace the text. */
+  log(fields: Row, text: string): void {
+    const time = new Date().toISOString();
+    if (this.isJson) this.json({ time, ...fields });
+    else this.io.out(`${time}  ${printable(text)}\n`);
+  }
+
   /** States whether the output was proven against a genesis. */
   verification(isProven: boolean): void {
     this.note(isProven ? "Verified." : "Not verified. Pass --trust GENESIS to verify the node's response.");

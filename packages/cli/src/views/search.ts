@@ -1,29 +1,18 @@
 /** Commands that query the node's index. */
 
-import {
-  DESIGN_SORTS,
-  type DesignSort,
-  type FoundMachine,
-  type FoundMaker,
-  type MakerMatch,
-  matchMakers,
-  type Page,
-  SEARCH_PAGE_MAX,
-  searchDesigns,
-  searchMakers,
-  traceLot,
-} from "@touchmark/api";
+import { DESIGN_SORTS, type DesignSort, type FoundMachine, type FoundMaker, type MakerMatch, matchMakers, type Page, SEARCH_PAGE_MAX, searchDesigns, searchMakers, traceLot } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { lots, publicLots, rfqs, standards } from "@touchmark/state";
-import { participantName, resolve } from "@touchmark/tasks";
+import { resolve } from "@touchmark/tasks";
 import { Option } from "commander";
-import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { parseLimit } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, parseInteger } from "../terminal/flags.ts";
 import type { Row } from "../terminal/output.ts";
+import { command } from "../session/command.ts";
+import { RecordFormatter } from "../session/record-formatter.ts";
 
 const DEFAULT_LIMIT = "20";
 const LIMIT_MAX = 100_000;
@@ -307,12 +296,10 @@ async function showTrace(cli: Invocation, name: string, flags: { readonly limit:
     derived.push(...trace.lots);
     return trace;
   });
-  const makers = new Map<string, string>();
+  const names = new RecordFormatter(client);
   const rows: (Row & { readonly serial: string })[] = [];
   for (const { id, record } of found.items) {
-    const key = idToText("acct", record.maker);
-    const maker = makers.get(key) ?? (await participantName(client, record.maker));
-    makers.set(key, maker);
+    const maker = await names.nameOf(record.maker);
     const { serial, status, quality } = record;
     rows.push({
       serial,

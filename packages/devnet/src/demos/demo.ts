@@ -17,7 +17,6 @@ export type Row = Readonly<Record<string, unknown>>;
 /** Where a demo prints. Records appear as the commands that show them would print them. */
 export interface DemoOutput {
   note(...lines: readonly string[]): void;
-  record(row: Row): void;
   list(columns: readonly string[], rows: readonly Row[], emptyMessage: string): void;
   /** Verifies a unit's digital thread, and prints it. */
   thread(client: TaskClient, unit: Id<"unit">): Promise<void>;
