@@ -45,7 +45,9 @@ taskStories("payments", {
     const client = new TaskClient({ ...(await story.as("cy")).options, confirm });
     const changes = await story.watchBalances("ben");
     const entries = (amount: string) => ({ to: "ben", amount });
-    await expect(performTask(client, payUnconfirmed, entries("5"))).rejects.toMatchObject({ code: "CANCELLED" });
+    await expect(performTask(client, payUnconfirmed, entries("5"))).rejects.toMatchObject({
+      code: "CANCELLED",
+    });
     const lines = [{ label: "Amount", value: "5.00 EUR" }];
     expect(confirm.mock.calls).toEqual([[{ title: payUnconfirmed.title, lines }]]);
     expect(await changes()).toEqual({ ben: 0 });

@@ -4,13 +4,30 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { genesisParameter, InputError } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
-import { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, type NodeHost, readKeyFile, saveChannel } from "@touchmark/client/native";
+import {
+  CHANNEL_FILE,
+  channelsDirectory,
+  DEVNET_FILE,
+  type NodeHost,
+  readKeyFile,
+  saveChannel,
+} from "@touchmark/client/native";
 import { DAY, Duration, type Id } from "@touchmark/core";
 import { chainSpace, channels, type Role, SINGLETON_KEY } from "@touchmark/state";
 import { type ChannelGenesis, channelGenesisOf, joinChannel } from "@touchmark/tasks/channels";
 import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";
-import { apiUrl, CURRENCY, CURRENCY_DECIMALS, channelPortBase, createChain, type Devnet, devnetParameters, existingDevnet, nodeInitialiser } from "./devnet-home.ts";
+import {
+  apiUrl,
+  CURRENCY,
+  CURRENCY_DECIMALS,
+  channelPortBase,
+  createChain,
+  type Devnet,
+  devnetParameters,
+  existingDevnet,
+  nodeInitialiser,
+} from "./devnet-home.ts";
 import { NodeProcesses } from "./node-processes.ts";
 import { PARTICIPANTS } from "./participants.ts";
 
@@ -167,7 +184,8 @@ export class DevnetChannel {
       const validator = signerOf(await readKeyFile(path, () => Promise.resolve("")));
       await joinChannel(await main.as(name), { genesis: this.genesis(), validator, registers: index === 0 });
     };
-    for (const [index, name] of Object.keys(MEMBERS).slice(0, validators).entries()) await joinAs(name, index);
+    for (const [index, name] of Object.keys(MEMBERS).slice(0, validators).entries())
+      await joinAs(name, index);
   }
 
   private genesis(): ChannelGenesis {

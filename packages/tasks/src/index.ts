@@ -25,7 +25,14 @@ export type {
   Viewer,
 } from "./runtime/field.ts";
 export * from "./runtime/ids.ts";
-export { applies, currencyOfRecord, type Entries, readEntries, TaskInput, viewerOf } from "./runtime/input.ts";
+export {
+  applies,
+  currencyOfRecord,
+  type Entries,
+  readEntries,
+  TaskInput,
+  viewerOf,
+} from "./runtime/input.ts";
 export { getIfReadable } from "./runtime/ledger-reads.ts";
 export * from "./runtime/preview.ts";
 export * from "./runtime/receipt.ts";

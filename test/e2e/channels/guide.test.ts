@@ -1,7 +1,5 @@
 /** Runs the channel guide's blocks for setup, membership and recovery, in the order of one channel's life. */
 
-import { addChannelMember } from "@touchmark/tasks/channels";
-import { runExample } from "./support/examples.ts";
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listValidators } from "@touchmark/api";
@@ -12,9 +10,11 @@ import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
 import { apiUrl, giveMoney } from "@touchmark/devnet";
 import { balances, channels } from "@touchmark/state";
 import { resolveParticipant, TaskClient } from "@touchmark/tasks";
+import { addChannelMember } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
 import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { runExample } from "./support/examples.ts";
 import { Organisation } from "./support/organisation.ts";
 
 const GUIDE = readFileSync(join(import.meta.dirname, "../../../docs/guide/channels.md"), "utf8");

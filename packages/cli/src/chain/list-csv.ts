@@ -1,19 +1,16 @@
 /** `NOUN list --csv`, which prints every field of every record. */
 
 import { PAGE_MAX } from "@touchmark/api";
-import { eachPage } from "@touchmark/client";
 import { type CsvColumn, csvColumns, formatDecimal } from "@touchmark/client/text";
 import { Amount } from "@touchmark/core";
 import { currencies, type ListedEntity } from "@touchmark/state";
 import type { Session } from "../session/session.ts";
 import type { JsonObject } from "../terminal/output.ts";
+import { allItems } from "../session/pages.ts";
 
 async function readDecimals({ api }: Session): Promise<ReadonlyMap<unknown, number>> {
-  const decimals = new Map<unknown, number>();
-  const read = (after: string | undefined) =>
-    api.list(currencies, { limit: PAGE_MAX, ...(after && { after }) });
-  for await (const items of eachPage(read)) for (const it of items) decimals.set(it.id, it.record.decimals);
-  return decimals;
+  const items = await allItems((after) => api.list(currencies, { limit: PAGE_MAX, ...(after && { after }) }));
+  return new Map(items.map((it) => [it.id, it.record.decimals]));
 }
 
 /** The names that the currency of a field can have, nearest first. */

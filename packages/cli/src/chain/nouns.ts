@@ -2,22 +2,43 @@ import { bestPriceResponse, getBestPrice, pageOf, recordOf } from "@touchmark/ap
 import { eachPage } from "@touchmark/client";
 import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry } from "@touchmark/client/text";
-import { fromJson, type Id, idFromText, idToText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
-import { designOffers, ENTITIES, type Entity, isCurrencyCode, isListed, type ListedEntity, orders, orderTotal, publicSeals, publicUnits, storeKey } from "@touchmark/state";
+import {
+  fromJson,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  type Json,
+  type Shape,
+  toJson,
+} from "@touchmark/core";
+import {
+  designOffers,
+  ENTITIES,
+  type Entity,
+  isCurrencyCode,
+  isListed,
+  type ListedEntity,
+  orders,
+  orderTotal,
+  publicSeals,
+  publicUnits,
+  storeKey,
+} from "@touchmark/state";
 import { participantName, type TaskClient } from "@touchmark/tasks";
 import type { Command } from "commander";
+import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
+import { isDenial, RecordFormatter } from "../session/record-formatter.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { parseLimit } from "../terminal/csv.ts";
-import { usageError, notFoundError } from "../terminal/errors.ts";
-import { parseId, parseInteger, type Flag } from "../terminal/flags.ts";
+import { notFoundError, usageError } from "../terminal/errors.ts";
+import { type Flag, parseId, parseInteger } from "../terminal/flags.ts";
 import { group, groupOfNoun } from "../terminal/groups.ts";
 import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
-import { command, type AddCommands } from "../session/command.ts";
-import { RecordFormatter, isDenial } from "../session/record-formatter.ts";
 
 /** Adds `show` and `list` for each kind of record under a top-level command, unless a domain has its own. */
 export function addRecordCommands(program: Command, sessionOf: SessionOf, topLevel: string): void {
@@ -120,8 +141,7 @@ async function showEntry(
     if (publicPart === undefined) throw error;
     return read(publicPart);
   });
-  if (record === undefined)
-    throw notFoundError(missing);
+  if (record === undefined) throw notFoundError(missing);
   const isProven = light !== undefined;
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(light, subject));

@@ -2,11 +2,11 @@ import { ClientError, describeTransaction, type Outcome, readTransaction } from 
 import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
 import { isStepKey } from "@touchmark/tasks";
+import { command, commands } from "../session/command.ts";
 import { outcomeRow, settle } from "../session/outcomes.ts";
 import type { Session } from "../session/session.ts";
-import { CliError, EXIT, usageError, notFoundError } from "../terminal/errors.ts";
+import { CliError, EXIT, notFoundError, usageError } from "../terminal/errors.ts";
 import { objectOf, rowsOf, textOf } from "../terminal/output.ts";
-import { command, commands } from "../session/command.ts";
 
 const NONE_PENDING = "No transactions are pending.";
 
@@ -100,7 +100,7 @@ const resolveCommand = command("chain tx resolve", {
   summary: "Resend this chain's pending transactions and show their outcomes. Nothing executes twice.",
   examples: ["chain tx resolve"],
   csv: true,
-}).onSession((session) => resolveAll(session));
+}).onSession(resolveAll);
 
 const forgetCommand = command("chain tx forget <txid>", {
   summary:

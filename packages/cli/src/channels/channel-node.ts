@@ -5,10 +5,21 @@ import { createServer, isIP } from "node:net";
 import { join } from "node:path";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
-import { currentEncryptionKey, encryptionKeyPathOf, readEncryptionKeys, runNodeCommand, writeDurably } from "@touchmark/client/native";
+import {
+  currentEncryptionKey,
+  encryptionKeyPathOf,
+  readEncryptionKeys,
+  runNodeCommand,
+  writeDurably,
+} from "@touchmark/client/native";
 import { bytesToHex, type Signer } from "@touchmark/core";
 import { ledgerSecretToText } from "@touchmark/state";
-import type { ChannelAccess, ChannelGenesis, ChannelPeers, ChannelRequestInput } from "@touchmark/tasks/channels";
+import type {
+  ChannelAccess,
+  ChannelGenesis,
+  ChannelPeers,
+  ChannelRequestInput,
+} from "@touchmark/tasks/channels";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson, writeJson } from "../terminal/files.ts";

@@ -3,12 +3,12 @@
 import { timeToText } from "@touchmark/client/text";
 import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
 import { CHAIN_NAMES, type ChainName, isFailure, Relayer, type RelayRound } from "@touchmark/tasks/channels";
+import { command } from "../session/command.ts";
 import { onMainChain, savedChannelId } from "../session/find-channel.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
 import { RelayMetrics } from "./relay-metrics.ts";
-import { command } from "../session/command.ts";
 
 const INTERVAL_MIN = Duration.of(100n * MILLISECOND);
 const PORT_MAX = 65_535;

@@ -7,7 +7,23 @@ import { readPublicKey } from "@touchmark/client/native";
 import { equalBytes, idToText, type Json } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
 import { participantName, storageName } from "@touchmark/tasks";
-import { type ChannelGenesis, type ChannelInvitation, type ChannelPlan, type ChannelRequest, channelGenesisOf, isRetiredChannelKey, joinChannel, openInvitation, parseInvitation, planChannel, provenPeers, readChannelRequest, requestChannelMembership, requireChannelName } from "@touchmark/tasks/channels";
+import {
+  type ChannelGenesis,
+  type ChannelInvitation,
+  type ChannelPlan,
+  type ChannelRequest,
+  channelGenesisOf,
+  isRetiredChannelKey,
+  joinChannel,
+  openInvitation,
+  parseInvitation,
+  planChannel,
+  provenPeers,
+  readChannelRequest,
+  requestChannelMembership,
+  requireChannelName,
+} from "@touchmark/tasks/channels";
+import { command, commands } from "../session/command.ts";
 import { onMainChain } from "../session/find-channel.ts";
 import { type Invocation, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
@@ -18,10 +34,9 @@ import type { Session } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson, readText, writeJson } from "../terminal/files.ts";
-import { collect, requiredOption, type Flag } from "../terminal/flags.ts";
+import { collect, type Flag, requiredOption } from "../terminal/flags.ts";
 import { objectOf } from "../terminal/output.ts";
 import { ChannelNode, type ChannelNodeFlags } from "./channel-node.ts";
-import { command, commands } from "../session/command.ts";
 
 interface RequestFlags extends ChannelNodeFlags {
   readonly role?: readonly string[];
@@ -51,7 +66,6 @@ export function channelFileName(
   const words = (participant.name ?? "").toLowerCase().match(/[a-z0-9]+/g) ?? [];
   return `${[channel, kind, ...words].join("-")}.json`;
 }
-
 
 function savedGenesis({ channels }: Session, name: string): ChannelGenesis | undefined {
   return channels.names.includes(name) ? channelGenesisOf(channels.get(name).genesis) : undefined;

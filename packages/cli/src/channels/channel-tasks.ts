@@ -4,16 +4,27 @@ import { InputError } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { channels } from "@touchmark/state";
 import { type AnyTask, type Entries, performTask, TaskInput } from "@touchmark/tasks";
-import { addChannelMember, clientsOf, closeChannel, confirmRecovery, depositToChannel, disclose, exportDisclosure, removeChannelMember, settleChannel, withdrawFromChannel } from "@touchmark/tasks/channels";
+import {
+  addChannelMember,
+  clientsOf,
+  closeChannel,
+  confirmRecovery,
+  depositToChannel,
+  disclose,
+  exportDisclosure,
+  removeChannelMember,
+  settleChannel,
+  withdrawFromChannel,
+} from "@touchmark/tasks/channels";
 import { rethrowInChannel } from "../session/channel-hints.ts";
+import { commands } from "../session/command.ts";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { shellQuote } from "../session/suggestions.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { saveOutput } from "../terminal/files.ts";
 import { invite } from "./channel-invite.ts";
-import { commands } from "../session/command.ts";
-import { taskCommand } from "../session/task-command.ts";
 
 /** Asks the main chain, because a channel that lacks founders may have no block to prove anything with. */
 async function requireFounders(main: Invocation, name: string): Promise<void> {

@@ -1,18 +1,10 @@
+import type { Command } from "commander";
 import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/light";
 import { writeDurably } from "@touchmark/client/native";
 import { idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
 import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state";
 import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
-import {
-  CLOSING_TEXTS,
-  type ContractPage,
-  exportRightOfUse,
-  nextContractTask,
-  readContractPage,
-  readContractStatements,
-  resolveContract,
-  STATEMENTS_PAGE,
-} from "@touchmark/tasks/contracts";
+import { CLOSING_TEXTS, type ContractPage, exportRightOfUse, nextContractTask, readContractPage, readContractStatements, resolveContract, STATEMENTS_PAGE } from "@touchmark/tasks/contracts";
 import { command, commands, KEY_FLAG } from "../session/command.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { shellQuote, suggestedCommand } from "../session/suggestions.ts";
@@ -30,11 +22,11 @@ const showCommand = command("trade contract show <contract>", {
   argument: CONTRACT_ARGUMENT,
   flags: [["--statements <count>", "How many of the newest statements to show", `${STATEMENTS_PAGE}`]],
   csv: ["statements", "documents"],
-}).onRead(async (cli, name: string, flags: { readonly statements: string }) => {
+}).onRead(async (cli, name: string, flags: { readonly statements: string }, self: Command) => {
   const { client, out } = cli;
   const { isCsv } = cli.session;
   const countMax = CONTRACT_PERIODS_MAX + 1;
-  const isAll = isCsv && show.getOptionValueSource("statements") === "default";
+  const isAll = isCsv && self.getOptionValueSource("statements") === "default";
   const count = isAll ? countMax : parseInteger("--statements", flags.statements, 0, countMax);
   const page = await readContractPage(client, (await resolveContract(client, name)).id);
   const { id, contract, usableUntil, documents, next } = page;

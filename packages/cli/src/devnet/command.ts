@@ -3,7 +3,25 @@ import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { ACCESS_MODES, type Access, Actors, CURRENCY, DEMOS, type Demo, type DemoOutput, DevnetChannel, DevnetService, existingDevnet, giveMoney, NodeProcesses, openDevnet, openFollower, runManufacturingDemo, setUp, withOperatorApis } from "@touchmark/devnet";
+import {
+  ACCESS_MODES,
+  type Access,
+  Actors,
+  CURRENCY,
+  DEMOS,
+  type Demo,
+  type DemoOutput,
+  DevnetChannel,
+  DevnetService,
+  existingDevnet,
+  giveMoney,
+  NodeProcesses,
+  openDevnet,
+  openFollower,
+  runManufacturingDemo,
+  setUp,
+  withOperatorApis,
+} from "@touchmark/devnet";
 import { type Command, Option } from "commander";
 import { statementRows } from "../contracts/contract-output.ts";
 import { runNodeBinary } from "../node/node.ts";

@@ -1,12 +1,12 @@
 /** Commands that show a file and its access log. */
 
-import { getIfReadable, participantName, type TaskClient } from "@touchmark/tasks";
 import { formatSize, shortId, timeToText } from "@touchmark/client/text";
 import { bytesToHex, type Digest, type Id, idToText, toJson } from "@touchmark/core";
 import { contentDigestOf, fileDigests, files } from "@touchmark/state";
+import { getIfReadable, participantName, type TaskClient } from "@touchmark/tasks";
 import { fileAccessLog, readFileDetails, resolveFile } from "@touchmark/tasks/files";
-import type { Invocation } from "../session/invocation.ts";
 import { command, commands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 
 interface FileFlags {
   readonly kit?: true;

@@ -5,10 +5,10 @@ import { bytesToHex, type Id, idToText, type Nanos } from "@touchmark/core";
 import { type Participant, participants } from "@touchmark/state";
 import { describeCredit } from "@touchmark/tasks/trade";
 import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
-import { withInvocation } from "../session/invocation.ts";
-import type { Row } from "../terminal/output.ts";
 import { command, commands } from "../session/command.ts";
+import { withInvocation } from "../session/invocation.ts";
 import { notFoundError } from "../terminal/errors.ts";
+import type { Row } from "../terminal/output.ts";
 
 function untilText(until: Nanos | undefined): string {
   return until === undefined ? "" : ` until ${timeToText(until)}`;
@@ -69,8 +69,7 @@ const showCommand = command("participant show <account>", {
   const record = light
     ? (await light.read(participants, id)).value
     : (await session.api.participant(id, asOf(height))).record;
-  if (record === undefined)
-    throw notFoundError(`${text} not found`);
+  if (record === undefined) throw notFoundError(`${text} not found`);
   session.out.record({
     ...participantFields(id, record),
     ...(session.isJson ? { isProven: light !== undefined } : {}),

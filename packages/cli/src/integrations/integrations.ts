@@ -3,12 +3,11 @@
 import { once } from "node:events";
 import { Journal } from "@touchmark/client/native";
 import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
+import { command, commands } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect } from "../terminal/flags.ts";
-import { INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations, databaseCommand } from "./settings.ts";
+import { databaseCommand, INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations } from "./settings.ts";
 import { addWebhookCommands } from "./webhook.ts";
-import { command, commands } from "../session/command.ts";
-
 
 const serveCommand = command("integrations serve", {
   summary: "Run the integration server until interrupted",
@@ -20,8 +19,9 @@ const serveCommand = command("integrations serve", {
   const { session, client } = cli;
   const { library, plan } = await loadIntegrations(session, flags);
   if (flags.check) return cli.done({ message: "The configuration is valid." });
-  const logAt = (level: string) => (message: string) => session.out.log({ level, message }, `${level}  ${message}`);
-const log = { info: logAt("info"), warn: logAt("warn") };
+  const logAt = (level: string) => (message: string) =>
+    session.out.log({ level, message }, `${level}  ${message}`);
+  const log = { info: logAt("info"), warn: logAt("warn") };
   const { apis, trusted, crypto, key, spool, timeoutMs } = client.options;
   const store = Journal.unattendedStore(plan.settings.dataDirectory);
   const options = { apis, trusted, crypto, key, spool, timeoutMs, store, onWarning: log.warn };
@@ -51,54 +51,54 @@ const createCommand = databaseCommand("integrations key create <name>", {
     ],
   ],
 }).onOpen(({ cli, db, library }, name: string, flags: Flags) => {
-    const known = new Map(library.INTEGRATIONS.flatMap((it) => Object.entries(it.scopes)));
-    const scopes = flags.scope ?? [];
-    const unknown = scopes.find((it) => !known.has(it));
-    if (unknown !== undefined || scopes.length === 0)
-      throw usageError(
-        unknown === undefined ? "an API key needs a scope" : `unknown scope ${unknown}`,
-        ["Pass --scope with one of these:", ...[...known].map(([it, text]) => `  ${it}: ${text}`)].join("\n"),
-      );
-    const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
-    const secret = new library.ApiKeys(db).create(name, scopes, quota);
-    if (cli.session.isJson) return cli.session.out.record({ name, scopes, key: secret });
-    cli.session.io.err("Store this API key now. It cannot be shown again.\n");
-    cli.session.io.out(`${secret}\n`);
-  });
+  const known = new Map(library.INTEGRATIONS.flatMap((it) => Object.entries(it.scopes)));
+  const scopes = flags.scope ?? [];
+  const unknown = scopes.find((it) => !known.has(it));
+  if (unknown !== undefined || scopes.length === 0)
+    throw usageError(
+      unknown === undefined ? "an API key needs a scope" : `unknown scope ${unknown}`,
+      ["Pass --scope with one of these:", ...[...known].map(([it, text]) => `  ${it}: ${text}`)].join("\n"),
+    );
+  const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
+  const secret = new library.ApiKeys(db).create(name, scopes, quota);
+  if (cli.session.isJson) return cli.session.out.record({ name, scopes, key: secret });
+  cli.session.io.err("Store this API key now. It cannot be shown again.\n");
+  cli.session.io.out(`${secret}\n`);
+});
 
 const setQuotaCommand = databaseCommand("integrations key set-quota <name> <size>", {
   summary: "Change the total size of the EPCIS documents that an API key may capture",
   examples: ["integrations key set-quota acme 2GiB --as mia"],
 }).onOpen(({ cli, db, library }, name: string, size: string) => {
-    const captureQuotaBytes = parseQuota(size);
-    new library.ApiKeys(db).setCaptureQuota(name, captureQuotaBytes);
-    const message = `The capture quota of ${name} is now ${formatSize(captureQuotaBytes)}.`;
-    cli.done({ message, fields: { name, captureQuotaBytes } });
-  });
+  const captureQuotaBytes = parseQuota(size);
+  new library.ApiKeys(db).setCaptureQuota(name, captureQuotaBytes);
+  const message = `The capture quota of ${name} is now ${formatSize(captureQuotaBytes)}.`;
+  cli.done({ message, fields: { name, captureQuotaBytes } });
+});
 
 const listCommand = databaseCommand("integrations key list", {
   summary: "List the API keys",
   examples: ["integrations key list --as mia"],
-   csv: true,
+  csv: true,
 }).onOpen(({ cli, db, library }) => {
-    const jobs = new library.CaptureJobs(db);
-    const rows = new library.ApiKeys(db)
-      .list()
-      .map((it) => ({ ...it, scopes: it.scopes.join(" "), capturedBytes: jobs.usedBytes(it.name) }));
-    cli.out.list(
-      ["name", "scopes", "created", "capturedBytes", "captureQuotaBytes"],
-      rows,
-      "No API keys. Create one with `touchmark integrations key create`.",
-    );
-  });
+  const jobs = new library.CaptureJobs(db);
+  const rows = new library.ApiKeys(db)
+    .list()
+    .map((it) => ({ ...it, scopes: it.scopes.join(" "), capturedBytes: jobs.usedBytes(it.name) }));
+  cli.out.list(
+    ["name", "scopes", "created", "capturedBytes", "captureQuotaBytes"],
+    rows,
+    "No API keys. Create one with `touchmark integrations key create`.",
+  );
+});
 
 const revokeCommand = databaseCommand("integrations key revoke <name>", {
   summary: "Revoke an API key and stop its webhooks",
   examples: ["integrations key revoke erp --as mia"],
 }).onOpen(({ cli, db, library }, name: string) => {
-    new library.ApiKeys(db).revoke(name);
-    cli.done({ message: `Revoked the API key ${name}.`, fields: { name } });
-  });
+  new library.ApiKeys(db).revoke(name);
+  cli.done({ message: `Revoked the API key ${name}.`, fields: { name } });
+});
 
 export const addIntegrationCommands = commands(
   serveCommand,

@@ -1,13 +1,14 @@
 /** The configuration and the database that the `integrations` commands share. */
-import type { Invocation } from "../session/invocation.ts";
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
+import type * as Integrations from "@touchmark/integrations";
+import { type CommandDeclaration, command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import type { Session } from "../session/session.ts";
 import { readText } from "../terminal/files.ts";
-import { command, type CommandDeclaration } from "../session/command.ts";
 import type { Flag } from "../terminal/flags.ts";
-import type * as Integrations from "@touchmark/integrations";
 
 export interface IntegrationFlags {
   readonly config?: string;

@@ -1,8 +1,8 @@
 /** Manages the webhooks of the integration server. The commands work whether or not it is running. */
 import type { Webhook, WebhookStore } from "@touchmark/integrations";
+import { commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { collect, type Flag } from "../terminal/flags.ts";
-import { commands } from "../session/command.ts";
 import { databaseCommand } from "./settings.ts";
 
 interface WebhookFlags {
@@ -25,17 +25,17 @@ const createCommand = databaseCommand("integrations webhook add <url>", {
     ["--from <cursor>", "Start after this cursor; 0.0 is genesis (default: new events only)"],
   ],
 }).onOpen(async ({ cli, db, library, config }, target: string, flags: WebhookFlags) => {
-    const { policy } = library.readWebhookSettings(config.section("webhooks"));
-    const { href: url } = await policy.check(target);
-    const cursor = await library.startCursor(cli.client, flags.from);
-    const filter = { events: flags.event ?? [], about: flags.about ?? [] };
-    const { id, secret } = new library.WebhookStore(db).add({ ...filter, url, cursor, owner: undefined });
-    cli.done({
-      message: "Added the webhook. Store its secret now, because it cannot be shown again.",
-      fields: { id, secret },
-      next: ["integrations serve", "integrations webhook list"],
-    });
+  const { policy } = library.readWebhookSettings(config.section("webhooks"));
+  const { href: url } = await policy.check(target);
+  const cursor = await library.startCursor(cli.client, flags.from);
+  const filter = { events: flags.event ?? [], about: flags.about ?? [] };
+  const { id, secret } = new library.WebhookStore(db).add({ ...filter, url, cursor, owner: undefined });
+  cli.done({
+    message: "Added the webhook. Store its secret now, because it cannot be shown again.",
+    fields: { id, secret },
+    next: ["integrations serve", "integrations webhook list"],
   });
+});
 
 type Change = (cli: Invocation, store: WebhookStore, webhook: Webhook, flags: WebhookFlags) => unknown;
 
@@ -45,10 +45,10 @@ function webhookCommand(verb: string, summary: string, change: Change, ...more: 
     summary,
     examples: [`integrations webhook ${verb} ${EXAMPLE_ID} --as mia`],
     flags: more,
-}).onOpen(async ({ cli, db, library }, id: string, flags: WebhookFlags) => {
-      const store = new library.WebhookStore(db);
-      await change(cli, store, store.getOrThrow(id), flags);
-    });
+  }).onOpen(async ({ cli, db, library }, id: string, flags: WebhookFlags) => {
+    const store = new library.WebhookStore(db);
+    await change(cli, store, store.getOrThrow(id), flags);
+  });
 }
 
 const showCommand = webhookCommand(
@@ -86,11 +86,11 @@ const removeCommand = webhookCommand("remove", "Remove a webhook", (cli, store, 
 const listCommand = databaseCommand("integrations webhook list", {
   summary: "List the webhooks with their delivery status",
   examples: ["integrations webhook list --as mia"],
-   csv: true,
+  csv: true,
 }).onOpen(({ cli, db, library }) => {
-    const rows = new library.WebhookStore(db).list().map((it) => ({ ...it }));
-    cli.out.list(COLUMNS, rows, "No webhooks. Add one with `touchmark integrations webhook add`.");
-  });
+  const rows = new library.WebhookStore(db).list().map((it) => ({ ...it }));
+  cli.out.list(COLUMNS, rows, "No webhooks. Add one with `touchmark integrations webhook add`.");
+});
 
 export const addWebhookCommands = commands(
   createCommand,

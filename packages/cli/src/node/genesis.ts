@@ -1,4 +1,3 @@
-import { parseRole } from "../session/roles.ts";
 import { existsSync, readFileSync } from "node:fs";
 import { GenesisDraft, genesisParameter } from "@touchmark/client";
 import { newLedgerSecret, signerOf } from "@touchmark/client/keys";
@@ -8,11 +7,12 @@ import { bytesToHex, hexToBytes, idToText, isRejection, portableHasher, toDigest
 import { ledgerSecretToText, ROLES } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { Option } from "commander";
+import { command, commands } from "../session/command.ts";
+import { parseRole } from "../session/roles.ts";
 import type { Session } from "../session/session.ts";
-import { usageError, notFoundError } from "../terminal/errors.ts";
+import { notFoundError, usageError } from "../terminal/errors.ts";
 import { readJson, writeJson } from "../terminal/files.ts";
 import { collect, requiredOption } from "../terminal/flags.ts";
-import { command, commands } from "../session/command.ts";
 
 /** N-120: commands that let several organisations build a genesis by passing one file around. */
 
@@ -28,7 +28,6 @@ function channelDraft({ channel, channels }: Session): GenesisDraft {
   if (channel === undefined) throw usageError("no genesis given", "Pass a genesis file, or --channel NAME.");
   return GenesisDraft.parse(channels.get(channel).genesis);
 }
-
 
 /** The name of a key in the local key store, or undefined if only the public key is known. */
 type KeyName = string | undefined;
@@ -154,7 +153,6 @@ const addParticipantCommand = command("node genesis add-participant <file>", {
   draft.putParticipant(entry, { issues, attests });
   await signAndSave(session, file, draft, [localName, recovery?.localName]);
 });
-
 
 const addValidatorCommand = command("node genesis add-validator <file>", {
   summary: "Add a validator, and sign the entry if the key is yours",

@@ -7,12 +7,12 @@ import { validators } from "@touchmark/state";
 import { claimChannelValidator } from "@touchmark/tasks/channels";
 import { resolveActor, type SubmitFlags, signAndSubmit } from "../chain/operations.ts";
 import { ChannelNode } from "../channels/channel-node.ts";
+import { command } from "../session/command.ts";
 import { savedChannelId } from "../session/find-channel.ts";
 import { withInvocation } from "../session/invocation.ts";
 import type { Session } from "../session/session.ts";
-import { usageError, notFoundError } from "../terminal/errors.ts";
-import { command } from "../session/command.ts";
 import { TRANSACTION_FLAGS } from "../session/transaction-flags.ts";
+import { notFoundError, usageError } from "../terminal/errors.ts";
 
 async function currentKeyOf(session: Session, operator: Id<"acct">): Promise<Uint8Array> {
   const { items } = await session.api.call(listValidators);

@@ -3,20 +3,13 @@ import type { LightClient } from "@touchmark/client/light";
 import { formatDecimal } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { currencies } from "@touchmark/state";
-import { listBalances, proveBalances } from "../session/accounts.ts";
-import {
-  ACCOUNT_ADVICE,
-  AS_OF,
-  type AsOf,
-  asOf,
-  lightAsOf,
-  printVerification,
-  resolveAccount,
-} from "../session/as-of.ts";
+import { proveBalances } from "../session/accounts.ts";
+import { ACCOUNT_ADVICE, AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
 import { command } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import type { Row } from "../terminal/output.ts";
+import { allItems } from "../session/pages.ts";
 
 const CURRENCIES_MAX = 1_000;
 
@@ -48,7 +41,7 @@ export const addBalanceCommand = command("pay balance [account]", {
   if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
   session.readAccess.prefer(name);
   const account = await resolveAccount(session, name);
-  const listed = await listBalances(session.api, account, asOf(height).height);
+  const listed = await allItems((after) => session.api.balances(account, { ...asOf(height), ...(after && { after }) }));
   const light = await lightAsOf(session, height);
   const items = light === undefined ? listed : await proveBalances(light, account, listed);
   const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));

@@ -6,11 +6,11 @@ import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
 import { machines } from "@touchmark/state";
 import type { TaskClientOptions } from "@touchmark/tasks";
 import { Agent, type AgentEvent, type AgentPolicy, readPolicy } from "@touchmark/tasks/agent";
+import { command, FOR_FLAG, KEY_FLAG } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { parseDuration } from "../terminal/flags.ts";
-import { command, KEY_FLAG, FOR_FLAG } from "../session/command.ts";
 
 const INTERVAL_MIN = Duration.of(100n * MILLISECOND);
 const KIND_WIDTH = "cancelled".length;

@@ -8,11 +8,11 @@ import type { BufferStatus, GatewayConfig, GatewayResult } from "@touchmark/gate
 import { jobs } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import type { Command } from "commander";
+import { command, commands } from "../session/command.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
-import { command, commands } from "../session/command.ts";
 
 const MALFORMED_SHOWN_MAX = 10;
 const DATA_SHOWN_MAX = 60;
@@ -36,7 +36,8 @@ async function bufferOf(session: Session, { config }: GatewayFlags) {
 }
 
 function logOf({ out }: Session, source: string) {
-  const print = (level: string, message: string) => out.log({ level, source, message }, `${level}  ${source}: ${message}`);
+  const print = (level: string, message: string) =>
+    out.log({ level, source, message }, `${level}  ${source}: ${message}`);
   return { info: (it: string) => print("info", it), warn: (it: string) => print("warn", it) };
 }
 

@@ -6,11 +6,17 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes } from "@touchmark/core";
 import { keys, MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
 import { type AnyTask, performTask, resolve, resolvePreferred } from "@touchmark/tasks";
-import { acceptMachine, certifyMachine, createMachine, rotateMachineKey, serialPrefixOf } from "@touchmark/tasks/production";
+import {
+  acceptMachine,
+  certifyMachine,
+  createMachine,
+  rotateMachineKey,
+  serialPrefixOf,
+} from "@touchmark/tasks/production";
+import { type AddCommands, command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import { runTask, taskCommand } from "../session/task-command.ts";
-import { command, commands, type AddCommands } from "../session/command.ts";
 import { notFoundError } from "../terminal/errors.ts";
 
 /** Stores a key named after the machine. An unregistered key of that name is from an interrupted attempt. */

@@ -1,16 +1,16 @@
 /** The commands that show a recall and its units. */
 
 import { completionOf, getRecallProgress, listRecalledUnits, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { eachPage } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { recallFunds, recalls } from "@touchmark/state";
 import { participantName, resolve } from "@touchmark/tasks";
 import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
-import type { Invocation } from "../session/invocation.ts";
-import type { Row } from "../terminal/output.ts";
 import { command, commands } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
+import type { Row } from "../terminal/output.ts";
+import { allItems } from "../session/pages.ts";
 
 const EXAMPLE = '"May crack in frost"';
 
@@ -57,9 +57,7 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
   const names = new RecordFormatter(client);
   const nameOf = (id: Id<"acct">) => (session.isJson ? idToText("acct", id) : names.nameOf(id));
   const rows: Row[] = [];
-  const read = (after: string | undefined) =>
-    client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after });
-  for await (const items of eachPage(read))
+  const items = await allItems((after) => client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }));
     for (const { id, serial, status, assemblies, owner, custodian, remedy } of items) {
       const holders = {
         owner: owner && (await nameOf(owner)),

@@ -1,12 +1,11 @@
 /** Reads accounts and balances, with proofs if a genesis is known. */
 
-import { eachPage, type Api } from "@touchmark/client";
 import type { BalancesResponse } from "@touchmark/api";
 import type { LightClient } from "@touchmark/client/light";
-import { bytesToHex, type Height, type Id } from "@touchmark/core";
+import { bytesToHex, type Id } from "@touchmark/core";
 import { accountUsage, balances, keys } from "@touchmark/state";
-import type { Session } from "./session.ts";
 import { notFoundError } from "../terminal/errors.ts";
+import type { Session } from "./session.ts";
 
 type Balances = BalancesResponse["items"];
 
@@ -20,15 +19,6 @@ export async function accountOfKey(session: Session, key: Uint8Array): Promise<I
   throw notFoundError(`no participant has the key ${bytesToHex(key)}`, advice);
 }
 
-/** Reads every page. An empty page is not necessarily the last. */
-export async function listBalances(
-  api: Api,
-  account: Id<"acct">,
-  height: Height | undefined,
-): Promise<Balances> {
-  const read = (after: string | undefined) => api.balances(account, { height, after });
-  return (await Array.fromAsync(eachPage(read))).flat();
-}
 
 /** Takes only the currency codes from the node's list. The proven number of balances shows that none is missing. */
 export async function proveBalances(

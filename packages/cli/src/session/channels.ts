@@ -1,10 +1,10 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "@touchmark/client/native";
-import { usageError, didYouMean } from "../terminal/errors.ts";
+import { didYouMean, usageError } from "../terminal/errors.ts";
+import { readObjectFile } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject } from "../terminal/output.ts";
-import { readObjectFile } from "../terminal/files.ts";
 
 const CORRUPT_ADVICE = "Delete the file, and run `touchmark channel join` again.";
 
@@ -61,5 +61,3 @@ export class Channels {
     saveChannel(this.directoryOf(name), nodes, genesis);
   }
 }
-
-

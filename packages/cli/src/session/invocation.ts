@@ -8,14 +8,20 @@ import { signerOf } from "@touchmark/client/keys";
 import { directorySpool, Journal, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
-import { resolveParticipant, type Summary, TaskClient, type TaskClientOptions, type TaskReport } from "@touchmark/tasks";
+import {
+  resolveParticipant,
+  type Summary,
+  TaskClient,
+  type TaskClientOptions,
+  type TaskReport,
+} from "@touchmark/tasks";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration } from "../terminal/flags.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
 import { type ChipFlags, loadChips } from "./chips.ts";
 import { savedChannelName } from "./find-channel.ts";
-import { type Session } from "./session.ts";
+import type { Session } from "./session.ts";
 import { commandFor, shellComment } from "./suggestions.ts";
 
 export interface SigningFlags extends ChipFlags {

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Witnesses, witnesses as witnessesSchema } from "@touchmark/client/light";
 import { fromJson, isRejection, toJson } from "@touchmark/core";
-import { usageError, didYouMean } from "../terminal/errors.ts";
+import { didYouMean, usageError } from "../terminal/errors.ts";
+import { readObjectFile, writeJson } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject, objectOf } from "../terminal/output.ts";
-import { writeJson, readObjectFile } from "../terminal/files.ts";
 
 /** A saved network: its node URLs and the genesis used to verify their responses. */
 export interface Network {

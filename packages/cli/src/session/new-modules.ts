@@ -4,8 +4,8 @@ import { loadModules, ModuleError, type ModulePackage, readModulePackage } from 
 import { CUSTOM_MODULES_MAX, isCustomNumber, MANIFESTS, registry } from "@touchmark/state";
 import { Command } from "commander";
 import { usageError } from "../terminal/errors.ts";
-import { TRANSACTION_FLAGS } from "./transaction-flags.ts";
 import { withFlags } from "../terminal/flags.ts";
+import { TRANSACTION_FLAGS } from "./transaction-flags.ts";
 
 /** A module's nouns become subcommands of `chain` and of `chain op`, next to these. */
 export const CHAIN_COMMANDS = [
@@ -23,7 +23,10 @@ export const CHAIN_COMMANDS = [
 
 /** The nouns and the flags of the loaded custom modules that the CLI already uses for something else. */
 function conflictsWith(builtInManifests: number): readonly string[] {
-  const flags = [...withFlags(new Command(), TRANSACTION_FLAGS).options.map((it) => it.attributeName()), "help"];
+  const flags = [
+    ...withFlags(new Command(), TRANSACTION_FLAGS).options.map((it) => it.attributeName()),
+    "help",
+  ];
   const nouns = MANIFESTS.slice(builtInManifests).flatMap((it) => Object.keys(it.commands));
   const custom = registry.operations.filter((it) => isCustomNumber(it.number));
   const fields = custom.flatMap((it) => Object.keys(it.fields));

@@ -1,6 +1,24 @@
 /** Rewrites a record's JSON form for reading, with names, decimal money and units. */
-import { type Id, idToText, Amount, idFromText, isRejection, type Json, Quantity, type Shape, toId } from "@touchmark/core";
-import { entityOfKind, formatMeasurement, isAccessError, shortId, type Units, unitsOf } from "@touchmark/client/text";
+
+import {
+  entityOfKind,
+  formatMeasurement,
+  isAccessError,
+  shortId,
+  type Units,
+  unitsOf,
+} from "@touchmark/client/text";
+import {
+  Amount,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  type Json,
+  Quantity,
+  type Shape,
+  toId,
+} from "@touchmark/core";
 import { isNamedKind, isTitledKind, participantName, recordName, type TaskClient } from "@touchmark/tasks";
 import { CliError } from "../terminal/errors.ts";
 import { formatTime, isObject, type JsonObject } from "../terminal/output.ts";

@@ -1,5 +1,5 @@
 import { ROLES, type Role } from "@touchmark/state";
-import { usageError, didYouMean } from "../terminal/errors.ts";
+import { didYouMean, usageError } from "../terminal/errors.ts";
 
 export function parseRole(text: string): Role {
   const role = ROLES.find((it) => it.toLowerCase() === text.toLowerCase());

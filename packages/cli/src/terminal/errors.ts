@@ -1,7 +1,7 @@
-import { closestMatch } from "@touchmark/core";
 import { getProblem, urlOf } from "@touchmark/api";
 import { ApiError, ClientError, type ClientErrorCode, InputError, TransactionError } from "@touchmark/client";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
+import { closestMatch } from "@touchmark/core";
 import { DevnetError } from "@touchmark/devnet/errors";
 
 /** Exit codes. They are documented in docs/guide/cli.md. */

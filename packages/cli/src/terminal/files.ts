@@ -1,13 +1,13 @@
 /** Reads input files and writes the CLI's own files durably. */
 
-import { writeDurably, hasCode, pathSource } from "@touchmark/client/native";
-import { isObject, type JsonObject } from "./output.ts";
 import { accessSync, constants, readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { FileInput } from "@touchmark/client/files";
+import { hasCode, pathSource, writeDurably } from "@touchmark/client/native";
 import type { Json } from "@touchmark/core";
 import { usageError } from "./errors.ts";
 import type { Io } from "./io.ts";
+import { isObject, type JsonObject } from "./output.ts";
 
 const FILE_BYTES_MAX = 1_048_576;
 
@@ -54,7 +54,11 @@ export function readObjectFile(path: string, advice: string): JsonObject {
     const json: Json = JSON.parse(readFileSync(path, "utf8"));
     if (isObject(json)) return json;
   } catch (cause) {
-    throw usageError(cause instanceof SyntaxError ? `${path} is corrupt` : `cannot read ${path}`, advice, cause);
+    throw usageError(
+      cause instanceof SyntaxError ? `${path} is corrupt` : `cannot read ${path}`,
+      advice,
+      cause,
+    );
   }
   throw usageError(`${path} is corrupt`, advice);
 }

@@ -1,7 +1,6 @@
 /** N-317: prints scratch-off codes, their checks and the diversion report. */
 
 import { listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { eachPage } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { type Entries, performTask } from "@touchmark/tasks";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
@@ -9,6 +8,7 @@ import { command, commands, KEY_FLAG } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
+import { allItems } from "../session/pages.ts";
 
 async function printCodes(cli: Invocation, entries: Entries): Promise<void> {
   const { result } = await performTask(cli.client, createCodes, entries);
@@ -40,9 +40,7 @@ async function printCheck(cli: Invocation, entries: Entries): Promise<void> {
 
 async function printDiversions({ client, out }: Invocation): Promise<void> {
   const participant = await client.me();
-  const read = (after: string | undefined) =>
-    client.api.call(listDiversions, { participant, limit: SEARCH_PAGE_MAX, after });
-  const items = (await Array.fromAsync(eachPage(read))).flat();
+  const items = await allItems((after) => client.api.call(listDiversions, { participant, limit: SEARCH_PAGE_MAX, after }));
   const rows = items.map((it) => ({ ...it, unit: idToText("unit", it.unit), time: out.time(it.time) }));
   out.list(
     ["time", "serial", "source", "country", "market"],

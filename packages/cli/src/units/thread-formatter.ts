@@ -1,13 +1,26 @@
 import { threadEntry } from "@touchmark/api";
 import type { Api } from "@touchmark/client";
-import { type LightClient, type ProvenThread, readThread, type TrustPoint, verifyAuthenticity } from "@touchmark/client/light";
+import {
+  type LightClient,
+  type ProvenThread,
+  readThread,
+  type TrustPoint,
+  verifyAuthenticity,
+} from "@touchmark/client/light";
 import { formatMeasurement, formatTotals, shortId } from "@touchmark/client/text";
 import { fromJson, type Id, idFromText, idToText, isRejection, type Json, toJson } from "@touchmark/core";
-import { designVersions, meterTotals, publicJobs, publicLots, publicMachines, publicUnits } from "@touchmark/state";
+import {
+  designVersions,
+  meterTotals,
+  publicJobs,
+  publicLots,
+  publicMachines,
+  publicUnits,
+} from "@touchmark/state";
 import { TaskClient, versionTitle } from "@touchmark/tasks";
+import { RecordFormatter } from "../session/record-formatter.ts";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "./authenticity-output.ts";
-import { RecordFormatter } from "../session/record-formatter.ts";
 
 interface Branch {
   readonly text: string;

@@ -7,15 +7,20 @@ import { type PublicUnit, publicUnits, type Unit, units } from "@touchmark/state
 import { participantName, readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
-import { isDisclosureArgument, openDisclosure, printDisclosure, requireVouched } from "../channels/disclosure-output.ts";
+import {
+  isDisclosureArgument,
+  openDisclosure,
+  printDisclosure,
+  requireVouched,
+} from "../channels/disclosure-output.ts";
 import { laterLifeFields } from "../service/remanufacture.ts";
+import { command, commands } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
+import { isDenial } from "../session/record-formatter.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines, gtinText, printAuthenticity } from "./authenticity-output.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
-import { command, commands } from "../session/command.ts";
-import { isDenial } from "../session/record-formatter.ts";
 
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(cli.client, text)).id };
@@ -24,7 +29,9 @@ async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Pro
 
 /** The full record. Undefined if the caller is not a party to it. */
 function privateRecord({ client }: Invocation, id: Id<"unit">): Promise<Unit | undefined> {
-  return client.get(units, id).catch((error: unknown) => (isDenial(error) ? undefined : Promise.reject(error)));
+  return client
+    .get(units, id)
+    .catch((error: unknown) => (isDenial(error) ? undefined : Promise.reject(error)));
 }
 
 async function unitFields(

@@ -1,18 +1,30 @@
 /** Commands that query the node's index. */
 
-import { DESIGN_SORTS, type DesignSort, type FoundMachine, type FoundMaker, type MakerMatch, matchMakers, type Page, SEARCH_PAGE_MAX, searchDesigns, searchMakers, traceLot } from "@touchmark/api";
+import {
+  DESIGN_SORTS,
+  type DesignSort,
+  type FoundMachine,
+  type FoundMaker,
+  type MakerMatch,
+  matchMakers,
+  type Page,
+  SEARCH_PAGE_MAX,
+  searchDesigns,
+  searchMakers,
+  traceLot,
+} from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import { lots, publicLots, rfqs, standards } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { Option } from "commander";
+import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
+import { RecordFormatter } from "../session/record-formatter.ts";
 import { parseLimit } from "../terminal/csv.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect, parseInteger } from "../terminal/flags.ts";
 import type { Row } from "../terminal/output.ts";
-import { command } from "../session/command.ts";
-import { RecordFormatter } from "../session/record-formatter.ts";
 
 const DEFAULT_LIMIT = "20";
 const LIMIT_MAX = 100_000;

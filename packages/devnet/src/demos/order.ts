@@ -63,7 +63,11 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
 }
 
 /** Mia's printer makes the units from certified material and Ivo inspects each one. */
-export async function produceUnits(actors: Actors, order: Id<"ordr">, standard: Id<"stnd">): Promise<{ readonly units: readonly Id<"unit">[]; readonly lot: Id<"lot"> }> {
+export async function produceUnits(
+  actors: Actors,
+  order: Id<"ordr">,
+  standard: Id<"stnd">,
+): Promise<{ readonly units: readonly Id<"unit">[]; readonly lot: Id<"lot"> }> {
   // The devnet's setup has run these steps, so they only return the ids. The user may have added other equipment.
   const [mia, machine, lot, instrument] = await Promise.all([
     actors.as("mia"),

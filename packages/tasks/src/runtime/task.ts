@@ -189,7 +189,7 @@ export function performTask<F extends Fields, Result>(
   client: TaskClient,
   declared: Task<F, Result>,
   entries: Entries,
-  given?: Partial<Input<F>>,
+  given?: object,
 ): Promise<Performed<Result>>;
 export function performTask(
   client: TaskClient,

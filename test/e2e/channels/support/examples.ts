@@ -26,6 +26,7 @@ export async function runExample(
   out = "";
   expect(await run(argv, io), `${first}${out}`).toBe(EXIT.ok);
   // A repeated change of the members finds its vote on the ledger, and has no step to resume.
-  if (!["channel.add", "channel.remove"].includes(task.name)) expect(out, first).toContain("was started earlier");
+  if (!["channel.add", "channel.remove"].includes(task.name))
+    expect(out, first).toContain("was started earlier");
   return out;
 }
