@@ -4,9 +4,9 @@ import { PAGE_MAX } from "@touchmark/api";
 import { type CsvColumn, csvColumns, formatDecimal } from "@touchmark/client/text";
 import { Amount } from "@touchmark/core";
 import { currencies, type ListedEntity } from "@touchmark/state";
+import { allItems } from "../session/pages.ts";
 import type { Session } from "../session/session.ts";
 import type { JsonObject } from "../terminal/output.ts";
-import { allItems } from "../session/pages.ts";
 
 async function readDecimals({ api }: Session): Promise<ReadonlyMap<unknown, number>> {
   const items = await allItems((after) => api.list(currencies, { limit: PAGE_MAX, ...(after && { after }) }));

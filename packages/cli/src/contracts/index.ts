@@ -1,10 +1,19 @@
-import type { Command } from "commander";
 import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/light";
 import { writeDurably } from "@touchmark/client/native";
 import { idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
 import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state";
 import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
-import { CLOSING_TEXTS, type ContractPage, exportRightOfUse, nextContractTask, readContractPage, readContractStatements, resolveContract, STATEMENTS_PAGE } from "@touchmark/tasks/contracts";
+import {
+  CLOSING_TEXTS,
+  type ContractPage,
+  exportRightOfUse,
+  nextContractTask,
+  readContractPage,
+  readContractStatements,
+  resolveContract,
+  STATEMENTS_PAGE,
+} from "@touchmark/tasks/contracts";
+import type { Command } from "commander";
 import { command, commands, KEY_FLAG } from "../session/command.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { shellQuote, suggestedCommand } from "../session/suggestions.ts";

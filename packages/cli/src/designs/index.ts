@@ -21,7 +21,7 @@ interface PublishFlags {
 /** The tolerances of the QIF file, followed by those that the user listed. */
 async function qifTolerancesOf(cli: Invocation, entries: Entries, { qif, qifUnits }: PublishFlags) {
   if (qif === undefined) return undefined;
-  const { qifTolerances, readQif } = await import("@touchmark/standards");
+  const { qifTolerances, readQif } = await import("@touchmark/standards/qif");
   const { tolerances, warnings } = qifTolerances(await readQif(await fileInput(qif), qifUnits?.split(",")));
   for (const warning of warnings) cli.warn(warning);
   const listed = [entries["tolerances"]].flat().filter((it) => typeof it === "string");

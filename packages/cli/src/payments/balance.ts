@@ -4,12 +4,20 @@ import { formatDecimal } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { currencies } from "@touchmark/state";
 import { proveBalances } from "../session/accounts.ts";
-import { ACCOUNT_ADVICE, AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
+import {
+  ACCOUNT_ADVICE,
+  AS_OF,
+  type AsOf,
+  asOf,
+  lightAsOf,
+  printVerification,
+  resolveAccount,
+} from "../session/as-of.ts";
 import { command } from "../session/command.ts";
+import { allItems } from "../session/pages.ts";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import type { Row } from "../terminal/output.ts";
-import { allItems } from "../session/pages.ts";
 
 const CURRENCIES_MAX = 1_000;
 
@@ -41,7 +49,9 @@ export const addBalanceCommand = command("pay balance [account]", {
   if (name === undefined) throw usageError("no account given", ACCOUNT_ADVICE);
   session.readAccess.prefer(name);
   const account = await resolveAccount(session, name);
-  const listed = await allItems((after) => session.api.balances(account, { ...asOf(height), ...(after && { after }) }));
+  const listed = await allItems((after) =>
+    session.api.balances(account, { ...asOf(height), ...(after && { after }) }),
+  );
   const light = await lightAsOf(session, height);
   const items = light === undefined ? listed : await proveBalances(light, account, listed);
   const rows = await Promise.all(items.map((it) => balanceRow(session, light, it)));

@@ -1,13 +1,9 @@
-import { inspectJob } from "@touchmark/standards/inspection";
 import { commands } from "../session/command.ts";
-import { taskCommand } from "../session/task-command.ts";
 import { addAgentCommands } from "./agent.ts";
 import { addGatewayCommands } from "./gateway.ts";
 import { addMachineCommands } from "./machine.ts";
 
-export const addCommands = commands(
-  addMachineCommands,
-  taskCommand(inspectJob),
+export const addCommands = commands(  addMachineCommands,
   addAgentCommands,
   addGatewayCommands,
 );

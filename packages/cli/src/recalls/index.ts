@@ -8,9 +8,9 @@ import { participantName, resolve } from "@touchmark/tasks";
 import { describeRecallSource, resolveRecall } from "@touchmark/tasks/recalls";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
+import { allItems } from "../session/pages.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
 import type { Row } from "../terminal/output.ts";
-import { allItems } from "../session/pages.ts";
 
 const EXAMPLE = '"May crack in frost"';
 
@@ -57,17 +57,19 @@ async function listUnits(cli: Invocation, text: string): Promise<void> {
   const names = new RecordFormatter(client);
   const nameOf = (id: Id<"acct">) => (session.isJson ? idToText("acct", id) : names.nameOf(id));
   const rows: Row[] = [];
-  const items = await allItems((after) => client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }));
-    for (const { id, serial, status, assemblies, owner, custodian, remedy } of items) {
-      const holders = {
-        owner: owner && (await nameOf(owner)),
-        custodian: custodian && (await nameOf(custodian)),
-      };
-      const inside = session.isJson
-        ? assemblies.map((it) => idToText("unit", it.id))
-        : assemblies.map((it) => it.serial).join(" in ");
-      rows.push({ id: idToText("unit", id), serial, status, assemblies: inside, ...holders, remedy });
-    }
+  const items = await allItems((after) =>
+    client.api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX, after }),
+  );
+  for (const { id, serial, status, assemblies, owner, custodian, remedy } of items) {
+    const holders = {
+      owner: owner && (await nameOf(owner)),
+      custodian: custodian && (await nameOf(custodian)),
+    };
+    const inside = session.isJson
+      ? assemblies.map((it) => idToText("unit", it.id))
+      : assemblies.map((it) => it.serial).join(" in ");
+    rows.push({ id: idToText("unit", id), serial, status, assemblies: inside, ...holders, remedy });
+  }
   const columns = ["serial", "status", "assemblies", "owner", "custodian", "remedy"];
   cli.out.list(columns, rows, "The recall has reached no unit that you may see.", { csvColumns: ["id"] });
   cli.out.unproven("`touchmark unit verify UNIT` verifies a unit.");

@@ -19,7 +19,6 @@ export async function accountOfKey(session: Session, key: Uint8Array): Promise<I
   throw notFoundError(`no participant has the key ${bytesToHex(key)}`, advice);
 }
 
-
 /** Takes only the currency codes from the node's list. The proven number of balances shows that none is missing. */
 export async function proveBalances(
   light: LightClient,
