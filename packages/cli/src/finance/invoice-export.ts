@@ -6,7 +6,7 @@ import { invoices, orders } from "@touchmark/state";
 import { resolvePreferred } from "@touchmark/tasks";
 import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/finance";
 import { type AddCommands, type CommandDeclaration, command, commands } from "../session/command.ts";
-import { type Invocation, onRead } from "../session/invocation.ts";
+import type { Invocation } from "../session/invocation.ts";
 import { readText, saveOutput } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";
 import { ORDER_ARGUMENT } from "../trade/order-show.ts";

@@ -3,7 +3,4 @@ import { addAgentCommands } from "./agent.ts";
 import { addGatewayCommands } from "./gateway.ts";
 import { addMachineCommands } from "./machine.ts";
 
-export const addCommands = commands(  addMachineCommands,
-  addAgentCommands,
-  addGatewayCommands,
-);
+export const addCommands = commands(addMachineCommands, addAgentCommands, addGatewayCommands);
