@@ -16,7 +16,12 @@ import { scratchFile } from "../../support/devnet.ts";
 import { goTo, openBrowser, openTab, recordRequests, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText, upload } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
-import { NEW_PASSPHRASE_FIELDS, PASSPHRASE, pressWithPassphrase } from "./support/membership.ts";
+import {
+  chooseNewKey,
+  NEW_PASSPHRASE_FIELDS,
+  PASSPHRASE,
+  pressWithPassphrase,
+} from "./support/membership.ts";
 
 const { url } = await webDevnet();
 const registrar = await clientOf("registrar");
@@ -107,15 +112,6 @@ test("a rotation stores the new key before it signs, and each interruption leave
   await button(page, "Restore and sign in").click();
   await press(page, "Sign");
   const currentKey = async () => bytesToHex((await registrar.require(participants, participant)).key);
-  const chooseNewKey = async () => {
-    await goTo(page, "/account");
-    await button(page, "Replace your key").click();
-    await fill(page, NEW_PASSPHRASE_FIELDS);
-    const saved = await savedText(button(page, "Download a new key"));
-    await page.getByLabel("Backup file").setInputFiles(upload("new.json", saved));
-    await page.getByLabel("Passphrase").fill(PASSPHRASE);
-    return must(parseKeyFile(saved), "a key file").publicKey;
-  };
   const signIn = async (otherCard: string) => {
     await card(page, otherCard).first().waitFor();
     await expect.poll(() => card(page, `Continue as ${name}`).count()).toBe(1);
@@ -124,7 +120,7 @@ test("a rotation stores the new key before it signs, and each interruption leave
   };
 
   // The page is reloaded while its transaction is on the way to the node.
-  const first = await chooseNewKey();
+  const first = await chooseNewKey(page);
   await page.route(SUBMISSION, () => undefined);
   await button(page, "Continue").click();
   await page.locator(".action-dialog").getByLabel("Passphrase").fill(PASSPHRASE);
@@ -140,7 +136,7 @@ test("a rotation stores the new key before it signs, and each interruption leave
   await page.goto("/sign-in");
   await signIn(`Old key of ${name}`);
 
-  const second = await chooseNewKey();
+  const second = await chooseNewKey(page);
   await pressWithPassphrase(page, "Continue");
   await signIn(`Old key of ${name}`);
   expect(await currentKey()).toBe(second);

@@ -6,9 +6,15 @@ import { afterAll, expect, test } from "vitest";
 import { privateDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { goTo, openBrowser } from "./support/browser.ts";
-import { button, press, submitForm } from "./support/controls.ts";
+import { button, card, press, submitForm } from "./support/controls.ts";
 import { balanceOf } from "./support/devnet.ts";
-import { hideDevnetService, PASSPHRASE, restoreKey } from "./support/membership.ts";
+import {
+  chooseNewKey,
+  hideDevnetService,
+  PASSPHRASE,
+  pressWithPassphrase,
+  restoreKey,
+} from "./support/membership.ts";
 import { demoPaths, PAGES, readPage } from "./support/pages.ts";
 
 const devnet = await privateDevnet("manufacturing", "members");
@@ -60,6 +66,16 @@ test("a visitor is asked to sign in, and a member's session reads only its own r
   await expectTexts(page, { "/orders/:order": "It is private to its parties", "/balances": "Send money" });
   for (const { id } of await activeSessions(sue)) await revokeSession(sue, { session: id });
   await page.getByRole("main").getByRole("link", { name: "Sign in" }).first().waitFor();
+});
+
+test("a rotation finishes although it ends the session that reads from the node", async () => {
+  const page = await openAsVisitor();
+  await signIn(page, "noor");
+  await chooseNewKey(page);
+  await pressWithPassphrase(page, "Continue");
+  await card(page, "Old key of noor").waitFor();
+  await pressWithPassphrase(page, "Sign in");
+  await page.waitForURL("/inbox");
 });
 
 test.each(sampleSize({ quick: ["cy"], full: ["cy", "ben", "mia", "operator-0"] }))(

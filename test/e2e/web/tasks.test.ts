@@ -1,4 +1,5 @@
 /** The generated forms. The stories in test/tasks run the tasks themselves. */
+import { join } from "node:path";
 import { Amount, idToText } from "@touchmark/core";
 import { loadAllTasks } from "@touchmark/tasks/domains";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
@@ -46,6 +47,15 @@ test("a generated form explains an invalid value, and then runs its task", async
   await fill(page, { [amount]: "1.00" });
   await press(page, title);
   await page.locator("main").getByText("Sent 1.00 EUR to ben.").waitFor();
+});
+
+test("the form of the QIF import loads the parser, and lists the results that match no unit", async () => {
+  const page = await visit("/tasks/production.job.inspect", "ivo");
+  const results = join(import.meta.dirname, "../../../examples/integrations/qif/flange.qif");
+  await page.getByLabel("QIF file").first().setInputFiles(results);
+  await expect(press(page, "Import inspection results")).rejects.toThrow(
+    "Serial number 1, 2: ivo made no such unit",
+  );
 });
 
 test("a button in the inbox runs its task", async () => {

@@ -147,6 +147,8 @@ export class Api extends LightApi {
     { txid, bytes }: { readonly txid: Txid; readonly bytes: Uint8Array },
     { wait, signal }: CallOptions & { readonly wait: Wait },
   ): Promise<SubmitResponse> {
+    // The caller may have unlocked its key to sign, and needs a token to read the transaction's events.
+    this.#authorizer?.retrySignIn();
     const timeoutMs = wait === "final" ? this.waitTimeoutMs : this.timeoutMs;
     const result = await this.call(submitTransaction, { body: bytes, wait, timeoutMs, signal });
     this.checkTxid(result.txid, txid);

@@ -60,6 +60,11 @@ export class Authorizer {
     return (await this.tryToken(attempt, token)) ?? (await attempt(await this.obtain(isRequired)));
   }
 
+  /** Asks the source for a token again at the next filtered response. */
+  retrySignIn(): void {
+    this.isAnonymous = false;
+  }
+
   /** Undefined if the node rejects the token. */
   private async tryToken<T extends { readonly response: FetchResponse }>(
     attempt: Attempt<T>,

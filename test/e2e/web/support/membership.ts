@@ -1,6 +1,9 @@
 /** Signs in with a key in the browser, as on a real network. */
+import { parseKeyFile } from "@touchmark/client/keys";
+import { must } from "@touchmark/core";
 import type { Page } from "playwright-core";
-import { button, fill, press } from "./controls.ts";
+import { goTo } from "./browser.ts";
+import { button, fill, press, savedText, upload } from "./controls.ts";
 
 export const PASSPHRASE = "correct horse battery staple";
 export const NEW_PASSPHRASE_FIELDS = { "Repeat the passphrase": PASSPHRASE, Passphrase: PASSPHRASE };
@@ -21,6 +24,17 @@ export async function restoreKey(page: Page, file: string, limit: string): Promi
   // The review opens only after the key has been encrypted.
   await button(page, "Restore and sign in").click();
   await press(page, "Sign");
+}
+
+/** Fills in the dialog that replaces the participant key, and returns the new public key. */
+export async function chooseNewKey(page: Page): Promise<string> {
+  await goTo(page, "/account");
+  await button(page, "Replace your key").click();
+  await fill(page, NEW_PASSPHRASE_FIELDS);
+  const saved = await savedText(button(page, "Download a new key"));
+  await page.getByLabel("Backup file").setInputFiles(upload("new.json", saved));
+  await page.getByLabel("Passphrase").fill(PASSPHRASE);
+  return must(parseKeyFile(saved), "a key file").publicKey;
 }
 
 /** From the next page load on, the node seems to belong to a real network. */
