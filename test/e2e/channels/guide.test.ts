@@ -7,12 +7,14 @@ import { Api, op } from "@touchmark/client";
 import { trustGenesis } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { Amount, bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
-import { giveMoney } from "@touchmark/devnet";
+import { apiUrl, giveMoney } from "@touchmark/devnet";
 import { balances, channels } from "@touchmark/state";
 import { resolveParticipant, TaskClient } from "@touchmark/tasks";
+import { addChannelMember } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
 import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { runExample } from "./support/examples.ts";
 import { Organisation } from "./support/organisation.ts";
 
 const GUIDE = readFileSync(join(import.meta.dirname, "../../../docs/guide/channels.md"), "utf8");
@@ -255,7 +257,10 @@ describe("one channel, with a separate home for each organisation", () => {
     const stale = await mia.failure("touchmark channel add supply supply-request-sue.json --yes");
     expect(stale).toContain("KEY_USED");
     await follow(returnRequest);
-    for (const member of [max, moe, otto])
+    const example = { "supply-request-dana.json": "supply-request-sue.json" };
+    const miasHost = { home: mia.home, url: apiUrl(main.devnet, 0) };
+    expect(await runExample(addChannelMember, miasHost, example)).toContain("2 more members must");
+    for (const member of [moe, otto])
       await member.run("touchmark channel add supply supply-request-sue.json --yes");
     await sue.run("touchmark channel join supply --invitation supply-invitation-sue.json --yes");
     sue.start(START);

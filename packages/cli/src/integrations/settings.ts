@@ -1,18 +1,21 @@
 /** The configuration and the database that the `integrations` commands share. */
+
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
 import type * as Integrations from "@touchmark/integrations";
-import type { Command } from "commander";
+import { type CommandDeclaration, command } from "../session/command.ts";
+import type { Invocation } from "../session/invocation.ts";
 import type { Session } from "../session/session.ts";
 import { readText } from "../terminal/files.ts";
+import type { Flag } from "../terminal/flags.ts";
 
 export interface IntegrationFlags {
   readonly config?: string;
   readonly as?: string;
 }
 
-export interface LoadedIntegrations {
+interface LoadedIntegrations {
   readonly library: typeof Integrations;
   readonly config: ConfigSection;
   readonly plan: Integrations.ServerPlan;
@@ -21,11 +24,10 @@ export interface LoadedIntegrations {
 const DEFAULT_CONFIG = "integrations.yaml";
 const ADVICE = "See docs/guide/integrations/README.md for the settings.";
 
-export function withIntegrationFlags(command: Command): Command {
-  return command
-    .option("--config <file>", `Configuration file (default: ${DEFAULT_CONFIG}, if it exists)`)
-    .option("--as <key>", "Your organisation's key, if you have several (env: TOUCHMARK_AS)");
-}
+export const INTEGRATION_FLAGS: readonly Flag[] = [
+  ["--config <file>", `Configuration file (default: ${DEFAULT_CONFIG}, if it exists)`],
+  ["--as <key>", "Your organisation's key, if you have several (env: TOUCHMARK_AS)"],
+];
 
 /** Imports the server only now, so that other commands start quickly. */
 export async function loadIntegrations(
@@ -46,16 +48,25 @@ export async function loadIntegrations(
   return { library, config, plan: library.planServer(library.INTEGRATIONS, config, defaults) };
 }
 
-export async function withDatabase<T>(
-  session: Session,
-  flags: IntegrationFlags,
-  use: (db: Integrations.Database, loaded: LoadedIntegrations) => T | Promise<T>,
-): Promise<T> {
-  const loaded = await loadIntegrations(session, flags);
-  const db = new loaded.library.Database(loaded.plan.settings.dataDirectory);
-  try {
-    return await use(db, loaded);
-  } finally {
-    db.close();
-  }
+/** What a command that opens the server's database receives. */
+export interface DatabaseContext extends LoadedIntegrations {
+  readonly cli: Invocation;
+  readonly db: Integrations.Database;
+}
+
+/** Declares a command that opens the server's database, whether or not the server is running. */
+export function databaseCommand(usage: string, { flags = [], ...declaration }: CommandDeclaration) {
+  const declared = command(usage, { ...declaration, flags: [...flags, ...INTEGRATION_FLAGS] });
+  return {
+    onOpen: <Args extends unknown[]>(handler: (context: DatabaseContext, ...args: Args) => unknown) =>
+      declared.onRead(async (cli, ...args: Args) => {
+        const loaded = await loadIntegrations(cli.session, cli.session.options);
+        const db = new loaded.library.Database(loaded.plan.settings.dataDirectory);
+        try {
+          await handler({ ...loaded, cli, db }, ...args);
+        } finally {
+          db.close();
+        }
+      }),
+  };
 }

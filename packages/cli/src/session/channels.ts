@@ -1,10 +1,12 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "@touchmark/client/native";
-import { closestMatch, type Json } from "@touchmark/core";
-import { usageError } from "../terminal/errors.ts";
+import { didYouMean, usageError } from "../terminal/errors.ts";
+import { readObjectFile } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject } from "../terminal/output.ts";
+
+const CORRUPT_ADVICE = "Delete the file, and run `touchmark channel join` again.";
 
 /** A channel that this user has joined. */
 export interface SavedChannel {
@@ -44,34 +46,18 @@ export class Channels {
   get(name: string): SavedChannel {
     const path = join(this.directoryOf(name), CHANNEL_FILE);
     if (!existsSync(path)) {
-      const suggestion = closestMatch(name, this.names);
-      const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
+      const hint = didYouMean(name, this.names);
       const advice = existsSync(this.directoryOf(name))
         ? `Finish joining with \`touchmark channel join ${name} --invitation FILE\`.`
         : "See `touchmark channel list`.";
       throw usageError(`unknown channel ${name}${hint}`, advice);
     }
-    const { nodes, genesis } = readObject(path);
-    if (!Array.isArray(nodes) || !isObject(genesis)) throw corrupt(path);
+    const { nodes, genesis } = readObjectFile(path, CORRUPT_ADVICE);
+    if (!Array.isArray(nodes) || !isObject(genesis)) throw usageError(`${path} is corrupt`, CORRUPT_ADVICE);
     return { nodes: nodes.filter((it) => typeof it === "string"), genesis };
   }
 
   put(name: string, { nodes, genesis }: SavedChannel): void {
     saveChannel(this.directoryOf(name), nodes, genesis);
   }
-}
-
-function corrupt(path: string, cause?: unknown): Error {
-  return usageError(`${path} is corrupt`, "Delete the file, and run `touchmark channel join` again.", cause);
-}
-
-function readObject(path: string): JsonObject {
-  let json: Json;
-  try {
-    json = JSON.parse(readFileSync(path, "utf8"));
-  } catch (cause) {
-    throw corrupt(path, cause);
-  }
-  if (!isObject(json)) throw corrupt(path);
-  return json;
 }

@@ -77,8 +77,8 @@ export async function runExample(
   replacements: Readonly<Record<string, string>> = {},
 ): Promise<string> {
   const words = [...task.name.split("."), ...wordsOf(task.examples[0]).map((it) => replacements[it] ?? it)];
-  // A repeated removal finds its vote on the ledger, and has no step to resume.
-  const mustResume = task.name !== "channel.remove";
+  // A repeated change of the members finds its vote on the ledger, and has no step to resume.
+  const mustResume = !["channel.add", "channel.remove"].includes(task.name);
   const attempt = (earlier: readonly Transaction[]) => runUntilExecuted(words, network, earlier);
   const { out, err, interruptions } = await repeatUntilFinished(words.join(" "), attempt, { mustResume });
   expect(interruptions, `${out}${err}`).toBeGreaterThan(0);
