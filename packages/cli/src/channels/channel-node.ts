@@ -22,7 +22,7 @@ import type {
 } from "@touchmark/tasks/channels";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import { readJson } from "../terminal/files.ts";
+import { readJson, writeJson } from "../terminal/files.ts";
 import { parseInteger } from "../terminal/flags.ts";
 import { objectOf } from "../terminal/output.ts";
 
@@ -98,7 +98,7 @@ export class ChannelNode {
     ];
     if (this.isPrepared) this.addPeers(others);
     else {
-      writeDurably(genesisFile, `${JSON.stringify(genesis.json, undefined, 2)}\n`);
+      writeJson(genesisFile, genesis.json);
       writeDurably(secretFile, ledgerSecretToText(secret));
       this.init(["--genesis", genesisFile, "--ledger-secret", secretFile], address, others);
     }

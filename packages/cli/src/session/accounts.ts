@@ -1,11 +1,10 @@
 /** Reads accounts and balances, with proofs if a genesis is known. */
 
 import type { BalancesResponse } from "@touchmark/api";
-import type { Api } from "@touchmark/client";
 import type { LightClient } from "@touchmark/client/light";
-import { bytesToHex, type Height, type Id } from "@touchmark/core";
+import { bytesToHex, type Id } from "@touchmark/core";
 import { accountUsage, balances, keys } from "@touchmark/state";
-import { CliError, EXIT } from "../terminal/errors.ts";
+import { notFoundError } from "../terminal/errors.ts";
 import type { Session } from "./session.ts";
 
 type Balances = BalancesResponse["items"];
@@ -17,27 +16,7 @@ export async function accountOfKey(session: Session, key: Uint8Array): Promise<I
   const { value } = await light.read(keys, key);
   if (value?.kind === "participant") return value.id;
   const advice = "Check the key and the network. A registrar can register a new participant.";
-  throw new CliError(
-    "RECORD_NOT_FOUND",
-    EXIT.notFound,
-    `no participant has the key ${bytesToHex(key)}`,
-    advice,
-  );
-}
-
-/** Reads every page. An empty page is not necessarily the last. */
-export async function listBalances(
-  api: Api,
-  account: Id<"acct">,
-  height: Height | undefined,
-): Promise<Balances> {
-  let page = await api.balances(account, { height });
-  const items = [...page.items];
-  while (page.next !== undefined) {
-    page = await api.balances(account, { height, after: page.next });
-    items.push(...page.items);
-  }
-  return items;
+  throw notFoundError(`no participant has the key ${bytesToHex(key)}`, advice);
 }
 
 /** Takes only the currency codes from the node's list. The proven number of balances shows that none is missing. */

@@ -1,4 +1,5 @@
 /** Rewrites a record's JSON form for reading, with names, decimal money and units. */
+
 import {
   entityOfKind,
   formatMeasurement,
@@ -7,7 +8,17 @@ import {
   type Units,
   unitsOf,
 } from "@touchmark/client/text";
-import { Amount, idFromText, isRejection, type Json, Quantity, type Shape, toId } from "@touchmark/core";
+import {
+  Amount,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  type Json,
+  Quantity,
+  type Shape,
+  toId,
+} from "@touchmark/core";
 import { isNamedKind, isTitledKind, participantName, recordName, type TaskClient } from "@touchmark/tasks";
 import { CliError } from "../terminal/errors.ts";
 import { formatTime, isObject, type JsonObject } from "../terminal/output.ts";
@@ -35,6 +46,10 @@ export class RecordFormatter {
     return shape.kind === "variant"
       ? await this.fields(shape.kinds[`${json["kind"]}`] ?? {}, json, units)
       : json;
+  }
+
+  nameOf(account: Id<"acct">): Promise<string> {
+    return this.label("acct", idToText("acct", account));
   }
 
   /** A participant's name, or a short id with the name of its record. */

@@ -17,7 +17,8 @@ import {
   publicMachines,
   publicUnits,
 } from "@touchmark/state";
-import { participantName, TaskClient, versionTitle } from "@touchmark/tasks";
+import { TaskClient, versionTitle } from "@touchmark/tasks";
+import { RecordFormatter } from "../session/record-formatter.ts";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "./authenticity-output.ts";
 
@@ -61,12 +62,13 @@ export class ThreadFormatter {
   private readonly api: Api;
   private readonly client: TaskClient;
   private readonly light: LightClient;
-  private readonly names = new Map<string, string>();
+  private readonly names: RecordFormatter;
 
   constructor(api: Api, trusted: TrustPoint) {
     this.api = api;
     this.client = new TaskClient({ apis: [api], trusted });
     this.light = this.client.light;
+    this.names = new RecordFormatter(this.client);
   }
 
   async json(unit: Id<"unit">): Promise<Readonly<Record<string, unknown>>> {
@@ -122,7 +124,7 @@ export class ThreadFormatter {
     const { value: design } = await this.light.read(designVersions, version);
     const machine = jobRecord && (await this.light.read(publicMachines, jobRecord.machine)).value;
     const authors: string[] = [];
-    for (const it of design?.confirmedAuthors ?? []) authors.push(await this.nameOf(it));
+    for (const it of design?.confirmedAuthors ?? []) authors.push(await this.names.nameOf(it));
     const byAuthors = authors.length === 0 ? "" : ` by ${authors.join(", ")}`;
     const parents: Branch[] = [];
     for (const it of design?.parents ?? [])
@@ -131,7 +133,7 @@ export class ThreadFormatter {
     for (const lot of jobRecord?.lots ?? []) materials.push(await this.material(lot));
     const equipment = machine === undefined ? "" : ` on ${machine.model} (${machine.serial})`;
     return [
-      { text: `made by ${await this.nameOf(maker)}${equipment}` },
+      { text: `made by ${await this.names.nameOf(maker)}${equipment}` },
       { text: `design ${await this.designOf(version)}${byAuthors}`, branches: parents },
       ...materials,
     ];
@@ -139,7 +141,7 @@ export class ThreadFormatter {
 
   private async material(id: Id<"lot">): Promise<Branch> {
     const { value: lot } = await this.light.read(publicLots, id);
-    const supplier = lot?.supplier === undefined ? "" : ` from ${await this.nameOf(lot.supplier)}`;
+    const supplier = lot?.supplier === undefined ? "" : ` from ${await this.names.nameOf(lot.supplier)}`;
     const branches = (lot?.parents ?? []).map((it) => ({ text: `from ${shortId("lot", it)}` }));
     return { text: `material ${lot?.class ?? ""} ${shortId("lot", id)}${supplier}`, branches };
   }
@@ -167,7 +169,7 @@ export class ThreadFormatter {
     const text = textOf(value);
     if (text === "" || /^[0-9a-f]{32,}$/.test(text)) return "";
     const account = idFromText("acct", text);
-    if (!isRejection(account)) return `${name} ${await this.nameOf(account)}`;
+    if (!isRejection(account)) return `${name} ${await this.names.nameOf(account)}`;
     return `${name} ${(await this.labelOf(text)) ?? formatTime(text).replace(LONG_ID, "$1")}`;
   }
 
@@ -187,14 +189,5 @@ export class ThreadFormatter {
   private async designOf(version: Id<"vers">): Promise<string> {
     const [title, id] = [await versionTitle(this.client, version), shortId("vers", version)];
     return title === id ? id : `${title} (${id})`;
-  }
-
-  private async nameOf(account: Id<"acct">): Promise<string> {
-    const id = idToText("acct", account);
-    const cached = this.names.get(id);
-    if (cached !== undefined) return cached;
-    const name = await participantName(this.client, account);
-    this.names.set(id, name);
-    return name;
   }
 }
