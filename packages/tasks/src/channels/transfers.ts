@@ -1,6 +1,5 @@
 /** Deposits and withdrawals, from the first signature to the proven outcome. */
 
-import { requireFunds } from "../payments/payments.ts";
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
 import { durationInWords, timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Nanos, type Txid } from "@touchmark/core";
@@ -14,7 +13,7 @@ import {
   sentTransfers,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { MONEY_FIELDS } from "../payments/payments.ts";
+import { MONEY_FIELDS, requireFunds } from "../payments/payments.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
