@@ -135,7 +135,5 @@ test("--table selects one table, which has a header even if it is empty", async 
 
 test("every table and every paged list of the web app exports all of its rows", () => {
   expect(filesWith("web/src", /<table\b/, /<DownloadCsv\b/)).toEqual([]);
-  expect(
-    filesWith("web/src", /<(?:Paged|PagedRows|Pager)\b/, /<DownloadCsv\b|\ball(?:Rows|Designs)=/),
-  ).toEqual([]);
+  expect(filesWith("web/src", /<(?:Paged|Pager)\b/, /<DownloadCsv\b|\ball(?:Rows|Designs)=/)).toEqual([]);
 });

@@ -1,5 +1,5 @@
 /** Checks pages for errors, accessibility, layout and CSV downloads. `pnpm test:long` checks every page in both views. */
-import { globSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
@@ -11,7 +11,7 @@ import { button, savedText } from "./support/controls.ts";
 import { webDevnet } from "./support/devnet.ts";
 import { CHANNEL_PAGES, demoPaths, PAGES, readPage } from "./support/pages.ts";
 
-const SOURCE = join(import.meta.dirname, "../../../packages/web/src");
+const ROUTES = join(import.meta.dirname, "../../../packages/web/src/shell/routes.ts");
 const SAMPLE: typeof PAGES = {
   cy: ["/designs/:version", "/orders/:order", "/contracts/new"],
   mia: ["/workshop", "/workshop/jobs"],
@@ -23,9 +23,7 @@ test("the list of pages has every route of the app", () => {
   const listed = [...Object.values(PAGES), CHANNEL_PAGES].flatMap((paths) =>
     paths.map((it) => it.split("?")[0]?.replace(/^\/tasks\/.+/, "/tasks/:task")),
   );
-  const routes = globSync(join(SOURCE, "*/*routes.ts")).flatMap((file) =>
-    [...readFileSync(file, "utf8").matchAll(/path: "(.*?)"/g)].map(([, path]) => path),
-  );
+  const routes = [...readFileSync(ROUTES, "utf8").matchAll(/^ {2}"(\/.*?)":/gm)].map(([, path]) => path);
   expect(routes).toContain("/");
   expect(routes.filter((it) => !listed.includes(it))).toEqual([]);
 });

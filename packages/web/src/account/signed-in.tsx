@@ -1,9 +1,8 @@
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
 import { signInLink } from "../ui/sign-in-link.ts";
-import { Empty } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
 import { type Me, useMe } from "./account.ts";
 
 interface SignedInProps {
@@ -26,10 +25,8 @@ export function SignedIn({ to, children }: SignedInProps) {
     </>
   );
   return (
-    <Card>
-      <Empty icon={KeyRound} title={`Sign in to ${to}`} actions={actions}>
-        Your key stays in this browser.
-      </Empty>
-    </Card>
+    <EmptyCard icon={KeyRound} title={`Sign in to ${to}`} actions={actions}>
+      Your key stays in this browser.
+    </EmptyCard>
   );
 }

@@ -10,13 +10,12 @@ import { useConnection } from "../account/account.ts";
 import { addressOn } from "../network/address.ts";
 import { type Chain, savedChannels } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
+import { CopyableId } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
@@ -75,7 +74,7 @@ function About({ view }: ViewProps) {
           ["Last anchor", <AnchorAge anchor={main.anchor} />],
           ["Anchor timeout", durationInWords(record.anchorTimeout)],
           ["Arbiter", <AccountLink view={view} id={record.arbiter} name={arbiterName} />],
-          ["Id", <Copyable text={idToText("chan", id)} shown={shortId("chan", id)} />],
+          ["Id", <CopyableId kind="chan" id={id} />],
         ]}
       />
     </Card>
@@ -145,7 +144,7 @@ function Disclosures({ view }: ViewProps) {
         ]}
         rows={disclosed.rows.toSorted((a, b) => Number(b.record.at - a.record.at))}
         keyOf={(it) => idToText("dscl", it.id)}
-        empty={<p class="muted">None</p>}
+        empty="None"
       />
     </Card>
   );
@@ -190,11 +189,7 @@ function Channel({ main }: { readonly main: Chain }) {
   // The tab follows the blocks of only one of the two chains.
   usePolling(load.reload);
   if (load.status === "done") return <LoadedChannel view={load.value} />;
-  return (
-    <Page title="Channel" back={BACK}>
-      <Loaded load={load}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Channel" back={BACK} load={load} />;
 }
 
 export function ChannelPage() {

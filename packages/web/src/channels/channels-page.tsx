@@ -8,6 +8,7 @@ import { addressOn } from "../network/address.ts";
 import { type Chain, savedChannel } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
 import { readListing } from "../records/listing.ts";
+import { ListingNote } from "../records/own-records.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
@@ -83,10 +84,7 @@ function Lists({ mine, others, isComplete }: Awaited<ReturnType<typeof readChann
           <Table label="Other channels" columns={COLUMNS} rows={others} keyOf={keyOf} />
         </Card>
       )}
-      <p class="muted small">
-        This list comes from the main-chain node{!isComplete && ", and is too long to show in full"}. A
-        channel's page verifies its records.
-      </p>
+      <ListingNote isComplete={isComplete} />
     </>
   );
 }

@@ -102,7 +102,7 @@ export function PendingTransfers({ view: { summary } }: { readonly view: Channel
         columns={columns}
         rows={rows}
         keyOf={(it) => `${it.kind} ${it.seq}`}
-        empty={<p class="muted">None</p>}
+        empty="None"
       />
     </Card>
   );

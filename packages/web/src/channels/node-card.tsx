@@ -7,10 +7,9 @@ import { addressOn } from "../network/address.ts";
 import { type Chain, currentChain, forgetChannel, isSameChain, saveChannel } from "../network/chains.ts";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, TextField } from "../ui/forms/fields.tsx";
-import { useSubmit } from "../ui/forms/use-submit.ts";
+import { TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { ErrorNotice } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import type { ChannelView } from "./channel-view.ts";
 
@@ -36,11 +35,11 @@ function explain(error: unknown): never {
 
 function ConnectForm({ view: { summary, mainChain } }: { readonly view: ChannelView }) {
   const [url, setUrl] = useState("");
-  const { submit, isBusy, error } = useSubmit(async () => {
+  const connect = async () => {
     saveChannel(await trustChannelNode(anonymousClient(mainChain), summary.id, nodeAt(url)).catch(explain));
-  });
+  };
   return (
-    <Form onSubmit={submit}>
+    <Form submitLabel="Connect" busyLabel="Checking…" onSubmit={connect}>
       <TextField
         label="Node address"
         hint="Your organisation's node in this channel. The address stays in this browser."
@@ -49,12 +48,6 @@ function ConnectForm({ view: { summary, mainChain } }: { readonly view: ChannelV
         value={url}
         onChange={setUrl}
       />
-      {error !== undefined && <ErrorNotice error={error} />}
-      <div>
-        <Button submit variant="primary">
-          {isBusy ? "Checking…" : "Connect"}
-        </Button>
-      </div>
     </Form>
   );
 }

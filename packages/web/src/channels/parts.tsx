@@ -2,22 +2,17 @@
 import type { Channel } from "@touchmark/state";
 import type { ComponentChildren } from "preact";
 import { type Chain, mainChain } from "../network/chains.ts";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 
-const STATUSES: Readonly<Record<Channel["status"], readonly [string, Tone]>> = {
+export const ChannelBadge = statusBadge<Channel["status"]>({
   PROPOSED: ["Proposed", "info"],
   OPEN: ["Open", "success"],
   CLOSING: ["Closing", "warning"],
   CLOSED: ["Closed", "danger"],
   SETTLED: ["Settled", "neutral"],
-};
-
-export function ChannelBadge({ status }: Pick<Channel, "status">) {
-  const [label, tone] = STATUSES[status];
-  return <Badge tone={tone}>{label}</Badge>;
-}
+});
 
 /** `children` must not call hooks. Render a component instead. */
 export function WithMainChain({ children }: { readonly children: (main: Chain) => ComponentChildren }) {

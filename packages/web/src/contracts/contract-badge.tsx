@@ -1,7 +1,7 @@
 import type { Contract } from "@touchmark/state";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 
-const STATUSES: Readonly<Record<Contract["status"], readonly [label: string, tone: Tone]>> = {
+export const ContractBadge = statusBadge<Contract["status"]>({
   OFFERED: ["Offered", "warning"],
   ACTIVE: ["Active", "success"],
   SUSPENDED: ["Suspended", "danger"],
@@ -10,9 +10,4 @@ const STATUSES: Readonly<Record<Contract["status"], readonly [label: string, ton
   DISPUTED: ["Disputed", "danger"],
   CLOSED: ["Closed", "neutral"],
   CANCELLED: ["Cancelled", "neutral"],
-};
-
-export function ContractBadge({ status }: Pick<Contract, "status">) {
-  const [label, tone] = STATUSES[status];
-  return <Badge tone={tone}>{label}</Badge>;
-}
+});

@@ -1,4 +1,3 @@
-import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { contracts } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
@@ -11,24 +10,22 @@ import {
 } from "@touchmark/tasks/contracts";
 import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
+import { useMe } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
-import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { CopyableId, DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { AmountRow, Notes } from "../records/payouts.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { Time } from "../ui/time.tsx";
 import { ContractBadge } from "./contract-badge.tsx";
 import { Statements } from "./statements.tsx";
@@ -161,7 +158,7 @@ function ContractDetails({ page: { id, contract, serial, version, reading } }: P
           ["Meter", reading && `${reading.total.toLocaleString("en-GB")} ${terms.meter}`],
           ["Last reading", reading && <Time value={reading.at} />],
           ["Cap per period", terms.meter && <Money amount={terms.cap} currency={terms.currency} />],
-          ["Id", <Copyable text={idToText("ctrt", id)} shown={shortId("ctrt", id)} />],
+          ["Id", <CopyableId kind="ctrt" id={id} />],
         ]}
       />
     </Card>
@@ -213,14 +210,7 @@ function LoadedContract({ page }: PageProps) {
 
 export function ContractPage() {
   const { params } = useRoute();
-  const client = useClient();
-  const page = useLoad(() => readContractPage(client, parseId("ctrt", params["contract"])), [client], {
-    live: true,
-  });
+  const page = useLiveRead((client) => readContractPage(client, parseId("ctrt", params["contract"])));
   if (page.status === "done") return <LoadedContract page={page.value} />;
-  return (
-    <Page title="Contract" back={BACK}>
-      <Loaded load={page}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Contract" back={BACK} load={page} />;
 }

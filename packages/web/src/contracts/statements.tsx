@@ -16,7 +16,7 @@ import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { type Column, Table, TwoLines } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 
@@ -68,12 +68,7 @@ function columnsOf({
     </>
   );
   const period = ({ number, isFinal, to }: NumberedStatement) => (
-    <>
-      <div>{isFinal ? "After the term" : `Period ${number}`}</div>
-      <span class="muted small">
-        <Time value={to} />
-      </span>
-    </>
+    <TwoLines first={isFinal ? "After the term" : `Period ${number}`} second={<Time value={to} />} />
   );
   return [
     { header: "Statement", cell: period },

@@ -2,11 +2,12 @@
 
 import { equalBytes, type Id } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import type { AnyTask } from "@touchmark/tasks";
+import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { appealContest, confirmAuthorship, describeContest } from "@touchmark/tasks/designs";
-import { useClient, useMe } from "../account/account.ts";
+import { useMe } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Notice } from "../ui/notice.tsx";
 import type { DesignView } from "./design-view.ts";
@@ -17,10 +18,10 @@ export function Authorship({
   page: { version, contest },
   onDone,
 }: DesignView & { readonly onDone: () => void }) {
-  const [client, me] = [useClient(), useMe()];
+  const me = useMe();
   const isAmong = (ids: readonly Id<"acct">[]) => me !== undefined && ids.some((it) => equalBytes(it, me.id));
-  const describe = async () => contest && (await describeContest(client, contest));
-  const state = valueOfLoad(useLoad(describe, [client, idText, contest?.until]));
+  const describe = async (client: TaskClient) => contest && (await describeContest(client, contest));
+  const state = valueOfLoad(useRead(describe, [idText, contest?.until]));
   const button = (task: AnyTask) => (
     <div class="row">
       <RecordTasks small tasks={[task]} entity={designVersions} id={id} record={version} onDone={onDone} />

@@ -7,7 +7,8 @@ import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, Select, TextField } from "../ui/forms/fields.tsx";
+import { DecimalField, Select, TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, type Query, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -121,12 +122,7 @@ function Filters() {
             />
           )}
           {currency && (
-            <TextField
-              label="Royalty up to"
-              inputMode="decimal"
-              example={`Any ${currency} amount`}
-              {...text("max")}
-            />
+            <DecimalField label="Royalty up to" example={`Any ${currency} amount`} {...text("max")} />
           )}
           <Select label="Sort by" options={SORTS} {...choice("sort")} />
           <Button submit icon={Search}>

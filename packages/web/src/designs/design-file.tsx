@@ -8,7 +8,7 @@ import { mayReadFile } from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
 import { Money } from "../records/money.tsx";
 import { saveFile } from "../records/save-file.ts";
 import { Button } from "../ui/button.tsx";
@@ -73,8 +73,7 @@ export function DesignFile({ page: { version, metadata, files, content } }: Desi
 }
 
 function Restriction({ standard }: NonNullable<FileRecord["restriction"]>) {
-  const client = useClient();
-  const record = useLoad(() => client.require(standards, standard), [client, standard]);
+  const record = useRead((client) => client.require(standards, standard), [standard]);
   return (
     <Loaded load={record} loading={<LoadingText />}>
       {(it) => `Machines certified to ${it.code}`}
@@ -118,8 +117,7 @@ function ProtectedDownload({
   readonly record: FileRecord;
   readonly name: string;
 }) {
-  const client = useClient();
-  const access = useLoad(() => mayReadFile(client, { id, record }), [client, record]);
+  const access = useRead((client) => mayReadFile(client, { id, record }), [record]);
   return (
     <Loaded load={access} loading={<LoadingText />}>
       {(mayRead) =>

@@ -3,8 +3,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { findRemixes } from "@touchmark/tasks/designs";
 import { GitFork } from "lucide-preact";
 import type { ComponentChildren } from "preact";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -38,8 +37,7 @@ export function DesignRow({
 }
 
 export function Lineage({ id, idText, page: { version, ancestors } }: DesignView) {
-  const client = useClient();
-  const remixes = useLoad(() => findRemixes(client, id, REMIXES_SHOWN_MAX), [client, idText]);
+  const remixes = useRead((client) => findRemixes(client, id, REMIXES_SHOWN_MAX), [idText]);
   const share = (
     <>
       {formatShare(version.remixBps)} of a remix's royalty

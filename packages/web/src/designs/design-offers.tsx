@@ -3,10 +3,11 @@ import { ignoreDenial } from "@touchmark/client";
 import { DAY, equalBytes, idToText } from "@touchmark/core";
 import { findOffers } from "@touchmark/tasks/trade";
 import { Factory, MessageSquareQuote, ShoppingCart } from "lucide-preact";
-import { useClient, useMe } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useMe } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
+import { Money, moneyColumn } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded, LoadingText, SignInNotice } from "../ui/states.tsx";
@@ -17,8 +18,7 @@ import { regionName } from "./places.ts";
 
 /** The value is undefined if the node shows offers only to members. */
 export function useOffers({ id, idText }: DesignView) {
-  const client = useClient();
-  return useLoad(() => findOffers(client, { version: id, qty: 1 }).catch(ignoreDenial), [client, idText]);
+  return useRead((client) => findOffers(client, { version: id, qty: 1 }).catch(ignoreDenial), [idText]);
 }
 
 interface OffersProps extends DesignView {
@@ -115,13 +115,7 @@ export function Offers({ idText, offers }: OffersProps) {
                   header: "Lead time",
                   cell: (it) => countOf(Math.ceil(Number(it.record.leadTime) / Number(DAY)), "day"),
                 },
-                {
-                  header: "Unit price",
-                  number: true,
-                  cell: ({ record }) => (
-                    <Money amount={record.unitPrice} currency={record.agreement.currency} />
-                  ),
-                },
+                moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
                 {
                   header: "Action",
                   number: true,

@@ -1,7 +1,7 @@
 import { InputError } from "@touchmark/client";
 import { bytesSource, formatRange, formatShare } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
-import { formatSize, shortId } from "@touchmark/client/text";
+import { formatSize } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Attachment, designVersions } from "@touchmark/state";
 import { imagesAmong, tasksIn } from "@touchmark/tasks";
@@ -10,16 +10,15 @@ import { readDesignPage } from "@touchmark/tasks/designs";
 import { validCertificates } from "@touchmark/tasks/identity";
 import { BadgeCheck } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { CopyableId, ParticipantLink } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { BillCard } from "../trade/bill-card.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
@@ -44,13 +43,15 @@ const TASKS = tasksIn(designTasks).filter(
 const PREVIEW_BYTES_MAX = 64 * 2 ** 20;
 
 export function DesignPage() {
-  const client = useClient();
   const { version: idText = "" } = useRoute().params;
-  const load = useLoad(async (): Promise<DesignView> => {
-    const id = parseId("vers", idText);
-    const page = await readDesignPage(client, id);
-    return { id, idText, page, title: page.metadata?.title ?? "Untitled design" };
-  }, [client, idText]);
+  const load = useRead(
+    async (client): Promise<DesignView> => {
+      const id = parseId("vers", idText);
+      const page = await readDesignPage(client, id);
+      return { id, idText, page, title: page.metadata?.title ?? "Untitled design" };
+    },
+    [idText],
+  );
   const view = valueOfLoad(load);
   const byline = view && (
     <>
@@ -152,15 +153,17 @@ function OpenModel({
   readonly name: string;
   readonly title: string;
 }) {
-  const client = useClient();
-  const source = useLoad(async () => {
-    const bytes = await readAttachment(client, file, PREVIEW_BYTES_MAX);
-    if (bytes !== undefined) return bytesSource(bytes);
-    throw new InputError(
-      `the file is larger than ${formatSize(PREVIEW_BYTES_MAX)}`,
-      "Download it to view it.",
-    );
-  }, [client, file]);
+  const source = useRead(
+    async (client) => {
+      const bytes = await readAttachment(client, file, PREVIEW_BYTES_MAX);
+      if (bytes !== undefined) return bytesSource(bytes);
+      throw new InputError(
+        `the file is larger than ${formatSize(PREVIEW_BYTES_MAX)}`,
+        "Download it to view it.",
+      );
+    },
+    [file],
+  );
   const loading = (
     <div class="model-viewer">
       <LoadingModel />
@@ -200,9 +203,8 @@ function About({ page: { metadata } }: DesignView) {
 }
 
 function Specification({ id, idText, page: { version, metadata } }: DesignView) {
-  const client = useClient();
   const certificates = valueOfLoad(
-    useLoad(() => validCertificates(client, { kind: "version", id }, "Design"), [client, idText]),
+    useRead((client) => validCertificates(client, { kind: "version", id }, "Design"), [idText]),
   );
   const certified = certificates?.map(({ standard, issuer }) => (
     <div class="row">
@@ -249,7 +251,7 @@ function Specification({ id, idText, page: { version, metadata } }: DesignView) 
           ["Authors", shares.length > 1 && authors.length > 0 && authors],
           ["Royalty shares", shares.length > 1 && shares],
           ["Published", <Time value={version.claimedAt} />],
-          [`Version ${version.seq}`, <Copyable text={idText} shown={shortId("vers", id)} />],
+          [`Version ${version.seq}`, <CopyableId kind="vers" id={id} />],
         ]}
       />
     </Card>

@@ -9,11 +9,11 @@ import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
-import { Form, TextField } from "../ui/forms/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
-import { Empty, Loaded, SignInNotice } from "../ui/states.tsx";
+import { EmptyCard, Loaded, SignInNotice } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
@@ -62,15 +62,13 @@ export function MakersPage() {
   const found = useLoad(() => search(query["after"], MAKERS_PER_PAGE).catch(ignoreDenial), [client, url]);
   if (found.status === "done" && found.value === undefined) return <MakerNames />;
   const empty = (
-    <Card>
-      <Empty
-        icon={Factory}
-        title="No makers found"
-        actions={url !== "/makers" && <ButtonLink href="/makers">Show all makers</ButtonLink>}
-      >
-        A maker appears here once it has an active machine that meets every filter.
-      </Empty>
-    </Card>
+    <EmptyCard
+      icon={Factory}
+      title="No makers found"
+      actions={url !== "/makers" && <ButtonLink href="/makers">Show all makers</ButtonLink>}
+    >
+      A maker appears here once it has an active machine that meets every filter.
+    </EmptyCard>
   );
   return (
     <Page

@@ -10,9 +10,8 @@ import {
   revokeLicence,
 } from "@touchmark/tasks/designs";
 import { PencilRuler, Upload } from "lucide-preact";
-import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
@@ -49,11 +48,9 @@ export function MyDesignsPage() {
 }
 
 function OwnDesigns() {
-  const client = useClient();
-  const versions = useLoad(() => findOwnVersions(client), [client]);
-  const granted = useLoad(
-    () => findMine(client, licences, (it, me) => equalBytes(it.grantor, me) && it.status === "ACTIVE"),
-    [client],
+  const versions = useRead(findOwnVersions);
+  const granted = useRead((client) =>
+    findMine(client, licences, (it, me) => equalBytes(it.grantor, me) && it.status === "ACTIVE"),
   );
   const reload = (): void => {
     versions.reload();
@@ -135,7 +132,7 @@ function Licences({
       label="Licences"
       rows={rows}
       keyOf={(it) => idToText("licn", it.id)}
-      empty={<p class="muted small">No maker has a licence at the moment.</p>}
+      empty="No maker has a licence at the moment."
       columns={[
         { header: "Design", cell: (it) => <DesignLink version={it.record.version} /> },
         { header: "Maker", cell: (it) => <ParticipantLink id={it.record.grantee} /> },

@@ -1,9 +1,6 @@
-/** The section of the publishing form for a bill of materials. */
-
-import { Plus, Trash2 } from "lucide-preact";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Select, TextField } from "../ui/forms/fields.tsx";
+import { Select, TextField, type ValueProps } from "../ui/forms/fields.tsx";
+import { RowsField } from "./rows-field.tsx";
 
 const SOURCES = [
   { value: "design", label: "A design" },
@@ -22,57 +19,27 @@ export function partEntries(parts: readonly PartValues[], source: PartValues["so
   return parts.filter((it) => it.source === source).map((it) => `${it.name.trim()}=${it.qty.trim()}`);
 }
 
-interface PartFieldsProps {
-  readonly value: readonly PartValues[];
-  readonly onChange: (value: readonly PartValues[]) => void;
-}
+const BLANK: PartValues = { source: "design", name: "", qty: "1" };
 
-export function PartFields({ value, onChange }: PartFieldsProps) {
+export function PartFields(props: Pick<ValueProps<readonly PartValues[]>, "value" | "onChange">) {
   return (
     <Card
       title="Bill of materials"
       description="Optional. An order ships only when each unit has these parts."
     >
-      {value.map((part, at) => {
-        const change = (changed: Partial<PartValues>) => onChange(value.with(at, { ...part, ...changed }));
-        return (
-          <fieldset class="filters" aria-label={`Part ${at + 1}`}>
-            <Select
-              label="Source"
-              options={SOURCES}
-              value={part.source}
-              onChange={(source) => change({ source })}
-            />
+      <RowsField noun="part" addLabel="Add a part" blank={BLANK} {...props}>
+        {(bind, { source }) => (
+          <>
+            <Select label="Source" options={SOURCES} {...bind("source")} />
             <TextField
               required
-              label={part.source === "design" ? "Design's title or id" : "Name of the part"}
-              value={part.name}
-              onChange={(name) => change({ name })}
+              label={source === "design" ? "Design's title or id" : "Name of the part"}
+              {...bind("name")}
             />
-            <TextField
-              required
-              label="Per unit"
-              inputMode="numeric"
-              value={part.qty}
-              onChange={(qty) => change({ qty })}
-            />
-            <Button
-              icon={Trash2}
-              label={`Remove part ${at + 1}`}
-              onClick={() => onChange(value.toSpliced(at, 1))}
-            />
-          </fieldset>
-        );
-      })}
-      <div>
-        <Button
-          small
-          icon={Plus}
-          onClick={() => onChange([...value, { source: "design", name: "", qty: "1" }])}
-        >
-          Add a part
-        </Button>
-      </div>
+            <TextField required label="Per unit" inputMode="numeric" {...bind("qty")} />
+          </>
+        )}
+      </RowsField>
     </Card>
   );
 }

@@ -1,6 +1,5 @@
 import { SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Participant, participants } from "@touchmark/state";
 import { participantName, tasksIn } from "@touchmark/tasks";
@@ -9,17 +8,17 @@ import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { CopyableId, ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { Badge } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchQuery } from "../ui/search-query.tsx";
-import { Empty, Loaded, SignInNotice } from "../ui/states.tsx";
+import { EmptyCard, Loaded, SignInNotice } from "../ui/states.tsx";
 import { Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
@@ -33,24 +32,21 @@ interface ParticipantView {
   readonly record: Participant;
 }
 
-const STATUS_TONES: Readonly<Record<Participant["status"], Tone>> = {
-  UNVERIFIED: "warning",
-  VERIFIED: "success",
-  SUSPENDED: "danger",
-  CLOSED: "neutral",
-  FUND: "info",
-};
-
 export function ParticipantPage() {
-  const client = useClient();
   const { account } = useRoute().params;
-  const load = useLoad(async (): Promise<ParticipantView> => {
-    const id = parseId("acct", account);
-    const [record, name] = await Promise.all([client.require(participants, id), participantName(client, id)]);
-    return { id, record, name };
-  }, [client, account]);
+  const load = useRead(
+    async (client): Promise<ParticipantView> => {
+      const id = parseId("acct", account);
+      const [record, name] = await Promise.all([
+        client.require(participants, id),
+        participantName(client, id),
+      ]);
+      return { id, record, name };
+    },
+    [account],
+  );
   const view = valueOfLoad(load);
-  const badge = view && <Badge tone={STATUS_TONES[view.record.status]}>{humanize(view.record.status)}</Badge>;
+  const badge = view && <ParticipantBadge status={view.record.status} />;
   return (
     <Page
       title={view?.name ?? "Participant"}
@@ -81,7 +77,7 @@ function Sections({ id, record }: ParticipantView) {
             ["Country", regionName(record.country)],
             ["Member since", record.memberSince ? <Time value={record.memberSince} /> : undefined],
             ["Verified by", record.registrar && <ParticipantLink id={record.registrar} />],
-            ["Id", <Copyable text={idToText("acct", id)} shown={shortId("acct", id)} />],
+            ["Id", <CopyableId kind="acct" id={id} />],
           ]}
         />
       </Card>
@@ -179,7 +175,7 @@ function Certificates({ qualifications }: Pick<Profile, "qualifications">) {
         label="List of certificates"
         rows={qualifications}
         keyOf={(it) => it.id}
-        empty={<p class="muted small">This participant has no valid certificates.</p>}
+        empty="This participant has no valid certificates."
         columns={[
           { header: "Standard", cell: (it) => it.standard },
           { header: "Covers", cell: (it) => <a href={`/explorer/records/${it.id}`}>{it.scope}</a> },
@@ -211,9 +207,7 @@ function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesig
                 }
               />
             ) : (
-              <Card>
-                <Empty icon={Box} title="No designs yet" />
-              </Card>
+              <EmptyCard icon={Box} title="No designs yet" />
             )}
             <Pager next={next} />
           </section>

@@ -1,11 +1,9 @@
-/** The sections of the publishing form after the file and its pictures. */
-import { Plus, Trash2 } from "lucide-preact";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { RadioGroup, Select, TextArea, TextField } from "../ui/forms/fields.tsx";
+import { DecimalField, RadioGroup, Select, TextArea, TextField } from "../ui/forms/fields.tsx";
 import type { Bind } from "../ui/forms/use-form.ts";
 import { POLICIES, REMIX_RULES } from "./policies.tsx";
-import type { DimensionValues, PublishValues } from "./publish-values.ts";
+import type { PublishValues } from "./publish-values.ts";
+import { RowsField } from "./rows-field.tsx";
 
 interface SectionProps {
   readonly values: PublishValues;
@@ -56,18 +54,16 @@ export function TermsFields(form: SectionProps & { readonly currencies: readonly
         />
       )}
       <div class="columns">
-        <TextField
+        <DecimalField
           required
           label="Royalty per unit"
-          inputMode="decimal"
           unit={currency}
           hint="For example 2.50, or 0 for none."
           {...form.bind("price")}
         />
         {policy !== "open" && (
-          <TextField
+          <DecimalField
             label="Access fee"
-            inputMode="decimal"
             unit={currency}
             hint="Optional. Each maker pays it once."
             {...form.bind("accessFee")}
@@ -77,10 +73,9 @@ export function TermsFields(form: SectionProps & { readonly currencies: readonly
       <div class="columns">
         <Select label="Who may remix it" options={REMIX_RULES} {...form.bind("remix")} />
         {remix !== "none" && (
-          <TextField
+          <DecimalField
             required
             label="Your share of a remix's royalty"
-            inputMode="decimal"
             unit="%"
             {...form.bind("remixPercent")}
           />
@@ -92,7 +87,7 @@ export function TermsFields(form: SectionProps & { readonly currencies: readonly
 }
 
 export function ProductionFields(form: SectionProps & { readonly isMeasured: boolean }) {
-  const { material, dimensions } = form.values;
+  const { material } = form.values;
   const hasMaterial = material.trim() !== "";
   return (
     <Card
@@ -101,72 +96,31 @@ export function ProductionFields(form: SectionProps & { readonly isMeasured: boo
     >
       <div class="columns field-columns">
         <TextField label="Material" example="PLA" {...form.bind("material")} />
-        <TextField
-          required={hasMaterial}
-          label="Minimum weight"
-          inputMode="decimal"
-          unit="g"
-          {...form.bind("gramsMin")}
-        />
-        <TextField
-          required={hasMaterial}
-          label="Maximum weight"
-          inputMode="decimal"
-          unit="g"
-          {...form.bind("gramsMax")}
-        />
+        <DecimalField required={hasMaterial} label="Minimum weight" unit="g" {...form.bind("gramsMin")} />
+        <DecimalField required={hasMaterial} label="Maximum weight" unit="g" {...form.bind("gramsMax")} />
       </div>
       {form.isMeasured && (
-        <TextField
+        <DecimalField
           label="Size tolerance (±)"
-          inputMode="decimal"
           unit="mm"
           hint="For example 0.2. It applies to the model's width, depth and height."
           {...form.bind("sizeDeviation")}
         />
       )}
-      {dimensions.map((it, at) => (
-        <DimensionFields
-          number={at + 1}
-          values={it}
-          onChange={(changed) => form.bind("dimensions").onChange(dimensions.with(at, changed))}
-          onRemove={() => form.bind("dimensions").onChange(dimensions.toSpliced(at, 1))}
-        />
-      ))}
-      <div>
-        <Button
-          small
-          icon={Plus}
-          onClick={() =>
-            form.bind("dimensions").onChange([...dimensions, { name: "", nominal: "", deviation: "" }])
-          }
-        >
-          Add a dimension to inspect
-        </Button>
-      </div>
+      <RowsField
+        noun="dimension"
+        addLabel="Add a dimension to inspect"
+        blank={{ name: "", nominal: "", deviation: "" }}
+        {...form.bind("dimensions")}
+      >
+        {(bind) => (
+          <>
+            <TextField required label="Name" example="bore" {...bind("name")} />
+            <DecimalField required label="Nominal" unit="mm" {...bind("nominal")} />
+            <DecimalField required label="Deviation (±)" unit="mm" {...bind("deviation")} />
+          </>
+        )}
+      </RowsField>
     </Card>
-  );
-}
-
-interface DimensionProps {
-  readonly number: number;
-  readonly values: DimensionValues;
-  readonly onChange: (values: DimensionValues) => void;
-  readonly onRemove: () => void;
-}
-
-function DimensionFields({ number, values, onChange, onRemove }: DimensionProps) {
-  const field = (name: keyof DimensionValues) => ({
-    required: true,
-    value: values[name],
-    onChange: (value: string) => onChange({ ...values, [name]: value }),
-  });
-  return (
-    <fieldset class="filters" aria-label={`Dimension ${number}`}>
-      <TextField label="Name" example="bore" {...field("name")} />
-      <TextField label="Nominal" inputMode="decimal" unit="mm" {...field("nominal")} />
-      <TextField label="Deviation (±)" inputMode="decimal" unit="mm" {...field("deviation")} />
-      <Button icon={Trash2} label={`Remove dimension ${number}`} onClick={onRemove} />
-    </fieldset>
   );
 }

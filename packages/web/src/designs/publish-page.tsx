@@ -7,20 +7,20 @@ import type { Found, TaskClient } from "@touchmark/tasks";
 import { createDesign, mayRemix } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";
 import { useLocation } from "preact-iso";
-import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { DesignRow } from "./design-lineage.tsx";
 import { PartFields } from "./part-fields.tsx";
@@ -33,11 +33,9 @@ type Parent = Found<"vers", Version>;
 export function PublishPage() {
   const { remix } = useLocation().query;
   const noRole = (
-    <Card>
-      <Empty icon={PencilRuler} title="Only designers can publish">
-        Ask a registrar to give you the designer role.
-      </Empty>
-    </Card>
+    <EmptyCard icon={PencilRuler} title="Only designers can publish">
+      Ask a registrar to give you the designer role.
+    </EmptyCard>
   );
   return (
     <Page
@@ -67,9 +65,8 @@ async function readParent(client: TaskClient, text: string): Promise<Parent> {
 }
 
 function Preparation({ remix }: { readonly remix: string | undefined }) {
-  const client = useClient();
   const codes = useCurrencyCodes();
-  const parent = useLoad(async () => (remix ? await readParent(client, remix) : undefined), [client, remix]);
+  const parent = useRead(async (client) => (remix ? await readParent(client, remix) : undefined), [remix]);
   return (
     <Loaded load={parent}>
       {(it) => (

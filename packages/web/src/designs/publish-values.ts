@@ -7,7 +7,7 @@ import { REMIX_BPS_DEFAULT } from "@touchmark/tasks/designs";
 import { type PartValues, partEntries } from "./part-fields.tsx";
 
 /** A dimension that an inspector measures, in millimetres. */
-export interface DimensionValues {
+interface DimensionValues {
   readonly name: string;
   readonly nominal: string;
   readonly deviation: string;

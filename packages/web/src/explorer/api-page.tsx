@@ -1,8 +1,7 @@
 import { getOpenApi } from "@touchmark/api";
 import { Download, SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -150,11 +149,10 @@ function Reference({ description, routes, schemas, json }: ApiReference & { read
 }
 
 export function ApiPage() {
-  const { api } = useClient();
-  const load = useLoad(async () => {
+  const load = useRead(async ({ api }) => {
     const json = await api.unvalidated({ path: getOpenApi.path });
     return { ...parseApiReference(json), json };
-  }, [api]);
+  });
   return (
     <ExplorerPage title="API reference" description="Every HTTP route of this node.">
       <Loaded load={load}>{(it) => <Reference {...it} />}</Loaded>

@@ -14,13 +14,10 @@ import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager } from "../ui/search-query.tsx";
-import { Loading } from "../ui/states.tsx";
-import { countOf } from "../ui/text.ts";
-import { Time } from "../ui/time.tsx";
+import { countOf, formatCount } from "../ui/text.ts";
 import { usePolling } from "../ui/use-polling.ts";
-import { BlockLink, blockPath } from "./chain-links.tsx";
-import { formatCount, formatExactTime } from "./format.ts";
-import { LookupFailure, NotFound, undefinedIfMissing } from "./lookup-failure.tsx";
+import { BlockLink, blockPath, ExactTime } from "./chain-links.tsx";
+import { LookupStatus, undefinedIfMissing } from "./lookup-failure.tsx";
 import { PAGE_ROWS, usePageCursor } from "./paging.ts";
 import { ProofBadge } from "./status-badge.tsx";
 import { allTransactions, TransactionTable } from "./tables.tsx";
@@ -47,15 +44,7 @@ function SummaryCard({ block, proven }: BlockDetails) {
     <Card title="Summary" actions={<ProofBadge isProven={proven !== undefined} />}>
       <Details
         items={[
-          [
-            "Time",
-            <>
-              {formatExactTime(time)}{" "}
-              <span class="muted">
-                (<Time relative value={time} />)
-              </span>
-            </>,
-          ],
+          ["Time", <ExactTime value={time} />],
           ["Transactions", formatCount(block.transactionCount)],
           ["Block hash", hashOf(block.blockHash)],
           ["Receipts root", hashOf(block.receiptsRoot)],
@@ -113,14 +102,11 @@ export function BlockPage() {
       }
       actions={Height.is(height) && <Neighbours height={height} />}
     >
-      {load.status === "loading" && <Loading />}
-      {load.status === "failed" && <LookupFailure {...load} />}
-      {load.status === "done" && !found && (
-        <NotFound
-          title="This node has no such block"
-          advice="The block does not exist yet, or the node has pruned it."
-        />
-      )}
+      <LookupStatus
+        load={load}
+        title="This node has no such block"
+        advice="The block does not exist yet, or the node has pruned it."
+      />
       {found && (
         <>
           <SummaryCard {...found.details} />

@@ -1,10 +1,12 @@
-import { bytesToHex, type Txid } from "@touchmark/core";
+import { bytesToHex, type Nanos, type Txid } from "@touchmark/core";
 import { validators } from "@touchmark/state";
 import { useCached } from "../records/cache.ts";
 import { ParticipantName } from "../records/links.tsx";
 import { shortHex } from "../ui/hex.tsx";
 import { LoadingText } from "../ui/states.tsx";
-import { formatCount } from "./format.ts";
+import { formatCount } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { formatExactTime } from "./format.ts";
 
 export function blockPath(height: number): string {
   return `/explorer/blocks/${height}`;
@@ -32,5 +34,16 @@ export function ValidatorName({ validator }: { readonly validator: Uint8Array })
     <code data-csv={hex}>{shortHex(hex)}</code>
   ) : (
     <ParticipantName id={operator} />
+  );
+}
+
+export function ExactTime({ value }: { readonly value: Nanos }) {
+  return (
+    <>
+      {formatExactTime(value)}{" "}
+      <span class="muted">
+        (<Time relative value={value} />)
+      </span>
+    </>
   );
 }

@@ -48,11 +48,10 @@ interface ExplorerPageProps {
 
 /** The frame of the explorer's sections, with the search box and the tabs. */
 export function ExplorerPage({ title, description, children }: ExplorerPageProps) {
-  const { path } = useLocation();
   return (
     <Page title={title} description={description} actions={<SearchBox />}>
       <div class="explorer-tabs">
-        <Tabs label="Explorer" tabs={SECTIONS.map((it) => ({ ...it, isCurrent: it.href === path }))} />
+        <Tabs label="Explorer" tabs={SECTIONS} />
       </div>
       {children}
     </Page>

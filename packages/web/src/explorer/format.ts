@@ -14,10 +14,6 @@ const UNITS = [
 
 export const NANOS_PER_MS = 1e6;
 
-export function formatCount(count: number): string {
-  return count.toLocaleString("en-GB");
-}
-
 /** Three significant digits, such as "1.25 ms". */
 export function formatNanos(nanos: number): string {
   if (nanos === 0) return "0";

@@ -2,7 +2,7 @@
 import type { LedgerVersions } from "@touchmark/api";
 import { Stat } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { formatCount } from "./format.ts";
+import { formatCount } from "../ui/text.ts";
 
 export function LedgerVersionStat({ versions }: { readonly versions: LedgerVersions }) {
   const note = `This node supports up to ${versions.supported}`;

@@ -1,9 +1,9 @@
 import { ApiError, ClientError } from "@touchmark/client";
 import { SearchX } from "lucide-preact";
+import type { Load } from "../network/use-load.ts";
 import { ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Empty, LoadFailure } from "../ui/states.tsx";
+import { EmptyCard, LoadFailure, Loading } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 
 interface NotFoundProps {
@@ -11,17 +11,15 @@ interface NotFoundProps {
   readonly advice: string;
 }
 
-export function NotFound({ title, advice }: NotFoundProps) {
+function NotFound({ title, advice }: NotFoundProps) {
   return (
-    <Card>
-      <Empty
-        icon={SearchX}
-        title={title}
-        actions={<ButtonLink href="/explorer">Back to the explorer</ButtonLink>}
-      >
-        {advice}
-      </Empty>
-    </Card>
+    <EmptyCard
+      icon={SearchX}
+      title={title}
+      actions={<ButtonLink href="/explorer">Back to the explorer</ButtonLink>}
+    >
+      {advice}
+    </EmptyCard>
   );
 }
 
@@ -32,7 +30,7 @@ export function undefinedIfMissing(error: unknown): undefined {
 }
 
 /** A response that fails verification replaces the whole page. */
-export function LookupFailure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
+function LookupFailure({ error, reload }: { readonly error: unknown; readonly reload: () => void }) {
   if (!(error instanceof ClientError && error.code === "UNPROVEN"))
     return <LoadFailure error={error} onRetry={reload} />;
   return (
@@ -43,4 +41,11 @@ export function LookupFailure({ error, reload }: { readonly error: unknown; read
       <p>{capitalize(error.message)}</p>
     </Notice>
   );
+}
+
+/** Renders the states of a lookup that has no result: loading, failed and not found. */
+export function LookupStatus({ load, ...notFound }: NotFoundProps & { readonly load: Load<unknown> }) {
+  if (load.status === "loading") return <Loading />;
+  if (load.status === "failed") return <LookupFailure {...load} />;
+  return load.value === undefined ? <NotFound {...notFound} /> : null;
 }

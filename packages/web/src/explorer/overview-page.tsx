@@ -12,11 +12,12 @@ import { Card, Stat } from "../ui/card.tsx";
 import { Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
+import { formatCount } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { usePolling } from "../ui/use-polling.ts";
 import { ActivityCharts, coverageOf, PERIODS, totalsOf } from "./activity-charts.tsx";
 import { ExplorerPage } from "./explorer-page.tsx";
-import { formatCount, formatNanos } from "./format.ts";
+import { formatNanos } from "./format.ts";
 import { ActivationNotice } from "./ledger-version.tsx";
 import { BlockTable, TransactionTable } from "./tables.tsx";
 

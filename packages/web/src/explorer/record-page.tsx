@@ -6,9 +6,10 @@ import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { DisclosePrompt } from "../channels/disclose-prompt.tsx";
 import { currentChain } from "../network/chains.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { FieldList } from "../records/field-list.tsx";
 import { useRecordName } from "../records/record-link.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -18,9 +19,9 @@ import { Copyable } from "../ui/copyable.tsx";
 import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { ErrorNotice, Loading } from "../ui/states.tsx";
+import { ErrorNotice } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
-import { LookupFailure, NotFound } from "./lookup-failure.tsx";
+import { LookupStatus } from "./lookup-failure.tsx";
 import { recordKindOf } from "./record-kind.ts";
 import { ProofBadge } from "./status-badge.tsx";
 
@@ -84,14 +85,12 @@ function RecordCards({ id, record }: { readonly id: string; readonly record: Rec
 }
 
 export function RecordPage() {
-  const client = useClient();
   const id = useRoute().params["id"] ?? "";
   const kind = entityOfId(id)?.kind;
   const isValid = kind !== undefined || isCurrencyCode(id);
-  const load = useLoad(
-    async () => (isValid ? await readRecordDetails(client, id) : undefined),
-    [client, id],
-    { live: true },
+  const load = useLiveRead(
+    async (client) => (isValid ? await readRecordDetails(client, id) : undefined),
+    [id],
   );
   const record = valueOfLoad(load);
   const name = useRecordName(id) ?? (isCurrencyCode(id) ? id : undefined);
@@ -116,18 +115,15 @@ export function RecordPage() {
         )
       }
     >
-      {load.status === "loading" && <Loading />}
-      {load.status === "failed" && <LookupFailure {...load} />}
-      {load.status === "done" && !record && (
-        <NotFound
-          title={isValid ? "There is no such record" : "This is not a valid id"}
-          advice={
-            isValid
-              ? "The ledger proves that no record has this id now."
-              : "Check that you copied the whole link."
-          }
-        />
-      )}
+      <LookupStatus
+        load={load}
+        title={isValid ? "There is no such record" : "This is not a valid id"}
+        advice={
+          isValid
+            ? "The ledger proves that no record has this id now."
+            : "Check that you copied the whole link."
+        }
+      />
       {record && <RecordCards id={id} record={record} />}
     </Page>
   );

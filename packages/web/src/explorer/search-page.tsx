@@ -6,8 +6,8 @@ import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
 import { useEffect } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { RecordLink, recordPath } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";
 import { shortHex } from "../ui/hex.tsx";
@@ -50,10 +50,9 @@ async function search(client: TaskClient, text: string): Promise<readonly Lookup
 }
 
 export function SearchPage() {
-  const client = useClient();
   const { query, route } = useLocation();
   const text = query["q"] ?? "";
-  const load = useLoad(() => search(client, text), [client, text]);
+  const load = useRead((client) => search(client, text), [text]);
   const [only, other] = valueOfLoad(load) ?? [];
   const target = only !== undefined && other === undefined ? targetOf(only).path : undefined;
   useEffect(() => {

@@ -1,18 +1,13 @@
 import type { TransactionStatus } from "@touchmark/api";
 import { ShieldCheck } from "lucide-preact";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { Badge, statusBadge } from "../ui/badge.tsx";
 
-const STATUSES: Readonly<Record<TransactionStatus, readonly [Tone, string]>> = {
-  received: ["info", "Pending"],
-  ok: ["success", "Succeeded"],
-  failed: ["danger", "Refused"],
-  expired: ["warning", "Expired"],
-};
-
-export function StatusBadge({ status }: { readonly status: TransactionStatus }) {
-  const [tone, label] = STATUSES[status];
-  return <Badge tone={tone}>{label}</Badge>;
-}
+export const StatusBadge = statusBadge<TransactionStatus>({
+  received: ["Pending", "info"],
+  ok: ["Succeeded", "success"],
+  failed: ["Refused", "danger"],
+  expired: ["Expired", "warning"],
+});
 
 /** Says whether this browser checked a card's content against the validators' signatures. */
 export function ProofBadge({ isProven }: { readonly isProven: boolean }) {

@@ -15,9 +15,9 @@ import { RecordLink } from "../records/record-link.tsx";
 import { shortHex } from "../ui/hex.tsx";
 import { Empty } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
+import { formatCount } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { BlockLink, transactionPath } from "./chain-links.tsx";
-import { formatCount } from "./format.ts";
 import { StatusBadge } from "./status-badge.tsx";
 
 const BLOCK_COLUMNS: readonly Column<BlockSummary>[] = [

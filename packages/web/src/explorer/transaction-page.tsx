@@ -3,8 +3,8 @@ import type { TaskClient } from "@touchmark/tasks";
 import { type ProvenReceipt, readTransactionDetails, type TransactionDetails } from "@touchmark/tasks/views";
 import { Lock } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { EventView, kindTitle, OperationView } from "../records/operation-view.tsx";
 import { RecordLink } from "../records/record-link.tsx";
@@ -14,14 +14,14 @@ import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loading } from "../ui/states.tsx";
-import { ShowMore } from "../ui/tables/show-more.tsx";
+import { Empty } from "../ui/states.tsx";
+import { ShowMore } from "../ui/tables/paged.tsx";
 import { countOf, humanize } from "../ui/text.ts";
-import { dateOf, Time } from "../ui/time.tsx";
+import { dateOf } from "../ui/time.tsx";
 import { usePolling } from "../ui/use-polling.ts";
-import { BlockLink } from "./chain-links.tsx";
+import { BlockLink, ExactTime } from "./chain-links.tsx";
 import { formatExactTime } from "./format.ts";
-import { LookupFailure, NotFound, undefinedIfMissing } from "./lookup-failure.tsx";
+import { LookupStatus, undefinedIfMissing } from "./lookup-failure.tsx";
 import { ProofBadge, StatusBadge } from "./status-badge.tsx";
 import { TimestampsCard } from "./timestamps-card.tsx";
 import "./explorer.css";
@@ -58,21 +58,13 @@ function Sender({ sender }: { readonly sender: Uint8Array }) {
 }
 
 function SummaryCard({ txid, signed, receipt }: TransactionDetails & { readonly txid: string }) {
-  const time = receipt && (
-    <>
-      {formatExactTime(receipt.time)}{" "}
-      <span class="muted">
-        (<Time relative value={receipt.time} />)
-      </span>
-    </>
-  );
   return (
     <Card title="Summary" actions={<ProofBadge isProven={receipt !== undefined} />}>
       <Details
         items={[
           ["Transaction id", <Copyable text={txid} />],
           ["Block", receipt ? <BlockLink height={receipt.height} /> : "Not in a final block"],
-          ["Consensus timestamp", time],
+          ["Consensus timestamp", receipt && <ExactTime value={receipt.time} />],
           ["Signing key", signed && <Sender sender={signed.sender} />],
           ["On behalf of", signed?.for && <RecordLink id={idToText("acct", signed.for)} />],
           ["Valid until", signed && formatExactTime(signed.validUntil)],
@@ -139,9 +131,8 @@ function EventsCard({ events, withheldEvents }: ProvenReceipt) {
 }
 
 export function TransactionPage() {
-  const client = useClient();
   const txid = (useRoute().params["txid"] ?? "").toLowerCase();
-  const load = useLoad(() => readPage(client, txid), [client, txid]);
+  const load = useRead((client) => readPage(client, txid), [txid]);
   const found = valueOfLoad(load);
   usePolling(load.reload, found !== undefined && mayChange(found));
   return (
@@ -153,14 +144,11 @@ export function TransactionPage() {
       back={{ href: "/explorer/transactions", label: "Transactions" }}
       badge={found && <StatusBadge status={found.receipt?.status ?? found.claimed.status} />}
     >
-      {load.status === "loading" && <Loading />}
-      {load.status === "failed" && <LookupFailure {...load} />}
-      {load.status === "done" && !found && (
-        <NotFound
-          title="This node has no such transaction"
-          advice="Check the id. The transaction may have expired before it reached a block, or the node may have pruned its block and timestamps."
-        />
-      )}
+      <LookupStatus
+        load={load}
+        title="This node has no such transaction"
+        advice="Check the id. The transaction may have expired before it reached a block, or the node may have pruned its block and timestamps."
+      />
       {found && (
         <>
           <Refusal {...found} />

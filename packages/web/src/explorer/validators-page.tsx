@@ -3,8 +3,7 @@ import { getLedgerVersions, listClocks, listValidators } from "@touchmark/api";
 import type { Api } from "@touchmark/client";
 import { isAccessError } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, idToText, SECOND } from "@touchmark/core";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
 import { RecordLink } from "../records/record-link.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
@@ -13,10 +12,10 @@ import { Hex } from "../ui/hex.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
-import { countOf, humanize } from "../ui/text.ts";
+import { countOf, formatCount, humanize } from "../ui/text.ts";
 import { usePolling } from "../ui/use-polling.ts";
 import { ExplorerPage } from "./explorer-page.tsx";
-import { formatCount, formatNanos, formatOffset } from "./format.ts";
+import { formatNanos, formatOffset } from "./format.ts";
 import { ActivationNotice, LedgerVersionStat } from "./ledger-version.tsx";
 import { ProofBadge } from "./status-badge.tsx";
 
@@ -157,8 +156,7 @@ function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeo
 }
 
 export function ValidatorsPage() {
-  const { api } = useClient();
-  const load = useLoad(() => readValidators(api), [api]);
+  const load = useRead(({ api }) => readValidators(api));
   usePolling(load.reload);
   return (
     <ExplorerPage title="Validators" description="The nodes that timestamp transactions and sign blocks.">

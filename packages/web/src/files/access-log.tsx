@@ -5,17 +5,16 @@ import type { TaskClient } from "@touchmark/tasks";
 import { fileAccessLog, type LoggedRequest } from "@touchmark/tasks/files";
 import { ScrollText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
-import { useClient } from "../account/account.ts";
+import { useLiveRead, useRead } from "../account/reads.ts";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { currentChain } from "../network/chains.ts";
-import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { PagedRows } from "../ui/tables/paged-rows.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { type Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 
 const REASONS: Readonly<Record<AccessReason["kind"], string>> = {
@@ -74,22 +73,16 @@ async function fingerprintOf({ api }: TaskClient, file: Id<"file">): Promise<str
 }
 
 function Entries({ file, empty }: { readonly file: Id<"file">; readonly empty: ComponentChildren }) {
-  const client = useClient();
   return (
-    <Loaded load={useLoad(() => fileAccessLog(client, { file }), [client])}>
+    <Loaded load={useRead((client) => fileAccessLog(client, { file }))}>
       {(log) => (
-        <PagedRows items={log.toReversed()}>
-          {(rows, every) => (
-            <Table
-              label="Requests for the key"
-              columns={COLUMNS}
-              rows={rows}
-              allRows={every}
-              keyOf={(it) => idToText("freq", it.id)}
-              empty={empty}
-            />
-          )}
-        </PagedRows>
+        <PagedTable
+          label="Requests for the key"
+          columns={COLUMNS}
+          rows={log.toReversed()}
+          keyOf={(it) => idToText("freq", it.id)}
+          empty={empty}
+        />
       )}
     </Loaded>
   );
@@ -97,9 +90,8 @@ function Entries({ file, empty }: { readonly file: Id<"file">; readonly empty: C
 
 /** Each entry is proven, and the page says that a node could still omit one. */
 export function AccessLog({ file, isOwner }: { readonly file: Id<"file">; readonly isOwner: boolean }) {
-  const client = useClient();
   // Each entry needs a proof, so the log is read again only when the node's list changes.
-  const listed = useLoad(() => fingerprintOf(client, file), [client], { live: true });
+  const listed = useLiveRead((client) => fingerprintOf(client, file));
   const isPartial = !isOwner && currentChain().access === "members";
   const empty = (
     <Empty

@@ -1,5 +1,5 @@
-import { formatSize, shortId } from "@touchmark/client/text";
-import { bytesToHex, equalBytes, idToText } from "@touchmark/core";
+import { formatSize } from "@touchmark/client/text";
+import { bytesToHex } from "@touchmark/core";
 import { contentDigestOf, files } from "@touchmark/state";
 import { type TaskClient, tasksIn } from "@touchmark/tasks";
 import * as fileTasks from "@touchmark/tasks/files";
@@ -13,12 +13,13 @@ import {
 } from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
+import { useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { parseId } from "../records/ids.ts";
-import { DesignLink, ParticipantLink } from "../records/links.tsx";
+import { CopyableId, DesignLink, ParticipantLink } from "../records/links.tsx";
+import { isMe } from "../records/own-records.tsx";
 import { saveFile } from "../records/save-file.ts";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -26,8 +27,7 @@ import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { AccessLog } from "./access-log.tsx";
@@ -68,7 +68,7 @@ function About({ file: { id, record, owner, use } }: { readonly file: FileView }
           ["Size", formatSize(record.size)],
           ["Stored", <Time value={record.registeredAt} />],
           ["SHA-256", <Copyable text={digest} shown={`${digest.slice(0, DIGEST_DIGITS_SHOWN)}…`} />],
-          ["Id", <Copyable text={idToText("file", id)} shown={shortId("file", id)} />],
+          ["Id", <CopyableId kind="file" id={id} />],
         ]}
       />
     </Card>
@@ -127,7 +127,7 @@ function Actions({ file }: { readonly file: FileView }) {
 
 function LoadedFile({ file }: { readonly file: FileView }) {
   const me = useMe();
-  const isOwner = me !== undefined && equalBytes(me.id, file.owner);
+  const isOwner = isMe(me, file.owner);
   const isEncrypted = file.record.plainDigest !== undefined;
   const isLive = file.record.status === "LIVE";
   const badge = isLive ? (
@@ -156,13 +156,8 @@ function LoadedFile({ file }: { readonly file: FileView }) {
 
 export function FilePage() {
   const { params } = useRoute();
-  const client = useClient();
   const isSignedIn = useMe() !== undefined;
-  const load = useLoad(() => readView(client, params["file"], isSignedIn), [client], { live: true });
+  const load = useLiveRead((client) => readView(client, params["file"], isSignedIn));
   if (load.status === "done") return <LoadedFile file={load.value} />;
-  return (
-    <Page title="File" back={BACK}>
-      <Loaded load={load}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="File" back={BACK} load={load} />;
 }

@@ -1,21 +1,22 @@
 import { formatSize, shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { storageUsage } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
 import { createFile, type FileRef, listFilesOf, reencryptFile, rekeyFile } from "@touchmark/tasks/files";
 import { Files, Upload } from "lucide-preact";
 import { useLocation } from "preact-iso";
-import { type Me, useClient, useMe } from "../account/account.ts";
+import { type Me, useMe } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
-import { PagedRows } from "../ui/tables/paged-rows.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
-import { Tabs } from "../ui/tabs.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { type Column } from "../ui/tables/table.tsx";
+import { Tabs, useViews } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 
 const MIB = 1_048_576;
@@ -27,17 +28,16 @@ interface View {
   includes(isMine: boolean, isEncrypted: boolean): boolean;
 }
 
-const ENCRYPTED: View = {
-  name: "encrypted",
-  label: "Encrypted",
-  empty: [
-    "You have no encrypted files",
-    "Protected designs and private documents that you store appear here.",
-  ],
-  includes: (isMine, isEncrypted) => isMine && isEncrypted,
-};
-const VIEWS: readonly View[] = [
-  ENCRYPTED,
+const VIEWS: readonly [View, ...View[]] = [
+  {
+    name: "encrypted",
+    label: "Encrypted",
+    empty: [
+      "You have no encrypted files",
+      "Protected designs and private documents that you store appear here.",
+    ],
+    includes: (isMine, isEncrypted) => isMine && isEncrypted,
+  },
   {
     name: "public",
     label: "Public",
@@ -77,10 +77,10 @@ const COLUMNS: readonly Column<FileRef>[] = [
 ];
 
 function StorageUse({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const read = () => Promise.all([client.get(storageUsage, me.id), client.parameter("storageQuotaMiB")]);
+  const read = (client: TaskClient) =>
+    Promise.all([client.get(storageUsage, me.id), client.parameter("storageQuotaMiB")]);
   return (
-    <Loaded load={useLoad(read, [client], { live: true })} loading={<LoadingText />}>
+    <Loaded load={useLiveRead(read)} loading={<LoadingText />}>
       {([used = 0, quota]) => (
         <p class="muted small">
           You use {formatSize(used)} of your {formatSize(quota * MIB)}. This node lists the files, and each
@@ -92,10 +92,8 @@ function StorageUse({ me }: { readonly me: Me }) {
 }
 
 function FileList({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const { query } = useLocation();
-  const view = VIEWS.find((it) => it.name === query["show"]) ?? ENCRYPTED;
-  const load = useLoad(() => listFilesOf(client, me.id), [client], { live: true });
+  const [view, tabs] = useViews(VIEWS);
+  const load = useLiveRead((client) => listFilesOf(client, me.id));
   const isShown = ({ record }: FileRef) =>
     view.includes(equalBytes(record.registrant, me.id), record.plainDigest !== undefined);
   const empty = (
@@ -103,29 +101,21 @@ function FileList({ me }: { readonly me: Me }) {
       {view.empty[1]}
     </Empty>
   );
-  const tabs = VIEWS.map((it) => ({
-    href: `/files?show=${it.name}`,
-    label: it.label,
-    isCurrent: it === view,
-  }));
+
   return (
     <>
       <Tabs label="Kinds of file" tabs={tabs} />
       <Card>
         <Loaded load={load}>
           {(all) => (
-            <PagedRows key={view.name} items={all.filter(isShown)}>
-              {(rows, every) => (
-                <Table
-                  label="Files"
-                  columns={COLUMNS}
-                  rows={rows}
-                  allRows={every}
-                  keyOf={(it) => idToText("file", it.id)}
-                  empty={empty}
-                />
-              )}
-            </PagedRows>
+            <PagedTable
+              key={view.name}
+              label="Files"
+              columns={COLUMNS}
+              rows={all.filter(isShown)}
+              keyOf={(it) => idToText("file", it.id)}
+              empty={empty}
+            />
           )}
         </Loaded>
       </Card>

@@ -6,10 +6,8 @@ import { useState } from "preact/hooks";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { ParticipantField } from "../records/participant-field.tsx";
-import { TaskButton, TaskForm } from "../tasks/task-controls.tsx";
-import { Button } from "../ui/button.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { Dialog } from "../ui/dialog.tsx";
 import { Empty } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 
@@ -35,32 +33,19 @@ const COLUMNS: readonly Column<Reader>[] = [
 
 /** The task's own form has a list of readers. This one suggests participants for a single reader. */
 function GrantPrompt({ file }: { readonly file: Id<"file"> }) {
-  const [name, setName] = useState<string>();
-  const close = () => setName(undefined);
+  const [name, setName] = useState("");
+  const reader = (
+    <ParticipantField
+      required
+      label="Participant"
+      hint="It needs no licence and pays no fee. It keeps what it has downloaded, even if you revoke its access."
+      value={name}
+      onChange={setName}
+    />
+  );
+  const fixed = { file: idToText("file", file), readers: name };
   return (
-    <>
-      <Button icon={UserPlus} onClick={() => setName("")}>
-        {grantFile.title}
-      </Button>
-      {name !== undefined && (
-        <Dialog title={grantFile.title} onClose={close}>
-          <TaskForm
-            task={grantFile}
-            fixed={{ file: idToText("file", file), readers: name }}
-            onDone={close}
-            onCancel={close}
-          >
-            <ParticipantField
-              required
-              label="Participant"
-              hint="It needs no licence and pays no fee. It keeps what it has downloaded, even if you revoke its access."
-              value={name}
-              onChange={setName}
-            />
-          </TaskForm>
-        </Dialog>
-      )}
-    </>
+    <TaskButton icon={UserPlus} task={grantFile} fixed={fixed} note={reader} onDone={() => setName("")} />
   );
 }
 

@@ -4,11 +4,11 @@ import { type Charge, parseParties, ublInvoice } from "@touchmark/standards";
 import type { TaskClient } from "@touchmark/tasks";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
+import { LocalPrompt } from "../records/local-prompt.tsx";
 import { Button } from "../ui/button.tsx";
-import { Dialog } from "../ui/dialog.tsx";
 import { download } from "../ui/download.ts";
 import { DropZone } from "../ui/forms/drop-zone.tsx";
-import { Form, TextField } from "../ui/forms/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
 import { useSubmit } from "../ui/forms/use-submit.ts";
 import { ErrorNotice } from "../ui/states.tsx";
 
@@ -33,63 +33,49 @@ function templateOf({ seller, buyer, isFinancial }: Charge): string {
   ].join("\n");
 }
 
-function ExportDialog({ read, close }: ExportProps & { readonly close: () => void }) {
+export function ExportPrompt({ read }: ExportProps) {
   const client = useClient();
   const [file, setFile] = useState<File>();
   const [number, setNumber] = useState("");
   const template = useSubmit(async () => download("parties.yaml", templateOf(await read(client))));
-  const { submit, isBusy, error } = useSubmit(async () => {
+  const save = async () => {
     if (file === undefined)
       throw new InputError("no parties file is chosen", "Choose one, or fill in the template first.");
     const parties = parseParties(file.name, await file.slice(0, FILE_BYTES_MAX).text());
     const charge = await read(client);
     download(`${charge.id}.xml`, ublInvoice(charge, parties, number.trim() || undefined));
-    close();
-  });
-  const failure = error ?? template.error;
+  };
   return (
-    <Dialog title="Export as an e-invoice" onClose={close}>
-      <Form onSubmit={submit}>
-        <p class="muted">
-          The file follows EN 16931 (UBL). The ledger has no addresses or VAT details, so they come from your
-          parties file. Ledger amounts count as including VAT.
-        </p>
-        <DropZone
-          compact
-          label="Parties file"
-          title={file?.name ?? "Choose your parties file"}
-          hint="It stays in this browser."
-          onFiles={([first]) => setFile(first)}
-        />
-        <div>
-          <Button small onClick={template.submit}>
-            Get a template
-          </Button>
-        </div>
-        <TextField
-          label="Invoice number"
-          hint="Leave it empty to use the id on the ledger."
-          value={number}
-          onChange={setNumber}
-        />
-        {failure !== undefined && <ErrorNotice error={failure} />}
-        <div class="dialog-actions">
-          <Button onClick={close}>Cancel</Button>
-          <Button submit variant="primary" disabled={isBusy}>
-            Download XML
-          </Button>
-        </div>
-      </Form>
-    </Dialog>
-  );
-}
-
-export function ExportPrompt({ read }: ExportProps) {
-  const [isOpen, setOpen] = useState(false);
-  return (
-    <>
-      <Button onClick={() => setOpen(true)}>Export e-invoice</Button>
-      {isOpen && <ExportDialog read={read} close={() => setOpen(false)} />}
-    </>
+    <LocalPrompt
+      buttonLabel="Export e-invoice"
+      title="Export as an e-invoice"
+      submitLabel="Download XML"
+      success="You downloaded the e-invoice."
+      run={save}
+    >
+      <p class="muted">
+        The file follows EN 16931 (UBL). The ledger has no addresses or VAT details, so they come from your
+        parties file. Ledger amounts count as including VAT.
+      </p>
+      <DropZone
+        compact
+        label="Parties file"
+        title={file?.name ?? "Choose your parties file"}
+        hint="It stays in this browser."
+        onFiles={([first]) => setFile(first)}
+      />
+      <div>
+        <Button small onClick={template.submit}>
+          Get a template
+        </Button>
+      </div>
+      <TextField
+        label="Invoice number"
+        hint="Leave it empty to use the id on the ledger."
+        value={number}
+        onChange={setNumber}
+      />
+      {template.error !== undefined && <ErrorNotice error={template.error} />}
+    </LocalPrompt>
   );
 }

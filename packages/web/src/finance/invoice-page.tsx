@@ -2,21 +2,19 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { readInvoiceCharge } from "@touchmark/standards";
 import { invoices, receivables } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
 import { type InvoicePart, type InvoicePage as InvoiceView, readInvoicePage } from "@touchmark/tasks/finance";
 import { useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { parseId } from "../records/ids.ts";
-import { ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card, Stat } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { Time } from "../ui/time.tsx";
 import { ExportPrompt } from "./export-prompt.tsx";
 import { FinanceBadge } from "./status-badges.tsx";
@@ -118,7 +116,7 @@ function LoadedInvoice({ id, view }: InvoiceProps) {
               ["Issued to", <ParticipantLink id={creditor} />],
               ["Issued", <Time value={invoice.issuedAt} />],
               ["Order", <a href={`/orders/${idToText("ordr", order)}`}>{shortId("ordr", order)}</a>],
-              ["Id", <Copyable text={idToText("inv", id)} shown={shortId("inv", id)} />],
+              ["Id", <CopyableId kind="inv" id={id} />],
             ]}
           />
           <p class="muted small">{notes.join(" ")}</p>
@@ -130,16 +128,11 @@ function LoadedInvoice({ id, view }: InvoiceProps) {
 
 export function InvoicePage() {
   const { params } = useRoute();
-  const client = useClient();
-  const read = async (): Promise<InvoiceProps> => {
+  const read = async (client: TaskClient): Promise<InvoiceProps> => {
     const id = parseId("inv", params["invoice"]);
     return { id, view: await readInvoicePage(client, id) };
   };
-  const load = useLoad(read, [client], { live: true });
+  const load = useLiveRead(read);
   if (load.status === "done") return <LoadedInvoice {...load.value} />;
-  return (
-    <Page title="Invoice" back={BACK}>
-      <Loaded load={load}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Invoice" back={BACK} load={load} />;
 }

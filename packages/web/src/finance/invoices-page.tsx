@@ -10,15 +10,16 @@ import {
 } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { ReceiptText } from "lucide-preact";
-import { type Me, useClient } from "../account/account.ts";
+import { type Me } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { readListing } from "../records/listing.ts";
-import { Money } from "../records/money.tsx";
+import { moneyColumn } from "../records/money.tsx";
+import { ListingNote } from "../records/own-records.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
@@ -51,11 +52,7 @@ function invoiceColumns(party: "debtor" | "creditor"): readonly Column<InvoiceRo
       cell: ({ record }) => <ParticipantName id={record[party]} />,
     },
     { header: "Due", wideOnly: true, cell: ({ record }) => <Time value={record.dueAt} /> },
-    {
-      header: "Amount",
-      number: true,
-      cell: (it) => <Money amount={it.amount} currency={it.record.currency} />,
-    },
+    moneyColumn("Amount", (it) => [it.amount, it.record.currency]),
   ];
 }
 
@@ -71,11 +68,7 @@ const ADVANCE_COLUMNS: readonly Column<Found<"advn", Advance>>[] = [
   { header: "Status", cell: ({ record }) => <FinanceBadge status={record.status} /> },
   { header: "Maker", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.maker} /> },
   { header: "Financier", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.financier} /> },
-  {
-    header: "Repayment",
-    number: true,
-    cell: ({ record }) => <Money amount={record.repayment} currency={record.currency} />,
-  },
+  moneyColumn("Repayment", ({ record }) => [record.repayment, record.currency]),
 ];
 
 /** What a receivable means to the participant. Undefined if it is no longer theirs. */
@@ -112,11 +105,9 @@ async function readLists(api: Api, me: Me) {
 function Lists({ toPay, toReceive, loans, isComplete }: Awaited<ReturnType<typeof readLists>>) {
   if (toPay.length + toReceive.length + loans.length === 0)
     return (
-      <Card>
-        <Empty icon={ReceiptText} title="You have no invoices yet">
-          An order with payment terms becomes an invoice when it settles.
-        </Empty>
-      </Card>
+      <EmptyCard icon={ReceiptText} title="You have no invoices yet">
+        An order with payment terms becomes an invoice when it settles.
+      </EmptyCard>
     );
   const sections = [
     ["To pay", toPay, "creditor"],
@@ -128,13 +119,7 @@ function Lists({ toPay, toReceive, loans, isComplete }: Awaited<ReturnType<typeo
         ([title, rows, party]) =>
           rows.length > 0 && (
             <Card key={title} title={title}>
-              <PagedTable
-                label={title}
-                columns={invoiceColumns(party)}
-                rows={rows}
-                keyOf={(it) => it.key}
-                empty={null}
-              />
+              <PagedTable label={title} columns={invoiceColumns(party)} rows={rows} keyOf={(it) => it.key} />
             </Card>
           ),
       )}
@@ -145,21 +130,16 @@ function Lists({ toPay, toReceive, loans, isComplete }: Awaited<ReturnType<typeo
             columns={ADVANCE_COLUMNS}
             rows={loans}
             keyOf={(it) => idToText("advn", it.id)}
-            empty={null}
           />
         </Card>
       )}
-      <p class="muted small">
-        {!isComplete && "There are too many records to list them all. "}These lists come from the node without
-        proofs. Each record's page verifies it.
-      </p>
+      <ListingNote isComplete={isComplete} />
     </>
   );
 }
 
 function MyInvoices({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const lists = useLoad(() => readLists(client.api, me), [client], { live: true });
+  const lists = useLiveRead((client) => readLists(client.api, me));
   return <Loaded load={lists}>{(it) => <Lists {...it} />}</Loaded>;
 }
 

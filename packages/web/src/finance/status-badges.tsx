@@ -1,9 +1,8 @@
 import type { Advance, Invoice } from "@touchmark/state";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 
-const STATUSES: Readonly<
-  Record<Invoice["status"] | Advance["status"], readonly [label: string, tone: Tone]>
-> = {
+/** The status of an invoice, a receivable or an advance. */
+export const FinanceBadge = statusBadge<Invoice["status"] | Advance["status"]>({
   OPEN: ["Open", "info"],
   DEFAULTED: ["In default", "danger"],
   PAID: ["Paid", "success"],
@@ -13,10 +12,4 @@ const STATUSES: Readonly<
   REPAID: ["Repaid", "success"],
   INVOICED: ["Shortfall invoiced", "warning"],
   CANCELLED: ["Cancelled", "neutral"],
-};
-
-/** The status of an invoice, a receivable or an advance. */
-export function FinanceBadge({ status }: { readonly status: keyof typeof STATUSES }) {
-  const [label, tone] = STATUSES[status];
-  return <Badge tone={tone}>{label}</Badge>;
-}
+});

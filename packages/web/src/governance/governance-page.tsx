@@ -1,7 +1,8 @@
 import { isVoter } from "@touchmark/tasks/governance";
 import { useLocation } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useMe } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { Page } from "../ui/page.tsx";
 import { LoadingText } from "../ui/states.tsx";
 import { Tabs } from "../ui/tabs.tsx";
@@ -10,10 +11,9 @@ import { ProposalList } from "./proposal-list.tsx";
 import { ProposalPrompt } from "./proposal-prompt.tsx";
 
 export function GovernancePage() {
-  const client = useClient();
   const me = useMe();
   const showsParameters = useLocation().query["show"] === "parameters";
-  const isOperator = useLoad(async () => me !== undefined && (await isVoter(client)), [client]);
+  const isOperator = useRead(async (client) => me !== undefined && (await isVoter(client)));
   const tabs = [
     { href: "/governance", label: "Proposals", isCurrent: !showsParameters },
     { href: "/governance?show=parameters", label: "Parameters", isCurrent: showsParameters },

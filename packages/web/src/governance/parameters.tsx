@@ -1,21 +1,15 @@
 import { listParameters, type ParameterRow } from "@touchmark/tasks/governance";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
 import { Card } from "../ui/card.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { type Column, Table, TwoLines } from "../ui/tables/table.tsx";
 import { PARAMETER_GROUPS, PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 import "./governance.css";
 
 const COLUMNS: readonly Column<ParameterRow>[] = [
   {
     header: "Parameter",
-    cell: ({ name }) => (
-      <>
-        <div>{PARAMETER_LABELS[name].label}</div>
-        <code class="muted">{name}</code>
-      </>
-    ),
+    cell: ({ name }) => <TwoLines first={PARAMETER_LABELS[name].label} second={<code>{name}</code>} />,
   },
   {
     header: "Value",
@@ -32,9 +26,8 @@ const COLUMNS: readonly Column<ParameterRow>[] = [
 ];
 
 export function Parameters() {
-  const client = useClient();
   // Each parameter needs its own proof, which is too much to repeat for every block.
-  const load = useLoad(() => listParameters(client), [client]);
+  const load = useRead(listParameters);
   return (
     <Loaded load={load}>
       {(rows) => (

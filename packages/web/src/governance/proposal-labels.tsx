@@ -1,7 +1,7 @@
 import type { Action, Proposal } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 
 /** A short title. The proposal's page also shows the full text that a vote signs. */
@@ -19,16 +19,11 @@ export async function proposalTitle(client: TaskClient, action: Action): Promise
   );
 }
 
-const STATUSES: Readonly<Record<Proposal["status"], readonly [string, Tone]>> = {
+export const ProposalBadge = statusBadge<Proposal["status"]>({
   OPEN: ["Voting", "info"],
   PASSED: ["Passed", "warning"],
   EXECUTED: ["Carried out", "success"],
   REJECTED: ["Rejected", "neutral"],
   VETOED: ["Vetoed", "danger"],
   FAILED: ["Failed", "danger"],
-};
-
-export function ProposalBadge({ status }: Pick<Proposal, "status">) {
-  const [label, tone] = STATUSES[status];
-  return <Badge tone={tone}>{label}</Badge>;
-}
+});

@@ -4,14 +4,13 @@ import { type Proposal, proposals } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { isPendingProposal, listProposals } from "@touchmark/tasks/governance";
 import { Landmark } from "lucide-preact";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { useCached } from "../records/cache.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
-import { PagedRows } from "../ui/tables/paged-rows.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { type Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
 
@@ -57,26 +56,20 @@ const EMPTY = (
 
 /** Pending proposals come first. */
 export function ProposalList() {
-  const client = useClient();
-  const load = useLoad(() => listProposals(client), [client], { live: true });
+  const load = useLiveRead(listProposals);
   const rank = (it: Row) => Number(!isPendingProposal(it.record));
   return (
     <Card>
       <Loaded load={load}>
         {(all) => (
           <>
-            <PagedRows items={all.toSorted((a, b) => rank(a) - rank(b))}>
-              {(rows, every) => (
-                <Table
-                  label="Proposals"
-                  columns={COLUMNS}
-                  rows={rows}
-                  allRows={every}
-                  keyOf={(it) => idToText("prop", it.id)}
-                  empty={EMPTY}
-                />
-              )}
-            </PagedRows>
+            <PagedTable
+              label="Proposals"
+              columns={COLUMNS}
+              rows={all.toSorted((a, b) => rank(a) - rank(b))}
+              keyOf={(it) => idToText("prop", it.id)}
+              empty={EMPTY}
+            />
             {all.length > 0 && (
               <p class="muted small">
                 This node lists the proposals. Each proposal's page verifies its status and votes.

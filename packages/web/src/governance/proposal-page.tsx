@@ -1,4 +1,3 @@
-import { shortId } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { fileDigests, type Proposal, proposals } from "@touchmark/state";
 import { getIfReadable, type TaskClient } from "@touchmark/tasks";
@@ -12,15 +11,13 @@ import {
   tallyProposal,
 } from "@touchmark/tasks/governance";
 import { useRoute } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useMe } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { parseId } from "../records/ids.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { CopyableId, ParticipantLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { Time } from "../ui/time.tsx";
 import { parameterValueText } from "./parameter-labels.ts";
 import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
@@ -88,7 +85,7 @@ function About({ view }: { readonly view: View }) {
           ["Voting closes", status === "OPEN" && <Time value={closesAt} />],
           ["Takes effect", status === "PASSED" && executesAt !== undefined && <Time value={executesAt} />],
           ["Took effect", status === "EXECUTED" && executesAt !== undefined && <Time value={executesAt} />],
-          ["Id", <Copyable text={idToText("prop", id)} shown={shortId("prop", id)} />],
+          ["Id", <CopyableId kind="prop" id={id} />],
         ]}
       />
     </Card>
@@ -120,13 +117,8 @@ function LoadedProposal({ view }: { readonly view: View }) {
 
 export function ProposalPage() {
   const { params } = useRoute();
-  const client = useClient();
   const isSignedIn = useMe() !== undefined;
-  const load = useLoad(() => readView(client, params["proposal"], isSignedIn), [client], { live: true });
+  const load = useLiveRead((client) => readView(client, params["proposal"], isSignedIn));
   if (load.status === "done") return <LoadedProposal view={load.value} />;
-  return (
-    <Page title="Proposal" back={BACK}>
-      <Loaded load={load}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Proposal" back={BACK} load={load} />;
 }

@@ -6,13 +6,14 @@ import * as governance from "@touchmark/tasks/governance";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { type TaskFields, useTaskFields } from "../tasks/task-fields.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
-import { Form, Select, TextField } from "../ui/forms/fields.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
 
 const KINDS = tasksIn(governance)
@@ -28,10 +29,9 @@ const UNIT_HINTS = {
 } as const;
 
 function ParameterFields({ fields }: { readonly fields: TaskFields }) {
-  const client = useClient();
   const textOf = (name: string) => [fields.entries[name] ?? []].flat().join("");
   const parameter = PARAMETER_NAMES.find((it) => it === textOf("parameter")) ?? FIRST_PARAMETER;
-  const row = valueOfLoad(useLoad(() => governance.readParameter(client, parameter), [client, parameter]));
+  const row = valueOfLoad(useRead((client) => governance.readParameter(client, parameter), [parameter]));
   const options = PARAMETER_NAMES.filter((it) => parameterOf(it).by !== "genesis")
     .map((it) => ({ value: it, label: PARAMETER_LABELS[it].label }))
     .sort((a, b) => a.label.localeCompare(b.label));
@@ -74,16 +74,10 @@ function ProposalForm({ task, onCancel }: ProposalFormProps) {
   const fields = useTaskFields(task, { initial: { parameter: FIRST_PARAMETER }, fixed: { wait: "false" } });
   const onDone = (report: TaskReport) => route(`/governance/${report.fields?.["proposal"]}`);
   return (
-    <Form onSubmit={() => start(task, fields.entries, { onDone })}>
+    <Form submitLabel="Continue" onCancel={onCancel} onSubmit={() => start(task, fields.entries, { onDone })}>
       <p class="muted">{task.summary}.</p>
       {task === governance.proposeParameter && <ParameterFields fields={fields} />}
       {fields.renderRest("parameter", "value")}
-      <div class="dialog-actions">
-        <Button onClick={onCancel}>Cancel</Button>
-        <Button submit variant="primary">
-          Continue
-        </Button>
-      </div>
     </Form>
   );
 }

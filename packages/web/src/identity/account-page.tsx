@@ -6,7 +6,7 @@ import { type Me, useConnection } from "../account/account.ts";
 import type { StoredKey } from "../account/database.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { signInOf, storedKey } from "../account/stored-keys.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
@@ -17,7 +17,7 @@ import { countryName } from "./countries.ts";
 import { downloadBackup, Fingerprint } from "./key-parts.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
-import { RoleBadges, StatusBadge } from "./roles.tsx";
+import { RoleBadges } from "./roles.tsx";
 import { SessionForm } from "./session-form.tsx";
 import { SessionList } from "./session-list.tsx";
 import { StorageCard } from "./storage-card.tsx";
@@ -65,7 +65,7 @@ function Account({ me }: { readonly me: Me }) {
         <Details
           items={[
             ["Name", <ParticipantLink id={me.id} />],
-            ["Status", <StatusBadge status={record.status} />],
+            ["Status", <ParticipantBadge status={record.status} />],
             ["Country", countryName(record.country)],
             ["Roles", <RoleBadges roles={me.roles} />],
             ["Registrar", record.registrar && <ParticipantLink id={record.registrar} />],

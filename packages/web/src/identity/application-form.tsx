@@ -10,17 +10,17 @@ import {
   requestRegistration,
 } from "@touchmark/tasks/identity";
 import { UserX } from "lucide-preact";
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import type { StoredKey } from "../account/database.ts";
+import { useRead } from "../account/reads.ts";
 import { saveKey, unlockKey } from "../account/stored-keys.ts";
-import { useLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, Select, TextField } from "../ui/forms/fields.tsx";
-import { useSubmit } from "../ui/forms/use-submit.ts";
-import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { countryOptions } from "./countries.ts";
 import { checkedPassphrase, type NewPassphrase, NewPassphraseFields, PassphraseField } from "./key-parts.tsx";
 import { RolesField } from "./roles.tsx";
@@ -64,7 +64,7 @@ function Fields({
 }) {
   const client = useClient();
   const countries = useMemo(() => [{ value: "", label: "Choose a country" }, ...countryOptions()], []);
-  const [draft, setDraft] = useState<Draft>({
+  const [draft, bind] = useForm<Draft>({
     name: stored?.name ?? "",
     country: "",
     legalId: "",
@@ -72,14 +72,9 @@ function Fields({
     roles: [],
     passphrase: { text: "", repeated: "" },
   });
-  const bind = <Name extends keyof Draft>(name: Name) => ({
-    value: draft[name],
-    onChange: (value: Draft[Name]) => setDraft((it) => ({ ...it, [name]: value })),
-  });
-  const { submit, isBusy, error } = useSubmit(() => apply(client, draft, stored));
   const submitLabel = stored === undefined ? "Create my key" : "Sign the application";
   return (
-    <Form onSubmit={submit}>
+    <Form submitLabel={submitLabel} busyLabel="Working…" onSubmit={() => apply(client, draft, stored)}>
       <Card title="About you" description="Your name and country are public and permanent.">
         <TextField
           label="Name"
@@ -114,13 +109,7 @@ function Fields({
         ) : (
           <PassphraseField {...bind("passphrase")} />
         )}
-        {error !== undefined && <ErrorNotice error={error} />}
-        <div class="row">
-          <Button submit variant="primary">
-            {isBusy ? "Working…" : submitLabel}
-          </Button>
-          <span class="muted small">The key signs the details above. Nothing is sent yet.</span>
-        </div>
+        <p class="muted small">The key signs the details above. Nothing is sent yet.</p>
       </Card>
     </Form>
   );
@@ -137,19 +126,16 @@ async function readRegistrars(client: TaskClient): Promise<Registrars> {
 
 /** `stored` is a key that is not registered and has no application. */
 export function ApplicationForm({ stored }: { readonly stored: StoredKey | undefined }) {
-  const client = useClient();
-  const load = useLoad(() => readRegistrars(client), [client]);
+  const load = useRead(readRegistrars);
   return (
     <Loaded load={load}>
       {(registrars) =>
         registrars.length > 0 ? (
           <Fields registrars={registrars} stored={stored} />
         ) : (
-          <Card>
-            <Empty icon={UserX} title="This network has no registrar">
-              Nobody can be admitted until the validators' operators appoint one.
-            </Empty>
-          </Card>
+          <EmptyCard icon={UserX} title="This network has no registrar">
+            Nobody can be admitted until the validators' operators appoint one.
+          </EmptyCard>
         )
       }
     </Loaded>

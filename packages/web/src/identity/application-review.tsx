@@ -9,16 +9,15 @@ import {
   verifyKeyRequest,
 } from "@touchmark/tasks/identity";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
 import { findHolder } from "../account/connection.ts";
 import type { Application } from "../account/database.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { storedKey } from "../account/stored-keys.ts";
-import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
-import { Button, ButtonLink } from "../ui/button.tsx";
+import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
-import { Form } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { requestOf } from "./application-link.ts";
@@ -72,7 +71,10 @@ function ApprovalForm({
   const { name, country, legalId, key } = request;
   const start = useStartTask();
   return (
-    <Form onSubmit={() => start(approveRegistration, {}, { provide: () => ({ request, roles }) })}>
+    <Form
+      submitLabel="Approve"
+      onSubmit={() => start(approveRegistration, {}, { provide: () => ({ request, roles }) })}
+    >
       <Details
         items={[
           ["Name", <bdi>{name}</bdi>],
@@ -91,18 +93,12 @@ function ApprovalForm({
         value={roles}
         onChange={setRoles}
       />
-      <div>
-        <Button submit variant="primary">
-          Approve
-        </Button>
-      </div>
     </Form>
   );
 }
 
 export function ApplicationReview({ application }: { readonly application: Application }) {
-  const client = useClient();
-  const load = useLoad(() => check(client, application), [client, application], { live: true });
+  const load = useLiveRead((client) => check(client, application), [application]);
   return (
     <Loaded load={load}>
       {({ request, approvedAs }) =>

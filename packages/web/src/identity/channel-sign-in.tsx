@@ -8,12 +8,9 @@ import { type Connection, connect, nameOfHolder } from "../account/connection.ts
 import type { StoredKey } from "../account/database.ts";
 import { saveKey, storedKey, storedKeys, unlockKey, updateSignIn } from "../account/stored-keys.ts";
 import { chainText, currentChain } from "../network/chains.ts";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form } from "../ui/forms/fields.tsx";
-import { useSubmit } from "../ui/forms/use-submit.ts";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
-import { ErrorNotice } from "../ui/states.tsx";
 import { useBackupFields } from "./backup-fields.tsx";
 import { PassphraseField, SecureContext } from "./key-parts.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
@@ -54,16 +51,13 @@ interface UnlockFormProps {
 }
 
 function UnlockForm({ unlock, onAdmitted, children }: UnlockFormProps) {
-  const { submit, isBusy, error } = useSubmit(async () => onAdmitted(await admit(await unlock())));
   return (
-    <Form onSubmit={submit}>
+    <Form
+      submitLabel="Continue"
+      busyLabel="Unlocking…"
+      onSubmit={async () => onAdmitted(await admit(await unlock()))}
+    >
       {children}
-      {error !== undefined && <ErrorNotice error={error} />}
-      <div>
-        <Button submit variant="primary">
-          {isBusy ? "Unlocking…" : "Continue"}
-        </Button>
-      </div>
     </Form>
   );
 }

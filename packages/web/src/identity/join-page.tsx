@@ -1,15 +1,15 @@
 import { publicKeyOfFile } from "@touchmark/client/keys";
 import { Check, PartyPopper } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
-import { type Me, useClient, useConnection, useMe } from "../account/account.ts";
+import { type Me, useConnection, useMe } from "../account/account.ts";
 import { findHolder } from "../account/connection.ts";
 import type { StoredKey } from "../account/database.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { isApplicant, storedKeys } from "../account/stored-keys.ts";
-import { useLoad } from "../network/use-load.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { ApplicationForm } from "./application-form.tsx";
 import { BackupStep, WaitingStep } from "./application-status.tsx";
 import { SecureContext } from "./key-parts.tsx";
@@ -80,11 +80,8 @@ function NextStep({ stored, isApproved }: { readonly stored: StoredKey; readonly
 }
 
 function Applicant({ stored }: { readonly stored: StoredKey }) {
-  const client = useClient();
   const { file } = stored;
-  const holder = useLoad(() => findHolder(client, publicKeyOfFile(file)), [client, file.publicKey], {
-    live: true,
-  });
+  const holder = useLiveRead((client) => findHolder(client, publicKeyOfFile(file)), [file.publicKey]);
   return (
     <>
       <Loaded load={holder}>{(it) => <NextStep stored={stored} isApproved={it !== undefined} />}</Loaded>
@@ -107,12 +104,10 @@ function Welcome({ me }: { readonly me: Me }) {
     </>
   );
   return (
-    <Card>
-      <Empty icon={PartyPopper} title={`Welcome, ${me.name}`} actions={actions}>
-        You are a participant of this network. Your <a href="/account">account page</a> has your sessions and
-        your backup.
-      </Empty>
-    </Card>
+    <EmptyCard icon={PartyPopper} title={`Welcome, ${me.name}`} actions={actions}>
+      You are a participant of this network. Your <a href="/account">account page</a> has your sessions and
+      your backup.
+    </EmptyCard>
   );
 }
 

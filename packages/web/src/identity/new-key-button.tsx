@@ -5,30 +5,27 @@ import { TaskForm } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { download } from "../ui/download.ts";
-import { Form } from "../ui/forms/fields.tsx";
-import { useSubmit } from "../ui/forms/use-submit.ts";
-import { ErrorNotice } from "../ui/states.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { useBackupFields } from "./backup-fields.tsx";
 import { checkedPassphrase, NewPassphraseFields } from "./key-parts.tsx";
 
 function CreateKeyFile({ fileName, onDone }: { readonly fileName: string; readonly onDone: () => void }) {
   const [passphrase, setPassphrase] = useState({ text: "", repeated: "" });
-  const { submit, isBusy, error } = useSubmit(async () => {
+  const save = async () => {
     const file = await encryptKeyFile(newKey(), checkedPassphrase(passphrase));
     download(fileName, `${JSON.stringify(file, undefined, 2)}\n`);
     onDone();
-  });
+  };
   return (
-    <Form onSubmit={submit}>
+    <Form
+      submitLabel="Download a new key"
+      busyLabel="Working…"
+      cancelLabel="I already have the file"
+      onCancel={onDone}
+      onSubmit={save}
+    >
       <p class="muted">The new key is saved as an encrypted file. This browser keeps no copy.</p>
       <NewPassphraseFields value={passphrase} onChange={setPassphrase} />
-      {error !== undefined && <ErrorNotice error={error} />}
-      <div class="dialog-actions">
-        <Button onClick={onDone}>I already have the file</Button>
-        <Button submit variant="primary">
-          {isBusy ? "Working…" : "Download a new key"}
-        </Button>
-      </div>
     </Form>
   );
 }

@@ -11,22 +11,22 @@ import {
 } from "@touchmark/tasks/identity";
 import { Search } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { type Me, useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { type Me } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
+import { ParticipantBadge } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { Button } from "../ui/button.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { type Column } from "../ui/tables/table.tsx";
 import { countryName } from "./countries.ts";
-import { RoleBadges, StatusBadge } from "./roles.tsx";
+import { RoleBadges } from "./roles.tsx";
 
 interface Row {
   readonly id: Id<"acct">;
   readonly record: Participant;
 }
 
-const ROWS_PER_PAGE = 15;
 const REQUEST_LIMIT = 1_000;
 /** Bounds the work that a node can cause with an endless list. */
 const REQUESTS_MAX = 20;
@@ -77,7 +77,7 @@ function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
 
 function Rows({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me }) {
   const [search, setSearch] = useState("");
-  const [shown, setShown] = useState(ROWS_PER_PAGE);
+
   const found = rows.filter((it) => nameOf(it).toLowerCase().includes(search.trim().toLowerCase()));
   const columns: readonly Column<Row>[] = [
     {
@@ -90,31 +90,24 @@ function Rows({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me }) 
     },
     { header: "Country", wideOnly: true, cell: (it) => countryName(it.record.country) },
     { header: "Roles", wideOnly: true, cell: (it) => <RoleBadges roles={rolesOf(it)} /> },
-    { header: "Status", wideOnly: true, cell: (it) => <StatusBadge status={it.record.status} /> },
+    { header: "Status", wideOnly: true, cell: (it) => <ParticipantBadge status={it.record.status} /> },
     { header: "Actions", number: true, cell: (it) => <Actions row={it} me={me} /> },
   ];
   return (
     <>
       <TextField label="Search by name" type="search" value={search} onChange={setSearch} />
-      <Table
+      <PagedTable
         label="Participants"
         columns={columns}
-        rows={found.slice(0, shown)}
-        allRows={found}
+        rows={found}
         keyOf={(it) => idToText("acct", it.id)}
         empty={<Empty icon={Search} title="No participant has this name" />}
       />
-      {found.length > shown && (
-        <div>
-          <Button onClick={() => setShown(shown + ROWS_PER_PAGE)}>Show more</Button>
-        </div>
-      )}
     </>
   );
 }
 
 export function ParticipantList({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const load = useLoad(() => readAll(client), [client], { live: true });
+  const load = useLiveRead(readAll);
   return <Loaded load={load}>{(rows) => <Rows rows={rows} me={me} />}</Loaded>;
 }

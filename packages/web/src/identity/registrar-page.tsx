@@ -6,9 +6,10 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { currentAddress, replaceAddress } from "../network/address.ts";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { FileField, Form, TextField } from "../ui/forms/fields.tsx";
+import { FileField, TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
 import { APPLICATION_BYTES_MAX, applicationIn } from "./application-link.ts";
 import { ApplicationReview } from "./application-review.tsx";
 import { ParticipantList } from "./participant-list.tsx";
@@ -30,13 +31,8 @@ function OpenApplication({ onOpen }: { readonly onOpen: (application: Applicatio
       description="Applicants send you a link or a file. The network does not store applications."
     >
       <div class="columns">
-        <Form onSubmit={() => onOpen(applicationIn(link))}>
+        <Form submitLabel="Review" onSubmit={() => onOpen(applicationIn(link))}>
           <TextField label="Application link" required value={link} onChange={setLink} />
-          <div>
-            <Button submit variant="primary">
-              Review
-            </Button>
-          </div>
         </Form>
         <FileField label="Or an application file" accept=".json,application/json" onChange={openFile} />
       </div>
@@ -90,11 +86,9 @@ export function RegistrarPage() {
           me.roles.includes("registrar") ? (
             <Registrar me={me} />
           ) : (
-            <Card>
-              <Empty icon={UserCheck} title="Only registrars can review applications">
-                If this is your own application, send the link to your registrar.
-              </Empty>
-            </Card>
+            <EmptyCard icon={UserCheck} title="Only registrars can review applications">
+              If this is your own application, send the link to your registrar.
+            </EmptyCard>
           )
         }
       </SignedIn>

@@ -6,7 +6,8 @@ import { signOutAndRemove } from "../account/sessions.ts";
 import { removeKey } from "../account/stored-keys.ts";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
-import { Checkbox, Form } from "../ui/forms/fields.tsx";
+import { Checkbox } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { downloadBackup } from "./key-parts.tsx";
 
 export function RemoveKeyButton({ stored }: { readonly stored: StoredKey }) {
@@ -30,7 +31,7 @@ export function RemoveKeyButton({ stored }: { readonly stored: StoredKey }) {
       </Button>
       {isOpen && (
         <Dialog title={`Remove the key of ${stored.name}?`} onClose={close}>
-          <Form onSubmit={remove}>
+          <Form submitLabel="Remove the key" variant="danger" onCancel={close} onSubmit={remove}>
             <p>
               You will need the backup and its passphrase to sign in again. The backup does not contain
               unfinished tasks or the secrets of sealed bids, so reveal your bids first. Machine keys and
@@ -47,12 +48,6 @@ export function RemoveKeyButton({ stored }: { readonly stored: StoredKey }) {
               value={isSure}
               onChange={setSure}
             />
-            <div class="dialog-actions">
-              <Button onClick={close}>Cancel</Button>
-              <Button submit variant="danger">
-                Remove the key
-              </Button>
-            </div>
           </Form>
         </Dialog>
       )}

@@ -1,5 +1,5 @@
-import { type Participant, type Role, TRADING_ROLES } from "@touchmark/state";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { type Role, TRADING_ROLES } from "@touchmark/state";
+import { Badge } from "../ui/badge.tsx";
 import { Checkbox } from "../ui/forms/fields.tsx";
 import { humanize } from "../ui/text.ts";
 
@@ -10,14 +10,6 @@ const ROLE_HINTS: Readonly<Partial<Record<Role, string>>> = {
   carrier: "Delivers orders",
   financier: "Takes products as security",
   auditor: "Audits makers and calibrates machines",
-};
-
-const STATUS_TONES: Readonly<Record<Participant["status"], Tone>> = {
-  VERIFIED: "success",
-  UNVERIFIED: "warning",
-  SUSPENDED: "danger",
-  CLOSED: "neutral",
-  FUND: "neutral",
 };
 
 interface RolesFieldProps {
@@ -56,8 +48,4 @@ export function RoleBadges({ roles }: { readonly roles: readonly Role[] }) {
       ))}
     </span>
   );
-}
-
-export function StatusBadge({ status }: Pick<Participant, "status">) {
-  return <Badge tone={STATUS_TONES[status]}>{humanize(status)}</Badge>;
 }

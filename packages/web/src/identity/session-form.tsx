@@ -11,10 +11,9 @@ import type { StoredKey } from "../account/database.ts";
 import { type SessionLimits, signIn } from "../account/sessions.ts";
 import { currentChain } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
-import { Button } from "../ui/button.tsx";
-import { Form, Select, TextField } from "../ui/forms/fields.tsx";
-import { useSubmit } from "../ui/forms/use-submit.ts";
-import { ErrorNotice, Loaded } from "../ui/states.tsx";
+import { DecimalField, Select } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
+import { Loaded } from "../ui/states.tsx";
 
 /** The first length that the network allows is the default. */
 const LENGTHS = [
@@ -58,7 +57,7 @@ function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readChoices>
   const [amounts, setAmounts] = useState<Readonly<Record<string, string>>>({});
   const duration = lengths.find((it) => it.value === length)?.duration;
   const amountOf = (code: string) => amounts[code] ?? DEFAULT_LIMIT;
-  const { submit, isBusy, error } = useSubmit(async () => {
+  const submit = async () => {
     const limits: SessionLimits | undefined =
       duration === undefined
         ? undefined
@@ -71,9 +70,9 @@ function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readChoices>
           };
     const key = typeof stored === "function" ? await stored() : { stored, unlocked: undefined };
     if (key !== undefined) await signIn(key.stored, { limits, unlocked: key.unlocked, onDone });
-  });
+  };
   return (
-    <Form onSubmit={submit}>
+    <Form submitLabel={submitLabel} busyLabel="Working…" onSubmit={submit}>
       {children}
       <div class="columns">
         <Select
@@ -90,21 +89,14 @@ function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readChoices>
         />
         {duration !== undefined &&
           formats.map(({ code }) => (
-            <TextField
+            <DecimalField
               label={`Spending limit in ${code}`}
               hint="The total for the whole session."
-              inputMode="decimal"
               required
               value={amountOf(code)}
               onChange={(text) => setAmounts({ ...amounts, [code]: text })}
             />
           ))}
-      </div>
-      {error !== undefined && <ErrorNotice error={error} />}
-      <div>
-        <Button submit variant="primary">
-          {isBusy ? "Working…" : submitLabel}
-        </Button>
       </div>
     </Form>
   );

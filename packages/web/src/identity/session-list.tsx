@@ -2,8 +2,7 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { activeSessions, operationName, revokeSession, type SessionState } from "@touchmark/tasks/identity";
 import { MonitorSmartphone } from "lucide-preact";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Details } from "../ui/details.tsx";
@@ -89,8 +88,7 @@ const CSV_COLUMNS: readonly Column<SessionState>[] = [
 
 /** `ownKey` is the public key of this browser's session. */
 export function SessionList({ ownKey }: { readonly ownKey: Uint8Array | undefined }) {
-  const client = useClient();
-  const load = useLoad(() => activeSessions(client), [client], { live: true });
+  const load = useLiveRead(activeSessions);
   const isOwn = ({ record }: SessionState) => ownKey !== undefined && equalBytes(record.key, ownKey);
   return (
     <Loaded load={load}>

@@ -1,13 +1,12 @@
 import { describeLedgerStorage, readLedgerStorage } from "@touchmark/tasks/identity";
-import { type Me, useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { type Me } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 
 export function StorageCard({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const load = useLoad(async () => describeLedgerStorage(await readLedgerStorage(client, me.id)), [client]);
+  const load = useRead(async (client) => describeLedgerStorage(await readLedgerStorage(client, me.id)));
   return (
     <Card
       title="Ledger storage"

@@ -2,9 +2,9 @@ import { parseDisclosureId, parseSubject } from "@touchmark/client/light";
 import { serialisedGtinIn } from "@touchmark/client/text";
 import { digitalLinkPath } from "@touchmark/standards";
 import { useState } from "preact/hooks";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, TextField } from "../ui/forms/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 
 /** Shown when the address has no valid id. `given` is what the address had instead. */
@@ -33,7 +33,7 @@ export function IdLookup({
           Scan the QR code on the product again, or enter its id.
         </Notice>
       )}
-      <Form onSubmit={submit}>
+      <Form submitLabel="Open the passport" onSubmit={submit}>
         <TextField
           label="Unit or seal id"
           hint="It starts with unit1 or seal1, or with dscl1 for a private channel's record. You can also paste a passport's link or a GS1 Digital Link."
@@ -41,11 +41,6 @@ export function IdLookup({
           onChange={setText}
           error={error}
         />
-        <div>
-          <Button submit variant="primary">
-            Open the passport
-          </Button>
-        </div>
       </Form>
     </Card>
   );

@@ -2,7 +2,8 @@ import { LightApi } from "@touchmark/client";
 import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { FileField, Form, TextField } from "../ui/forms/fields.tsx";
+import { FileField, TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 
 interface SourcePickerProps {
   readonly node: string;

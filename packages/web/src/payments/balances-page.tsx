@@ -6,17 +6,16 @@ import {
   transferMoney,
 } from "@touchmark/tasks/payments";
 import { Send, ShieldCheck, Wallet } from "lucide-preact";
-import { type Me, useClient, useMe } from "../account/account.ts";
+import { type Me, useMe } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { TestMoneyButton } from "../identity/test-money.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
-import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Holds, HoldsOfOthers } from "./holds.tsx";
@@ -93,12 +92,9 @@ function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalanc
   const owned = balances.filter((it) => it.free + it.held > 0 || it.frozen !== undefined);
   if (owned.length === 0)
     return (
-      <Card>
-        <Empty icon={Wallet} title="You have no money on the ledger">
-          A currency's issuer credits your account after you pay in. Other participants can also send you
-          money.
-        </Empty>
-      </Card>
+      <EmptyCard icon={Wallet} title="You have no money on the ledger">
+        A currency's issuer credits your account after you pay in. Other participants can also send you money.
+      </EmptyCard>
     );
   return (
     <>
@@ -112,8 +108,7 @@ function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalanc
 }
 
 function Balances({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const balances = useLoad(() => readBalances(client), [client], { live: true });
+  const balances = useLiveRead(readBalances);
   return (
     <>
       <Loaded load={balances}>{(it) => <BalanceCards balances={it} />}</Loaded>

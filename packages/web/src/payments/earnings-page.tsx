@@ -5,9 +5,9 @@ import type { TaskClient } from "@touchmark/tasks";
 import { TrendingUp } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { type Me, useClient } from "../account/account.ts";
+import { type Me } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
@@ -16,9 +16,9 @@ import { TimeChart } from "../ui/chart.tsx";
 import { Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
-import { PagedRows } from "../ui/tables/paged-rows.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { type Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { countOf } from "../ui/text.ts";
 import {
@@ -105,18 +105,13 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
         />
       </Card>
       <Card title="By design">
-        <PagedRows items={sumsByDesign(shown)}>
-          {(rows, every) => (
-            <Table
-              label="Earnings by design"
-              columns={designColumns(code)}
-              rows={rows}
-              allRows={every}
-              keyOf={(it) => it.key}
-              empty={empty}
-            />
-          )}
-        </PagedRows>
+        <PagedTable
+          label="Earnings by design"
+          columns={designColumns(code)}
+          rows={sumsByDesign(shown)}
+          keyOf={(it) => it.key}
+          empty={empty}
+        />
       </Card>
     </>
   );
@@ -135,21 +130,18 @@ function NoEarnings({ me }: { readonly me: Me }) {
     </ButtonLink>
   );
   return (
-    <Card>
-      <Empty icon={TrendingUp} title="No earnings yet" actions={publish}>
-        You earn a royalty for each unit that is made from your design, or from a remix of it. Payments for
-        orders are in your <a href="/balances">statement</a>.
-      </Empty>
-    </Card>
+    <EmptyCard icon={TrendingUp} title="No earnings yet" actions={publish}>
+      You earn a royalty for each unit that is made from your design, or from a remix of it. Payments for
+      orders are in your <a href="/balances">statement</a>.
+    </EmptyCard>
   );
 }
 
 function Earnings({ me }: { readonly me: Me }) {
-  const client = useClient();
   const { query } = useLocation();
   const range = RANGE_NAMES.find((it) => it === query["range"]) ?? "month";
   const [code, setCode] = useState("");
-  const load = useLoad(() => readWithFormats(client, me), [client], { live: true });
+  const load = useLiveRead((client) => readWithFormats(client, me));
   if (load.status !== "done") return <Loaded load={load}>{() => null}</Loaded>;
   const { items, formats, isComplete } = load.value;
   const format = formats.find((it) => it.code === code) ?? formats[0];

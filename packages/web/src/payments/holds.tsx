@@ -10,16 +10,16 @@ import {
   readHoldsOfOthers,
   unexplainedHeld,
 } from "@touchmark/tasks/payments";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useLiveRead, useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
+import { recordHref } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
-import { recordHref } from "../tasks/suggestions.tsx";
+import { Money, moneyColumn } from "../records/money.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { PagedRows } from "../ui/tables/paged-rows.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
@@ -87,7 +87,7 @@ const COLUMNS: readonly Column<ProvenHold>[] = [
       </span>
     ),
   },
-  { header: "Amount", number: true, cell: (it) => <Money amount={it.left} currency={it.currency} /> },
+  moneyColumn("Amount", (it) => [it.left, it.currency]),
 ];
 
 /** Keeps the list short, so that the statement below it is easy to find. */
@@ -103,10 +103,9 @@ async function readReconciled(client: TaskClient, balances: readonly CurrencyBal
 }
 
 export function Holds({ balances }: { readonly balances: readonly CurrencyBalance[] }) {
-  const client = useClient();
   // Each hold needs a proof, so they are read again only when a balance changes.
   const amounts = balances.map((it) => `${it.free} ${it.held}`).join();
-  const load = useLoad(() => readReconciled(client, balances), [client, amounts]);
+  const load = useRead((client) => readReconciled(client, balances), [amounts]);
   return (
     <Card
       title="On hold"
@@ -115,18 +114,13 @@ export function Holds({ balances }: { readonly balances: readonly CurrencyBalanc
       <Loaded load={load}>
         {({ listed, gaps }) => (
           <>
-            <PagedRows first={ROWS_AT_FIRST} items={listed}>
-              {(rows, every) => (
-                <Table
-                  label="Holds"
-                  columns={COLUMNS}
-                  rows={rows}
-                  allRows={every}
-                  keyOf={(it) => idToText("hold", it.id)}
-                  empty={null}
-                />
-              )}
-            </PagedRows>
+            <PagedTable
+              step={ROWS_AT_FIRST}
+              label="Holds"
+              columns={COLUMNS}
+              rows={listed}
+              keyOf={(it) => idToText("hold", it.id)}
+            />
             {gaps.map((it) => (
               <Notice tone="warning" title="This list is incomplete">
                 The node did not list the holds for another <Money {...it} />.
@@ -163,17 +157,12 @@ const OTHERS_COLUMNS: readonly Column<Found<"hold", Hold>>[] = [
     wideOnly: true,
     cell: ({ record: { until } }) => until !== undefined && <Time value={until} />,
   },
-  {
-    header: "Amount",
-    number: true,
-    cell: ({ record }) => <Money amount={record.left} currency={record.currency} />,
-  },
+  moneyColumn("Amount", ({ record }) => [record.left, record.currency]),
 ];
 
 /** The holds that the viewer can release, cancel or pay out. It renders nothing if there are none. */
 export function HoldsOfOthers() {
-  const client = useClient();
-  const load = useLoad(() => readHoldsOfOthers(client), [client], { live: true });
+  const load = useLiveRead(readHoldsOfOthers);
   if (load.status === "loading" || valueOfLoad(load)?.length === 0) return null;
   return (
     <Card

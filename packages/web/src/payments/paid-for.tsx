@@ -4,18 +4,8 @@ import { fileRequests, files } from "@touchmark/state";
 import { getIfReadable, recordName, type TaskClient } from "@touchmark/tasks";
 import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
-import { recordPath } from "../records/record-link.tsx";
+import { recordHref } from "../records/ids.ts";
 import { LoadingText } from "../ui/states.tsx";
-
-/** The kinds that have a page of their own. The explorer shows the others. */
-const PAGES: ReadonlyMap<string, string> = new Map([
-  ["ordr", "/orders"],
-  ["inv", "/invoices"],
-  ["rfq", "/rfqs"],
-  ["ctrt", "/contracts"],
-  ["rwrd", "/rewards"],
-  ["vers", "/designs"],
-]);
 
 interface Target {
   readonly name: string;
@@ -38,7 +28,7 @@ async function targetOf(client: TaskClient, text: string): Promise<Target | unde
   const record = await getIfReadable(client, entity, id);
   if (record === undefined) return undefined;
   const name = (await recordName(client, kind, id, record)) ?? shortIdText(text);
-  return { name, href: PAGES.has(kind) ? `${PAGES.get(kind)}/${text}` : recordPath(text) };
+  return { name, href: recordHref(text) };
 }
 
 /** Names the order, design or other record that money is held or paid for. */

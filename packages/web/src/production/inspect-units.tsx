@@ -11,13 +11,13 @@ import {
   type SealedUnit,
 } from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
-import { Select, TextField } from "../ui/forms/fields.tsx";
+import { Select } from "../ui/forms/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { familiarUnit, machineOption, quantityText } from "../units/labels.tsx";
+import { type Quantity, useQuantities } from "../units/quantities.tsx";
 
 type Characteristic = Version["characteristics"][number];
 
@@ -37,8 +37,7 @@ function calibratedInstruments(client: TaskClient) {
 }
 
 export function InspectUnits(props: InspectProps) {
-  const client = useClient();
-  const instruments = useLoad(() => calibratedInstruments(client), [client], { live: true });
+  const instruments = useLiveRead(calibratedInstruments);
   return (
     <Loaded load={instruments} loading={<LoadingText />}>
       {(found) =>
@@ -63,7 +62,7 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
   const { characteristics } = props.version;
   const [unitId, setUnitId] = useState("");
   const [instrumentId, setInstrumentId] = useState("");
-  const [values, setValues] = useState<Readonly<Record<number, string>>>({});
+  const measured = useQuantities(characteristics.map(quantityOf));
   const unitOptions = units.map(({ id, record }) => ({ value: idToText("unit", id), label: record.serial }));
   const options = [...unitOptions, { value: ALL_UNITS, label: `All ${units.length}, with the same values` }];
   const chosen = (options.find((it) => it.value === unitId) ?? options[0])?.value ?? ALL_UNITS;
@@ -71,9 +70,7 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
   const fixed = {
     units: unitOptions.map((it) => it.value).filter((it) => chosen === ALL_UNITS || it === chosen),
     instrument: instrument && idToText("mach", instrument.id),
-    measurements: characteristics.map(
-      ({ code, upper, unit }, at) => `${code}=${values[at]?.trim()}${familiarUnit(upper, unit)}`,
-    ),
+    measurements: measured.entries,
   };
   const controls = (
     <>
@@ -87,23 +84,11 @@ function InspectionForm(props: InspectProps & { readonly instruments: readonly F
       {characteristics.length === 0 && (
         <p>The design has no tolerances, so the unit passes unless you report a defect.</p>
       )}
-      {characteristics.map((it, at) => (
-        <MeasurementField
-          characteristic={it}
-          value={values[at] ?? ""}
-          onChange={(text) => setValues({ ...values, [at]: text })}
-        />
-      ))}
+      {measured.controls}
     </>
   );
   return (
-    <TaskButton
-      variant={variant}
-      task={inspectUnits}
-      fixed={fixed}
-      note={controls}
-      onDone={() => setValues({})}
-    />
+    <TaskButton variant={variant} task={inspectUnits} fixed={fixed} note={controls} onDone={measured.clear} />
   );
 }
 
@@ -117,26 +102,19 @@ function problemWith(characteristic: Characteristic, text: string): string | und
   }
 }
 
-interface MeasurementFieldProps {
-  readonly characteristic: Characteristic;
-  readonly value: string;
-  readonly onChange: (text: string) => void;
-}
-
-function MeasurementField({ characteristic, value, onChange }: MeasurementFieldProps) {
+function quantityOf(characteristic: Characteristic): Quantity {
   const { code, lower, upper, unit } = characteristic;
-  const tolerance = `Tolerance: ${quantityText(lower, unit)} to ${quantityText(upper, unit)}.`;
-  const problem = problemWith(characteristic, value);
-  return (
-    <TextField
-      label={code}
-      hint={tolerance}
-      error={problem && `${tolerance} ${problem}`}
-      inputMode="decimal"
-      unit={familiarUnit(upper, unit)}
-      required
-      value={value}
-      onChange={onChange}
-    />
-  );
+  const hint = `Tolerance: ${quantityText(lower, unit)} to ${quantityText(upper, unit)}.`;
+  const explain = (text: string) => {
+    const problem = problemWith(characteristic, text);
+    return problem && `${hint} ${problem}`;
+  };
+  return {
+    name: code,
+    label: code,
+    hint,
+    unit: familiarUnit(upper, unit),
+    required: true,
+    problemWith: explain,
+  };
 }

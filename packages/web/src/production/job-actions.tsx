@@ -4,16 +4,15 @@ import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import { cancelJob, closeJob, finishJob, materialKindsOf, startJob } from "@touchmark/tasks/production";
-import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
 import { hasMachineKey } from "../account/machine-keys.ts";
+import { useRead } from "../account/reads.ts";
 import { useLoad } from "../network/use-load.ts";
 import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Button } from "../ui/button.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
 import { Loaded, LoadingText } from "../ui/states.tsx";
 import { familiarUnit, quantityText } from "../units/labels.tsx";
+import { type Quantity, useQuantities } from "../units/quantities.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 
 interface JobProps {
@@ -33,8 +32,7 @@ async function readContext(client: TaskClient, job: Job) {
 type JobContext = Awaited<ReturnType<typeof readContext>>;
 
 export function JobActions({ job, small = false }: JobProps) {
-  const client = useClient();
-  const context = useLoad(() => readContext(client, job.record), [client, idToText("job", job.id)]);
+  const context = useRead((client) => readContext(client, job.record), [idToText("job", job.id)]);
   const fixed = { job: idToText("job", job.id) };
   return (
     <div class="row">
@@ -78,34 +76,32 @@ interface FinishJobProps extends Pick<JobProps, "job"> {
   readonly style: ButtonStyle;
 }
 
-interface UsedField {
-  readonly name: string;
-  /** The unit in which the user types the quantity. */
-  readonly unit: string;
-  /** Absent if the design lists no materials. The field is then required. */
-  readonly range?: string;
-}
-
 async function usedFieldsOf(
   client: TaskClient,
   job: Job,
   { materials }: Version,
-): Promise<readonly UsedField[]> {
+): Promise<readonly Quantity[]> {
   if (materials.length > 0)
     return materials.map(({ class: name, unit, min, max }) => ({
       name,
+      label: `Total ${name} used (optional)`,
+      hint: `The design allows ${quantityText(min, unit)} to ${quantityText(max, unit)} for each piece. If you leave this empty, the middle of that range is recorded.`,
       unit: familiarUnit(max, unit),
-      range: `${quantityText(min, unit)} to ${quantityText(max, unit)}`,
+      required: false,
     }));
   const reserved = await Promise.all(
     job.lots.filter((it) => it.reserved > 0).map((it) => client.require(lots, it.lot)),
   );
-  return materialKindsOf(reserved).map(({ class: name, unit }) => ({ name, unit }));
+  return materialKindsOf(reserved).map(({ class: name, unit }) => ({
+    name,
+    label: `Total ${name} used`,
+    unit,
+    required: true,
+  }));
 }
 
 function FinishJob(props: FinishJobProps) {
-  const client = useClient();
-  const fields = useLoad(() => usedFieldsOf(client, props.job.record, props.version), [client]);
+  const fields = useRead((client) => usedFieldsOf(client, props.job.record, props.version));
   return (
     <Loaded load={fields} loading={<LoadingText />}>
       {(it) => <FinishJobForm {...props} fields={it} />}
@@ -113,28 +109,9 @@ function FinishJob(props: FinishJobProps) {
   );
 }
 
-function FinishJobForm({ job, fields, style }: FinishJobProps & { readonly fields: readonly UsedField[] }) {
-  const [used, setUsed] = useState<Readonly<Record<number, string>>>({});
-  const fixed = {
-    job: idToText("job", job.id),
-    used: fields.flatMap(({ name, unit }, at) =>
-      used[at]?.trim() ? [`${name}=${used[at].trim()}${unit}`] : [],
-    ),
-  };
-  const controls = fields.map(({ name, unit, range }, at) => (
-    <TextField
-      label={`Total ${name} used${range === undefined ? "" : " (optional)"}`}
-      required={range === undefined}
-      hint={
-        range &&
-        `The design allows ${range} for each piece. If you leave this empty, the middle of that range is recorded.`
-      }
-      inputMode="decimal"
-      unit={unit}
-      value={used[at] ?? ""}
-      onChange={(text) => setUsed({ ...used, [at]: text })}
-    />
-  ));
+function FinishJobForm({ job, fields, style }: FinishJobProps & { readonly fields: readonly Quantity[] }) {
+  const { entries: used, controls } = useQuantities(fields);
+  const fixed = { job: idToText("job", job.id), used };
   const initial = { qty: `${job.record.qty - job.record.made}` };
   return <TaskButton {...style} task={finishJob} fixed={fixed} initial={initial} note={controls} />;
 }

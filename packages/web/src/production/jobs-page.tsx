@@ -13,7 +13,8 @@ import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { JobBadge, MachineName, TwoLines } from "../units/labels.tsx";
+import { TwoLines } from "../ui/tables/table.tsx";
+import { JobBadge, MachineName } from "../units/labels.tsx";
 import { JobActions } from "./job-actions.tsx";
 import { Workshop } from "./workshop.tsx";
 

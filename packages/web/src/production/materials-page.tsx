@@ -20,8 +20,9 @@ import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
+import { TwoLines } from "../ui/tables/table.tsx";
 import { dateOf } from "../ui/time.tsx";
-import { OfferPrice, quantityText, TwoLines } from "../units/labels.tsx";
+import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { RowTasks } from "./row-tasks.tsx";
 import { Workshop } from "./workshop.tsx";
 

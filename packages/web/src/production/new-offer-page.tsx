@@ -5,9 +5,8 @@ import { designVersions } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { createOffer, ownFabricators } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
-import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
@@ -16,9 +15,8 @@ import { Money } from "../records/money.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
 import { OrderTermsFields } from "../trade/terms-fields.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -56,8 +54,7 @@ async function readChoices(client: TaskClient, id: Id<"vers">) {
 }
 
 function OfferForDesign({ design }: { readonly design: string }) {
-  const client = useClient();
-  const load = useLoad(() => readChoices(client, parseId("vers", design)), [client, design]);
+  const load = useRead((client) => readChoices(client, parseId("vers", design)), [design]);
   return (
     <Loaded load={load}>
       {(choices) => (
@@ -95,15 +92,13 @@ function OfferForm({ id, version: { currency, policy }, machines }: Awaited<Retu
     choices: { machine: options },
   });
   return (
-    <Form onSubmit={() => start(createOffer, fields.entries, { onDone: () => route(OFFERS_PATH) })}>
+    <Form
+      submitLabel="Publish the offer"
+      onSubmit={() => start(createOffer, fields.entries, { onDone: () => route(OFFERS_PATH) })}
+    >
       <div class="columns">{fields.render(...DEAL)}</div>
       {fields.render("machine", "isFirm")}
       <OrderTermsFields fields={fields} except={[...DEAL, "machine", "isFirm"]} />
-      <div>
-        <Button submit variant="primary">
-          Publish the offer
-        </Button>
-      </div>
     </Form>
   );
 }

@@ -7,7 +7,7 @@ import { Plus, Tag } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
+import { moneyColumn } from "../records/money.tsx";
 import { isMe, ListingNote, useLinked } from "../records/own-records.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -16,8 +16,8 @@ import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
+import { TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { TwoLines } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
 
 type Row = Found<"offr", Offer>;
@@ -39,11 +39,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { header: "Lead time", wideOnly: true, cell: ({ record }) => durationInWords(record.leadTime) },
   { header: "Expires", wideOnly: true, cell: ({ record }) => <Time value={record.until} relative /> },
   { header: "Units left", number: true, wideOnly: true, cell: ({ record }) => record.qtyLeft },
-  {
-    header: "Unit price",
-    number: true,
-    cell: ({ record }) => <Money amount={record.unitPrice} currency={record.agreement.currency} />,
-  },
+  moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
   {
     header: "Actions",
     number: true,

@@ -1,6 +1,6 @@
 /** An order's jobs, units, inspections and seals, with the next actions from making to receiving. */
 
-import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import type { Job } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import { defaultFileName, resolveFile } from "@touchmark/tasks/files";
@@ -12,10 +12,11 @@ import {
   type SealedUnit,
 } from "@touchmark/tasks/production";
 import { Clock, Download } from "lucide-preact";
-import { useClient, useMe } from "../account/account.ts";
+import { useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { ParticipantName } from "../records/links.tsx";
+import { isMe } from "../records/own-records.tsx";
 import { saveFile } from "../records/save-file.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
@@ -35,10 +36,7 @@ interface PanelProps {
 }
 
 export function ProductionPanel({ order }: Pick<PanelProps, "order">) {
-  const client = useClient();
-  const load = useLoad(() => readOrderProduction(client, order), [client, idToText("ordr", order)], {
-    live: true,
-  });
+  const load = useLiveRead((client) => readOrderProduction(client, order), [idToText("ordr", order)]);
   return <Loaded load={load}>{(production) => <Production order={order} production={production} />}</Loaded>;
 }
 
@@ -79,7 +77,7 @@ function Production({ order, production }: PanelProps) {
   const me = useMe();
   const { units, jobs } = production;
   const { terms, status } = production.order;
-  const isMine = (party: Id<"acct">) => me !== undefined && equalBytes(party, me.id);
+  const isMine = (party: Id<"acct">) => isMe(me, party);
   // The viewer's required steps come first, and its optional ones next.
   const rank = (it: ProductionStep) => (isMine(it.by) ? Number(it.isOptional === true) : 2);
   const steps = productionSteps(production)
@@ -116,20 +114,8 @@ function Production({ order, production }: PanelProps) {
           ))}
         </ul>
       )}
-      <PagedTable
-        label="Units"
-        columns={UNIT_COLUMNS}
-        rows={units}
-        keyOf={(it) => idToText("unit", it.id)}
-        empty={null}
-      />
-      <Table
-        label="Jobs"
-        columns={JOB_COLUMNS}
-        rows={jobs}
-        keyOf={(it) => idToText("job", it.id)}
-        empty={null}
-      />
+      <PagedTable label="Units" columns={UNIT_COLUMNS} rows={units} keyOf={(it) => idToText("unit", it.id)} />
+      <Table label="Jobs" columns={JOB_COLUMNS} rows={jobs} keyOf={(it) => idToText("job", it.id)} />
     </Card>
   );
 }

@@ -3,9 +3,10 @@ import { publicSeals, publicUnits, sealUids } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { createSeals } from "@touchmark/tasks/units";
 import { Nfc, Plus } from "lucide-preact";
-import { type Me, useClient } from "../account/account.ts";
+import { type Me } from "../account/account.ts";
 import { chipNamed, deleteChip, storedChips } from "../account/chips.ts";
 import { devnetChips } from "../account/devnet-chips.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import { LocalPrompt } from "../records/local-prompt.tsx";
@@ -15,8 +16,9 @@ import { Card } from "../ui/card.tsx";
 import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
+import { TwoLines } from "../ui/tables/table.tsx";
 import { HandOverChip, LoadChips } from "../units/chip-controls.tsx";
-import { PassportLink, SealBadge, TwoLines } from "../units/labels.tsx";
+import { PassportLink, SealBadge } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
 
 interface Row {
@@ -118,8 +120,7 @@ async function readSeal(client: TaskClient, uid: Uint8Array) {
 }
 
 function SealOfChip({ uid }: Pick<Row, "uid">) {
-  const client = useClient();
-  const seal = useLoad(() => readSeal(client, uid), [client, bytesToHex(uid)], { live: true });
+  const seal = useLiveRead((client) => readSeal(client, uid), [bytesToHex(uid)]);
   return (
     <Loaded load={seal} loading={<LoadingText />}>
       {(it) => (

@@ -14,9 +14,8 @@ import {
 } from "@touchmark/tasks/production";
 import { ownFabricators } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
 import { hasMachineKey } from "../account/machine-keys.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Checkbox, Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -54,8 +53,7 @@ function freeIn({ record }: Found<"lot", Lot>): number {
 }
 
 export function StartJob(props: StartJobProps) {
-  const client = useClient();
-  const resources = useLoad(() => readResources(client, props.production), [client], { live: true });
+  const resources = useLiveRead((client) => readResources(client, props.production));
   return (
     <Loaded load={resources} loading={<LoadingText />}>
       {(it) => <StartJobIfEquipped {...props} {...it} />}

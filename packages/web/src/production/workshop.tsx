@@ -1,5 +1,4 @@
 import type { ComponentChildren } from "preact";
-import { useLocation } from "preact-iso";
 import type { Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { Page } from "../ui/page.tsx";
@@ -16,10 +15,9 @@ const TABS = [
 
 /** The frame of the workshop's pages. */
 export function Workshop({ children }: { readonly children: (me: Me) => ComponentChildren }) {
-  const { path } = useLocation();
   return (
     <Page title="Workshop" description="Your equipment, stock, prices and jobs.">
-      <Tabs label="Workshop" tabs={TABS.map((it) => ({ ...it, isCurrent: it.href === path }))} />
+      <Tabs label="Workshop" tabs={TABS} />
       <SignedIn to="see your workshop">{children}</SignedIn>
     </Page>
   );

@@ -11,8 +11,9 @@ import { type TaskClient, tasksIn } from "@touchmark/tasks";
 import * as recallTasks from "@touchmark/tasks/recalls";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useMe } from "../account/account.ts";
+import { useLiveRead, useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -23,10 +24,11 @@ import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { PagedRows } from "../ui/tables/paged-rows.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { type Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
+import { PassportLink } from "../units/labels.tsx";
 import { RecallStatus } from "./recall-status.tsx";
 
 /** The list of affected units has the button that extends the recall. */
@@ -39,10 +41,9 @@ async function readRecall(client: TaskClient, text: string | undefined) {
 }
 
 export function RecallPage() {
-  const client = useClient();
   const me = useMe();
   const text = useRoute().params["recall"];
-  const load = useLoad(() => readRecall(client, text), [client, text], { live: true });
+  const load = useLiveRead((client) => readRecall(client, text), [text]);
   const recall = valueOfLoad(load);
   return (
     <Page
@@ -87,22 +88,14 @@ export function RecallPage() {
   );
 }
 
-function PassportLink({ id, serial }: Pick<RecalledUnit, "id" | "serial">) {
-  return (
-    <a href={`/p/${idToText("unit", id)}`}>
-      <bdi>{serial}</bdi>
-    </a>
-  );
-}
-
 const COLUMNS: readonly Column<RecalledUnit>[] = [
-  { header: "Unit", cell: (it) => <PassportLink {...it} /> },
+  { header: "Unit", cell: (it) => <PassportLink unit={it.id} serial={it.serial} /> },
   {
     header: "Installed in",
     cell: ({ assemblies }) =>
       assemblies.map((it) => (
         <div>
-          <PassportLink {...it} />
+          <PassportLink unit={it.id} serial={it.serial} />
         </div>
       )),
   },
@@ -124,13 +117,12 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
 
 /** These queries are costly for a large recall, so they do not run again with each block. */
 function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpen: boolean }) {
-  const { api } = useClient();
-  const read = () =>
+  const read = ({ api }: TaskClient) =>
     Promise.all([
       api.call(getRecallProgress, { id: recall }),
       api.call(listRecalledUnits, { id: recall, limit: SEARCH_PAGE_MAX }),
     ]);
-  const load = useLoad(read, [api, idToText("rcll", recall)]);
+  const load = useRead(read, [idToText("rcll", recall)]);
   const extend = (
     <TaskButton small task={extendRecall} fixed={{ recall: idToText("rcll", recall) }} onDone={load.reload}>
       {isOpen ? "Extend the recall" : "Clear the assemblies"}
@@ -151,18 +143,12 @@ function Reach({ recall, isOpen }: { readonly recall: Id<"rcll">; readonly isOpe
               {progress.repaired} repaired, {progress.replaced} replaced, {progress.refunded} refunded and{" "}
               {progress.outOfService} out of service.
             </p>
-            <PagedRows items={items}>
-              {(shown, every) => (
-                <Table
-                  label="Affected units"
-                  columns={COLUMNS}
-                  rows={shown}
-                  allRows={every}
-                  keyOf={(it) => idToText("unit", it.id)}
-                  empty={null}
-                />
-              )}
-            </PagedRows>
+            <PagedTable
+              label="Affected units"
+              columns={COLUMNS}
+              rows={items}
+              keyOf={(it) => idToText("unit", it.id)}
+            />
             {next !== undefined && (
               <p class="muted small">
                 Run <code>touchmark service recall units</code> for the full list.

@@ -9,10 +9,11 @@ import {
 import { type Id, idToText } from "@touchmark/core";
 import { acceptRemedy, availableRemedies } from "@touchmark/tasks/recalls";
 import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { ShowMore } from "../ui/tables/show-more.tsx";
+import { ShowMore } from "../ui/tables/paged.tsx";
 
 const RECALLS_SHOWN = 3;
 
@@ -47,11 +48,10 @@ export function UnitWarnings({
 }
 
 function RecallNotice({ recall, isOwner, onRemedied }: WarningProps & { readonly recall: UnitRecall }) {
-  const client = useClient();
   const { id, unit, serial, record, remedy } = recall;
-  const remedies = useLoad(
-    async () => (isOwner ? await availableRemedies(client, recall) : []),
-    [client, recall, isOwner],
+  const remedies = useRead(
+    async (client) => (isOwner ? await availableRemedies(client, recall) : []),
+    [recall, isOwner],
   );
   return (
     <Notice tone="danger" title={`${serial} is recalled`}>

@@ -2,8 +2,7 @@ import { searchDesigns } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -14,11 +13,10 @@ const RESULTS_MAX = 8;
 
 /** Finds a design, and links each result to the page that `hrefOf` returns. */
 export function DesignPicker({ hrefOf }: { readonly hrefOf: (version: string) => string }) {
-  const client = useClient();
   const [text, setText] = useState("");
-  const found = useLoad(
-    () => client.api.call(searchDesigns, { q: text.trim(), limit: RESULTS_MAX }),
-    [client, text],
+  const found = useRead(
+    (client) => client.api.call(searchDesigns, { q: text.trim(), limit: RESULTS_MAX }),
+    [text],
   );
   return (
     <Card title="Choose a design">

@@ -8,7 +8,7 @@ import { readRecordDetails } from "@touchmark/tasks/views";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
-import { ShowMore } from "../ui/tables/show-more.tsx";
+import { ShowMore } from "../ui/tables/paged.tsx";
 import { capitalize, humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { useCached } from "./cache.ts";

@@ -1,6 +1,25 @@
 import { InputError } from "@touchmark/client";
 import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/core";
 
+/** The page of each kind of record that has one. The explorer shows all others. */
+const RECORD_PAGES: Readonly<Record<string, string>> = {
+  acct: "/participants",
+  chan: "/channels",
+  ctrt: "/contracts",
+  file: "/files",
+  inv: "/invoices",
+  ordr: "/orders",
+  prop: "/governance",
+  rcll: "/recalls",
+  rfq: "/rfqs",
+  rwrd: "/rewards",
+  vers: "/designs",
+};
+
+export function recordHref(id: string): string {
+  return `${RECORD_PAGES[id.slice(0, id.indexOf("1"))] ?? "/explorer/records"}/${encodeURIComponent(id)}`;
+}
+
 /** Parses an id from a URL. Call it inside `useLoad`, which shows the error. */
 export function parseId<Kind extends IdKind>(kind: Kind, text: string | undefined): Id<Kind> {
   const id = idFromText(kind, text ?? "");

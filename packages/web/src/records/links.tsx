@@ -1,8 +1,11 @@
 /** Links that show a record's verified name. */
 import { shortId } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { type Id, type IdKind, idToText } from "@touchmark/core";
+import { type Participant, publicUnits } from "@touchmark/state";
 import { participantName, versionTitle } from "@touchmark/tasks";
 import type { Load } from "../network/use-load.ts";
+import { statusBadge } from "../ui/badge.tsx";
+import { Copyable } from "../ui/copyable.tsx";
 import { LoadingText } from "../ui/states.tsx";
 import { useCached } from "./cache.ts";
 
@@ -36,4 +39,31 @@ export function DesignLink({ version }: { readonly version: Id<"vers"> }) {
       <DesignTitle version={version} />
     </a>
   );
+}
+
+export const ParticipantBadge = statusBadge<Participant["status"]>({
+  UNVERIFIED: ["Unverified", "warning"],
+  VERIFIED: ["Verified", "success"],
+  SUSPENDED: ["Suspended", "danger"],
+  CLOSED: ["Closed", "neutral"],
+  FUND: ["Fund", "info"],
+});
+
+/** The start of an id, with a button that copies all of it. */
+export function CopyableId<Kind extends IdKind>({
+  kind,
+  id,
+}: {
+  readonly kind: Kind;
+  readonly id: Id<Kind>;
+}) {
+  return <Copyable text={idToText(kind, id)} shown={shortId(kind, id)} />;
+}
+
+export function UnitSerial({ id }: { readonly id: Id<"unit"> }) {
+  const load = useCached(
+    `serial ${idToText("unit", id)}`,
+    async (client) => (await client.require(publicUnits, id)).serial,
+  );
+  return <Name load={load} fallback={shortId("unit", id)} />;
 }

@@ -2,14 +2,13 @@
 import { equalBytes, type Id, type IdKind } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import { findRelated } from "@touchmark/tasks";
-import { type Me, useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { type Me } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { readListing } from "./listing.ts";
 
 /** The records that mention the participant, without proofs. */
 export function useLinked<K, V>(entity: ListedEntity<K, V>, me: Me) {
-  const client = useClient();
-  return useLoad(() => readListing(client.api, entity, { of: me.idText }), [client, entity], { live: true });
+  return useLiveRead((client) => readListing(client.api, entity, { of: me.idText }), [entity]);
 }
 
 /** Proves each record that fits, so that a node cannot make the user hand over one under another's name. */
@@ -18,16 +17,20 @@ export function useProven<Kind extends IdKind, V>(
   me: Me,
   fits: (record: V) => boolean,
 ) {
-  const client = useClient();
-  return useLoad(() => findRelated(client, entity, me.idText, fits), [client, entity], { live: true });
+  return useLiveRead((client) => findRelated(client, entity, me.idText, fits), [entity]);
 }
 
-export const INCOMPLETE = "You have more records than this page can list. The CLI lists them all.";
+export const INCOMPLETE = "There are more records than this page can list. The CLI lists them all.";
 
 export function ListingNote({ isComplete }: { readonly isComplete: boolean }) {
-  return <p class="muted small">This list comes from the node without proofs. {!isComplete && INCOMPLETE}</p>;
+  return (
+    <p class="muted small">
+      This list comes from the node without proofs. Each record's page verifies it.{" "}
+      {!isComplete && INCOMPLETE}
+    </p>
+  );
 }
 
-export function isMe(me: Me, party: Id<"acct"> | undefined): boolean {
-  return party !== undefined && equalBytes(party, me.id);
+export function isMe(me: Me | undefined, party: Id<"acct"> | undefined): boolean {
+  return me !== undefined && party !== undefined && equalBytes(party, me.id);
 }

@@ -5,9 +5,8 @@ import { useLocation } from "preact-iso";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 
 const BUDGET = ["currency", "ends", "budget", "cap"];
@@ -17,7 +16,7 @@ function NewRewardForm() {
   const [{ route }, fields, start] = [useLocation(), useTaskFields(createReward), useStartTask()];
   const onDone = (report: TaskReport) => route(`/rewards/${report.fields?.["reward"]}`);
   return (
-    <Form onSubmit={() => start(createReward, fields.entries, { onDone })}>
+    <Form submitLabel="Review the programme" onSubmit={() => start(createReward, fields.entries, { onDone })}>
       <Card title="Budget">
         {fields.render("name")}
         <div class="columns">{fields.render(...BUDGET)}</div>
@@ -30,11 +29,6 @@ function NewRewardForm() {
         {fields.renderRest("name", ...BUDGET, ...REWARD_ACTIVITIES, ...REVIEW)}
       </Card>
       <Card title="Review of claims">{fields.render(...REVIEW)}</Card>
-      <div>
-        <Button submit variant="primary">
-          Review the programme
-        </Button>
-      </div>
     </Form>
   );
 }

@@ -1,6 +1,6 @@
 /** A programme's claims, and the forms that make and decide them. */
 
-import { equalBytes, idToText } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
 import type { Reward, RewardClaim } from "@touchmark/state";
 import { rewardClaims, rewards } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
@@ -10,30 +10,31 @@ import { type DescribedClaim, REWARD_ACTIVITY_NAMES } from "@touchmark/tasks/rew
 import { Gift } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { ParticipantLink } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
+import { moneyColumn } from "../records/money.tsx";
+import { isMe } from "../records/own-records.tsx";
 import { recordPath } from "../records/record-link.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 
-const STATUSES: Readonly<Record<RewardClaim["status"], readonly [label: string, tone: Tone]>> = {
+const ClaimBadge = statusBadge<RewardClaim["status"]>({
   PENDING: ["Pending", "warning"],
   PAID: ["Paid", "success"],
   REJECTED: ["Rejected", "danger"],
   LAPSED: ["Lapsed", "neutral"],
-};
+});
 
 const TASKS = tasksIn(tasks);
 
 function ClaimStatus({ claim: { id, record } }: { readonly claim: DescribedClaim }) {
   const me = useMe();
   const { status, attestors, reason, until } = record;
-  const [label, tone] = STATUSES[status];
-  const canDecide = status === "PENDING" && attestors.some((it) => me !== undefined && equalBytes(it, me.id));
+
+  const canDecide = status === "PENDING" && attestors.some((it) => isMe(me, it));
   return (
     <>
       {canDecide ? (
@@ -48,7 +49,7 @@ function ClaimStatus({ claim: { id, record } }: { readonly claim: DescribedClaim
           />
         </div>
       ) : (
-        <Badge tone={tone}>{label}</Badge>
+        <ClaimBadge status={status} />
       )}
       {status === "PENDING" && (
         <p class="muted small">
@@ -84,11 +85,7 @@ export function RewardClaims({ reward, claims }: RewardClaimsProps) {
   const columns: readonly Column<DescribedClaim>[] = [
     { header: "Work", cell: (it) => <WorkLink claim={it} /> },
     { header: "Claimed by", wideOnly: true, cell: ({ record }) => <ParticipantLink id={record.claimant} /> },
-    {
-      header: "Amount",
-      number: true,
-      cell: ({ record }) => <Money amount={record.amount} currency={currency} />,
-    },
+    moneyColumn("Amount", ({ record }) => [record.amount, currency]),
     { header: "Status", cell: (it) => <ClaimStatus claim={it} /> },
   ];
   return (

@@ -1,20 +1,16 @@
-import { shortId } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { type Id } from "@touchmark/core";
 import { rewards } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { readRewardPage } from "@touchmark/tasks/rewards";
 import { useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { parseId } from "../records/ids.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { CopyableId, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Notes } from "../records/payouts.tsx";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { Time } from "../ui/time.tsx";
 import { RewardBadge } from "./reward-badge.tsx";
 import { RewardClaims } from "./reward-claims.tsx";
@@ -50,7 +46,7 @@ function LoadedReward({ reward, claims, rateLines, termNotes }: Awaited<ReturnTy
               ["Pending", money(reserved)],
               isOpen ? ["Available", money(available)] : ["Returned", money(budget - paid - reserved)],
               [isOpen ? "Ends" : "Ended", <Time value={until} />],
-              ["Id", <Copyable text={idToText("rwrd", id)} shown={shortId("rwrd", id)} />],
+              ["Id", <CopyableId kind="rwrd" id={id} />],
             ]}
           />
         </Card>
@@ -61,12 +57,7 @@ function LoadedReward({ reward, claims, rateLines, termNotes }: Awaited<ReturnTy
 
 export function RewardPage() {
   const { params } = useRoute();
-  const client = useClient();
-  const view = useLoad(() => readView(client, parseId("rwrd", params["reward"])), [client], { live: true });
+  const view = useLiveRead((client) => readView(client, parseId("rwrd", params["reward"])));
   if (view.status === "done") return <LoadedReward {...view.value} />;
-  return (
-    <Page title="Reward programme" back={BACK}>
-      <Loaded load={view}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Reward programme" back={BACK} load={view} />;
 }

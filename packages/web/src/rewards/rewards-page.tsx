@@ -3,19 +3,15 @@ import { type Reward, rewards } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { REWARD_ACTIVITY_NAMES } from "@touchmark/tasks/rewards";
 import { Gift, Plus } from "lucide-preact";
-import { useLocation } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useMe } from "../account/account.ts";
 import { ParticipantName } from "../records/links.tsx";
-import { readListing } from "../records/listing.ts";
-import { Money } from "../records/money.tsx";
-import { RecordList } from "../trade/record-list.tsx";
+import { moneyColumn } from "../records/money.tsx";
+import { RecordList } from "../records/record-list.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty } from "../ui/states.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { Tabs } from "../ui/tabs.tsx";
+import { Tabs, useViews } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 import { RewardBadge } from "./reward-badge.tsx";
 
@@ -36,31 +32,16 @@ const COLUMNS: readonly Column<Found<"rwrd", Reward>>[] = [
   },
   { header: "Funder", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.funder} /> },
   { header: "Ends", wideOnly: true, cell: ({ record }) => <Time relative value={record.until} /> },
-  {
-    header: "Available",
-    number: true,
-    cell: ({ record }) => <Money amount={record.available} currency={record.currency} />,
-  },
+  moneyColumn("Available", ({ record }) => [record.available, record.currency]),
 ];
 
 export function RewardsPage() {
-  const client = useClient();
   const me = useMe();
-  const views = [
+  const [view, tabs] = useViews([
     { name: "open", label: "Open", filter: { status: "OPEN" } },
     ...(me ? [{ name: "mine", label: "Yours", filter: { of: me.idText } }] : []),
     { name: "all", label: "All", filter: {} },
-  ];
-  const { show } = useLocation().query;
-  const view = views.find((it) => it.name === show) ?? views[0];
-  const listing = useLoad(() => readListing(client.api, rewards, view?.filter ?? {}), [client, show], {
-    live: true,
-  });
-  const tabs = views.map((it) => ({
-    href: `/rewards?show=${it.name}`,
-    label: it.label,
-    isCurrent: it === view,
-  }));
+  ]);
   return (
     <Page
       title="Rewards"
@@ -72,24 +53,19 @@ export function RewardsPage() {
       }
     >
       <Tabs label="Programmes" tabs={tabs} />
-      <Card>
-        <Loaded load={listing}>
-          {({ rows, isComplete }) => (
-            <RecordList
-              label="Reward programmes"
-              columns={COLUMNS}
-              rows={rows.toSorted((a, b) => Number(b.record.openedAt - a.record.openedAt))}
-              isComplete={isComplete}
-              keyOf={(it) => idToText("rwrd", it.id)}
-              empty={
-                <Empty icon={Gift} title="No programmes to show">
-                  Any verified participant can fund one, in any currency.
-                </Empty>
-              }
-            />
-          )}
-        </Loaded>
-      </Card>
+      <RecordList
+        label="Reward programmes"
+        kind="rwrd"
+        entity={rewards}
+        filter={view.filter}
+        columns={COLUMNS}
+        compare={(a, b) => Number(b.openedAt - a.openedAt)}
+        empty={
+          <Empty icon={Gift} title="No programmes to show">
+            Any verified participant can fund one, in any currency.
+          </Empty>
+        }
+      />
     </Page>
   );
 }

@@ -9,11 +9,11 @@ import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { useProven } from "../records/own-records.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
@@ -23,7 +23,7 @@ import { DocumentLink, LaterLifePage, openFirst, SERVICE_TASKS, UnitLink } from 
 type Row = Found<"wclm", WarrantyClaim>;
 type Remedy = NonNullable<WarrantyClaim["answer"]>["remedy"];
 
-const STATUSES: Readonly<Record<WarrantyClaim["status"], readonly [string, Tone]>> = {
+const ClaimBadge = statusBadge<WarrantyClaim["status"]>({
   OPEN: ["Waiting for an answer", "info"],
   ANSWERED: ["Answered", "info"],
   DISPUTED: ["With the arbiter", "warning"],
@@ -32,7 +32,7 @@ const STATUSES: Readonly<Record<WarrantyClaim["status"], readonly [string, Tone]
   UNHONOURED: ["Not honoured", "danger"],
   UNDECIDED: ["Undecided", "warning"],
   WITHDRAWN: ["Withdrawn", "neutral"],
-};
+});
 const REMEDIES: Readonly<Record<Remedy, string>> = {
   repair: "Repair",
   replacement: "Replacement",
@@ -49,15 +49,13 @@ function Claims({ me }: { readonly me: Me }) {
     <Loaded load={useProven(warrantyClaims, me, () => true)}>
       {(rows) =>
         rows.length === 0 ? (
-          <Card>
-            <Empty
-              icon={ShieldCheck}
-              title="No warranty claims"
-              actions={<ButtonLink href="/units">My products</ButtonLink>}
-            >
-              Make a claim from a product that you own. Claims under your own warranties also appear here.
-            </Empty>
-          </Card>
+          <EmptyCard
+            icon={ShieldCheck}
+            title="No warranty claims"
+            actions={<ButtonLink href="/units">My products</ButtonLink>}
+          >
+            Make a claim from a product that you own. Claims under your own warranties also appear here.
+          </EmptyCard>
         ) : (
           <>
             <Paged rows={openFirst(rows)}>
@@ -73,7 +71,7 @@ function Claims({ me }: { readonly me: Me }) {
 
 const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Unit", cell: (it) => <UnitLink id={it.record.unit} /> },
-  { header: "Status", cell: (it) => STATUSES[it.record.status][0] },
+  { header: "Status", cell: (it) => <ClaimBadge status={it.record.status} /> },
   { header: "Claimed by", cell: (it) => <ParticipantLink id={it.record.claimant} /> },
   { header: "Claimed on", cell: (it) => <Time value={it.record.openedAt} /> },
   { header: "Owed by", cell: (it) => <ParticipantLink id={it.record.warrantor} /> },
@@ -85,15 +83,9 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
 
 function Claim(props: Row) {
   const { unit, status, claimant, warrantor, arbiters, fee, digest, answer, openedAt, until } = props.record;
-  const [text, tone] = STATUSES[status];
+
   return (
-    <Card>
-      <div class="row-between">
-        <h2>
-          <UnitLink id={unit} />
-        </h2>
-        <Badge tone={tone}>{text}</Badge>
-      </div>
+    <Card title={<UnitLink id={unit} />} actions={<ClaimBadge status={status} />}>
       <Details
         items={[
           [

@@ -9,10 +9,10 @@ import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { useProven } from "../records/own-records.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
@@ -21,13 +21,13 @@ import { DocumentLink, LaterLifePage, openFirst, SERVICE_TASKS, UnitLink } from 
 
 type Row = Found<"core", CoreDeposit>;
 
-const STATUSES: Readonly<Record<CoreDeposit["status"], readonly [string, Tone]>> = {
+const DepositBadge = statusBadge<CoreDeposit["status"]>({
   HELD: ["Waiting for a used unit", "info"],
   RETURNED: ["Returned", "info"],
   DISPUTED: ["With the arbiter", "warning"],
   REFUNDED: ["Refunded", "success"],
   FORFEITED: ["Kept by the seller", "neutral"],
-};
+});
 
 export function CoresPage() {
   return <LaterLifePage>{(me) => <Deposits me={me} />}</LaterLifePage>;
@@ -38,11 +38,9 @@ function Deposits({ me }: { readonly me: Me }) {
     <Loaded load={useProven(coreDeposits, me, () => true)}>
       {(rows) =>
         rows.length === 0 ? (
-          <Card>
-            <Empty icon={Undo2} title="No core deposits">
-              A seller can ask for a deposit, which the buyer gets back by returning a used unit: the core.
-            </Empty>
-          </Card>
+          <EmptyCard icon={Undo2} title="No core deposits">
+            A seller can ask for a deposit, which the buyer gets back by returning a used unit: the core.
+          </EmptyCard>
         ) : (
           <>
             <Paged rows={openFirst(rows)}>
@@ -58,7 +56,7 @@ function Deposits({ me }: { readonly me: Me }) {
 
 const CSV_COLUMNS: readonly Column<Row>[] = [
   { header: "Unit", cell: (it) => <UnitLink id={it.record.sold} /> },
-  { header: "Status", cell: (it) => STATUSES[it.record.status][0] },
+  { header: "Status", cell: (it) => <DepositBadge status={it.record.status} /> },
   { header: "Amount", cell: (it) => <Money {...it.record} /> },
   { header: "Buyer", cell: (it) => <ParticipantLink id={it.record.buyer} /> },
   { header: "Seller", cell: (it) => <ParticipantLink id={it.record.seller} /> },
@@ -69,15 +67,16 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
 
 function Deposit({ id: deposit, record }: Row) {
   const { status, sold, core, buyer, seller, dispute, until } = record;
-  const [text, tone] = STATUSES[status];
+
   return (
-    <Card>
-      <div class="row-between">
-        <h2>
+    <Card
+      title={
+        <>
           Deposit for <UnitLink id={sold} />
-        </h2>
-        <Badge tone={tone}>{text}</Badge>
-      </div>
+        </>
+      }
+      actions={<DepositBadge status={status} />}
+    >
       <Details
         items={[
           ["Amount", <Money {...record} />],

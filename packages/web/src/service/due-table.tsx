@@ -3,6 +3,7 @@ import { type Id, idToText } from "@touchmark/core";
 import type { ComponentChildren } from "preact";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Table } from "../ui/tables/table.tsx";
+import { formatCount } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 
 const TONES: Readonly<Record<MaintenanceItem["status"], Tone>> = {
@@ -14,10 +15,6 @@ const STATUSES = {
   service: { ok: "Not due", due: "Due soon", overdue: "Overdue" },
   life: { ok: "Within its life", due: "Expires soon", overdue: "Expired" },
 } as const;
-
-export function formatCount(value: number): string {
-  return value.toLocaleString("en-GB");
-}
 
 export function UnitLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial: string }) {
   return (

@@ -6,14 +6,14 @@ import { Gauge } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { type Me, useClient } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, TextField } from "../ui/forms/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
 import { DueTable } from "./due-table.tsx";
 
 export function FleetPage() {
@@ -28,10 +28,7 @@ export function FleetPage() {
 }
 
 function Fleet({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const load = useLoad(() => client.api.call(getFleetMaintenance, { owner: me.id }), [client], {
-    live: true,
-  });
+  const load = useLiveRead((client) => client.api.call(getFleetMaintenance, { owner: me.id }));
   const empty = (
     <Empty icon={Gauge} title="Nothing is scheduled">
       A unit appears here when its design has a service plan and a meter counts for it.
@@ -54,20 +51,12 @@ function FindUnit() {
   const client = useClient();
   const { route } = useLocation();
   const [text, setText] = useState("");
-  const [error, setError] = useState<unknown>();
-  const open = () =>
-    resolveUnit(client, text.trim()).then(
-      ({ id }) => route(`/maintenance/${idToText("unit", id)}`),
-      setError,
-    );
+  const open = async () =>
+    route(`/maintenance/${idToText("unit", (await resolveUnit(client, text.trim())).id)}`);
   return (
     <Card title="Open any unit" description="To record work on a customer's unit, or to certify its meters.">
-      <Form onSubmit={open}>
+      <Form submitLabel="Open" onSubmit={open}>
         <TextField label="Serial number or id" required value={text} onChange={setText} />
-        {error !== undefined && <ErrorNotice error={error} />}
-        <div>
-          <Button submit>Open</Button>
-        </div>
       </Form>
     </Card>
   );

@@ -3,7 +3,7 @@
 import { formatMeasurement } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions, type Unit } from "@touchmark/state";
-import type { Found } from "@touchmark/tasks";
+import type { Found, TaskClient } from "@touchmark/tasks";
 import { formatTolerance } from "@touchmark/tasks/production";
 import {
   claimableWarranties,
@@ -15,25 +15,25 @@ import {
   remanufactureUnit,
   repairUnit,
 } from "@touchmark/tasks/service";
-import { type Me, useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { type Me } from "../account/account.ts";
+import { useLiveRead, useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { isMe } from "../records/own-records.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
-import { useForm } from "../ui/forms/use-form.ts";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { familiarUnit } from "../units/labels.tsx";
+import { useQuantities } from "../units/quantities.tsx";
 
 type Props = Found<"unit", Unit>;
 
 export function LaterLifeActions({ unit, me }: { readonly unit: Props; readonly me: Me }) {
-  const client = useClient();
   const { id, record } = unit;
   const fixed = { unit: idToText("unit", id) };
-  const read = () => Promise.all([laterLifeOf(client, id), claimableWarranties(client, id)]);
-  const [life, [warranty] = []] = valueOfLoad(useLoad(read, [client], { live: true })) ?? [];
+  const read = (client: TaskClient) =>
+    Promise.all([laterLifeOf(client, id), claimableWarranties(client, id)]);
+  const [life, [warranty] = []] = valueOfLoad(useLiveRead(read)) ?? [];
   const isOwner = record.status === "LIVE" && isMe(me, record.owner);
   const isInHand =
     isOwner && isMe(me, record.custodian) && record.offer === undefined && record.flag === "none";
@@ -67,43 +67,16 @@ export function LaterLifeActions({ unit, me }: { readonly unit: Props; readonly 
   );
 }
 
-interface Quantity {
-  readonly name: string;
-  readonly label: string;
-  readonly hint: string;
-  readonly unit: string;
-}
-
-/** One input for each quantity. The entries have the form "width=40.02mm". */
-function useQuantities(quantities: readonly Quantity[], required: boolean) {
-  const [values, bind] = useForm<Readonly<Record<string, string>>>({});
-  return {
-    entries: quantities.flatMap(({ name, unit }) => {
-      const text = values[name]?.trim();
-      return text ? [`${name}=${text}${unit}`] : [];
-    }),
-    controls: quantities.map(({ name, ...props }) => (
-      <TextField
-        {...props}
-        required={required}
-        inputMode="decimal"
-        {...bind(name)}
-        value={values[name] ?? ""}
-      />
-    )),
-  };
-}
-
 function Remanufacture({ id, record }: Props) {
-  const client = useClient();
-  const version = valueOfLoad(useLoad(() => client.require(designVersions, record.version), [client]));
+  const version = valueOfLoad(useRead((client) => client.require(designVersions, record.version)));
   const quantities = (version?.characteristics ?? []).map((it) => ({
     name: it.code,
     label: capitalize(it.code),
     hint: `Tolerance: ${formatTolerance(it)}`,
     unit: familiarUnit(it.upper, it.unit),
+    required: true,
   }));
-  const { entries: measurements, controls } = useQuantities(quantities, true);
+  const { entries: measurements, controls } = useQuantities(quantities);
   return (
     <TaskButton
       small
@@ -115,15 +88,15 @@ function Remanufacture({ id, record }: Props) {
 }
 
 function Recycle({ id }: Props) {
-  const client = useClient();
-  const shares = valueOfLoad(useLoad(() => recyclableMaterial(client, id), [client])) ?? [];
+  const shares = valueOfLoad(useRead((client) => recyclableMaterial(client, id))) ?? [];
   const quantities = shares.map((it) => ({
     name: it.class,
     label: `${it.class} recovered`,
     hint: `At most ${formatMeasurement(it.quantity, it.in)}.`,
     unit: familiarUnit(it.quantity, it.in),
+    required: false,
   }));
-  const { entries: yields, controls } = useQuantities(quantities, false);
+  const { entries: yields, controls } = useQuantities(quantities);
   return (
     <TaskButton small task={recycleUnit} fixed={{ unit: idToText("unit", id), yields }} note={controls} />
   );

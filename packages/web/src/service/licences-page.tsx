@@ -4,17 +4,14 @@ import { type Licence, licences, type RemanufactureTerms, remanufactureQuotaAt }
 import { type Found, findOwnVersions, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { grantRemanufacture, revokeLicence } from "@touchmark/tasks/designs";
 import { RefreshCw } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
+import { moneyColumn } from "../records/money.tsx";
 import { useProven } from "../records/own-records.tsx";
-import { TaskButton, TaskForm } from "../tasks/task-controls.tsx";
-import { Button } from "../ui/button.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { Dialog } from "../ui/dialog.tsx";
-import { Select } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
@@ -37,11 +34,7 @@ function Licences({ me }: { readonly me: Me }) {
       cell: ({ terms }) =>
         `${remanufactureQuotaAt(terms, client.now()).used} of ${terms.quota} per ${durationInWords(terms.period)}`,
     },
-    {
-      header: "Royalty",
-      number: true,
-      cell: ({ terms }) => <Money amount={terms.royalty} currency={terms.currency} />,
-    },
+    moneyColumn("Royalty", ({ terms }) => [terms.royalty, terms.currency]),
     { header: "Ends", wideOnly: true, cell: (it) => <Time value={it.record.until} /> },
     {
       header: "Action",
@@ -86,22 +79,18 @@ async function ownDesigns(client: TaskClient) {
 }
 
 function Grant() {
-  const [client, [version, setVersion]] = [useClient(), useState<string>()];
-  const designs = valueOfLoad(useLoad(() => ownDesigns(client), [client])) ?? [];
-  const [[first], close] = [designs, () => setVersion(undefined)];
+  const version = valueOfLoad(useRead(ownDesigns)) ?? [];
+  const [first] = version;
   if (first === undefined) return null;
   return (
-    <>
-      <Button small variant="primary" onClick={() => setVersion(first.value)}>
-        Grant a licence
-      </Button>
-      {version !== undefined && (
-        <Dialog title={grantRemanufacture.title} onClose={close}>
-          <TaskForm task={grantRemanufacture} fixed={{ version }} onDone={close} onCancel={close}>
-            <Select label="Design" options={designs} value={version} onChange={setVersion} />
-          </TaskForm>
-        </Dialog>
-      )}
-    </>
+    <TaskButton
+      small
+      variant="primary"
+      task={grantRemanufacture}
+      initial={{ version: first.value }}
+      choices={{ version }}
+    >
+      Grant a licence
+    </TaskButton>
   );
 }

@@ -2,7 +2,7 @@
 
 import { getUnitMaintenance } from "@touchmark/api";
 import { FAULT_TEXT, type MeterPoint, meterHistory, readThread } from "@touchmark/client/light";
-import { formatTotals, shortId } from "@touchmark/client/text";
+import { formatTotals } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
 import { type AnyTask, getIfReadable, namedUnits, readUnitUsage, type TaskClient } from "@touchmark/tasks";
@@ -17,10 +17,10 @@ import {
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
-import { useCached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
-import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { DesignTitle, ParticipantLink, UnitSerial } from "../records/links.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -29,10 +29,10 @@ import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { Table } from "../ui/tables/table.tsx";
-import { capitalize } from "../ui/text.ts";
+import { Table, TwoLines } from "../ui/tables/table.tsx";
+import { capitalize, formatCount } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
-import { DueTable, formatCount, UnitLink } from "./due-table.tsx";
+import { DueTable } from "./due-table.tsx";
 import { SERVICE_TASKS } from "./frame.tsx";
 
 const SERVICES_SHOWN = 25;
@@ -52,9 +52,8 @@ async function readPage(client: TaskClient, id: Id<"unit">) {
 type UnitView = Awaited<ReturnType<typeof readPage>>;
 
 export function UnitMaintenancePage() {
-  const client = useClient();
   const { unit } = useRoute().params;
-  const load = useLoad(() => readPage(client, parseId("unit", unit)), [client, unit], { live: true });
+  const load = useLiveRead((client) => readPage(client, parseId("unit", unit)), [unit]);
   const view = valueOfLoad(load);
   return (
     <Page
@@ -99,8 +98,8 @@ function Actions({ view: { id, unit, parts, chain } }: { readonly view: UnitView
 
 function Sections({ view }: { readonly view: UnitView }) {
   const { id, unit, faults, meters, histories, chain } = view;
-  const [client, me] = [useClient(), useMe()];
-  const due = useLoad(() => client.api.call(getUnitMaintenance, { id }), [client], { live: true });
+  const me = useMe();
+  const due = useLiveRead((client) => client.api.call(getUnitMaintenance, { id }));
   const reason = chain[0].inspection?.reason;
   return (
     <>
@@ -140,10 +139,11 @@ function Sections({ view }: { readonly view: UnitView }) {
 }
 
 function Serial({ unit }: { readonly unit: Id<"unit"> }) {
-  const record = useCached(`public unit ${idToText("unit", unit)}`, (client) =>
-    client.get(publicUnits, unit),
+  return (
+    <a href={`/maintenance/${idToText("unit", unit)}`}>
+      <UnitSerial id={unit} />
+    </a>
   );
-  return <UnitLink unit={unit} serial={valueOfLoad(record)?.serial ?? shortId("unit", unit)} />;
 }
 
 /** The chart needs evenly spaced times, so each step shows the last total within it. */
@@ -199,18 +199,13 @@ function History({ view: { id, chain } }: { readonly view: UnitView }) {
               rows={items}
               allRows={() => readServiceHistory(client, id, Number.POSITIVE_INFINITY)}
               keyOf={(it) => idToText("srvc", it.id)}
-              empty={<p class="muted small">No work has been recorded.</p>}
+              empty="No work has been recorded."
               columns={[
                 { header: "Date", cell: ({ record }) => <Time value={record.at} /> },
                 {
                   header: "Work",
                   cell: ({ record }) => (
-                    <>
-                      {capitalize(record.work)}
-                      <p class="muted small">
-                        <bdi>{record.summary}</bdi>
-                      </p>
-                    </>
+                    <TwoLines first={capitalize(record.work)} second={<bdi>{record.summary}</bdi>} />
                   ),
                 },
                 { header: "By", cell: ({ record }) => <ParticipantLink id={record.organisation} /> },
@@ -237,14 +232,13 @@ function History({ view: { id, chain } }: { readonly view: UnitView }) {
 
 /** Shown only to the owner of a top-level unit. */
 function Authorisations({ me, unit }: { readonly me: Me; readonly unit: Id<"unit"> }) {
-  const client = useClient();
-  const read = async () => {
+  const read = async (client: TaskClient) => {
     const owner = (await getIfReadable(client, units, unit))?.owner;
     if (owner === undefined || !equalBytes(owner, me.id)) return undefined;
     const entries = (await client.get(serviceAuthorisations, unit)) ?? [];
     return entries.filter((it) => equalBytes(it.owner, owner) && it.until > client.now());
   };
-  const entries = valueOfLoad(useLoad(read, [client], { live: true }));
+  const entries = valueOfLoad(useLiveRead(read));
   if (entries === undefined) return null;
   const fixed = { units: idToText("unit", unit) };
   return (

@@ -2,54 +2,14 @@ import { Compass } from "lucide-preact";
 import { useErrorBoundary } from "preact/hooks";
 import { Route, Router, useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { CHANNEL_ROUTES } from "../channels/routes.ts";
-import { CONTRACT_ROUTES } from "../contracts/routes.ts";
-import { MARKET_ROUTES } from "../designs/routes.ts";
-import { EXPLORER_ROUTES } from "../explorer/routes.ts";
-import { FILES_ROUTES } from "../files/routes.ts";
-import { INVOICE_ROUTES } from "../finance/routes.ts";
-import { GOVERNANCE_ROUTES } from "../governance/routes.ts";
-import { loadSignInPage, MEMBERSHIP_ROUTES } from "../identity/routes.ts";
 import { isInChannel } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
-import { FINANCE_ROUTES } from "../payments/routes.ts";
-import { PRODUCTION_ROUTES } from "../production/routes.ts";
-import { RECALL_ROUTES } from "../recalls/routes.ts";
-import { REWARD_ROUTES } from "../rewards/routes.ts";
-import { LATER_LIFE_ROUTES } from "../service/later-life-routes.ts";
-import { MAINTENANCE_ROUTES } from "../service/routes.ts";
-import { ASSEMBLY_ROUTES } from "../trade/assemblies-routes.ts";
-import { TRADE_ROUTES } from "../trade/routes.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Page } from "../ui/page.tsx";
-import type { PageRoute } from "../ui/route.ts";
 import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
-import { UNIT_ROUTES } from "../units/routes.ts";
-import { VIEW_ROUTES } from "../views/routes.ts";
+import { loadSignInPage, type PageLoader, ROUTES } from "./routes.ts";
 
-const ROUTES: readonly PageRoute[] = [
-  ...MARKET_ROUTES,
-  ...TRADE_ROUTES,
-  ...CONTRACT_ROUTES,
-  ...REWARD_ROUTES,
-  ...ASSEMBLY_ROUTES,
-  ...PRODUCTION_ROUTES,
-  ...UNIT_ROUTES,
-  { path: "/units", load: async () => (await import("../views/units-page.tsx")).UnitsPage },
-  ...MAINTENANCE_ROUTES,
-  ...LATER_LIFE_ROUTES,
-  ...RECALL_ROUTES,
-  ...MEMBERSHIP_ROUTES,
-  ...FINANCE_ROUTES,
-  ...INVOICE_ROUTES,
-  ...FILES_ROUTES,
-  ...CHANNEL_ROUTES,
-  ...GOVERNANCE_ROUTES,
-  ...EXPLORER_ROUTES,
-  ...VIEW_ROUTES,
-];
-
-function LoadedPage({ load }: Pick<PageRoute, "load">) {
+function LoadedPage({ load }: { readonly load: PageLoader }) {
   const page = useLoad(load, [load]);
   const [error, retry] = useErrorBoundary();
   if (error !== undefined) return <ErrorNotice error={error} onRetry={retry} />;
@@ -57,7 +17,7 @@ function LoadedPage({ load }: Pick<PageRoute, "load">) {
 }
 
 /** The key gives each record and each participant a new page, so that no form keeps another one's input. */
-function KeyedPage({ load }: Pick<PageRoute, "load">) {
+function KeyedPage({ load }: { readonly load: PageLoader }) {
   return <LoadedPage key={`${useRoute().path} ${useMe()?.idText}`} load={load} />;
 }
 
@@ -81,7 +41,7 @@ export function Pages() {
   if (isInChannel() && me === undefined) return <LoadedPage load={loadSignInPage} />;
   return (
     <Router>
-      {ROUTES.map(({ path, load }) => (
+      {Object.entries(ROUTES).map(([path, load]) => (
         <Route path={path} component={KeyedPage} load={load} />
       ))}
       <Route default component={NotFoundPage} />

@@ -5,25 +5,7 @@ import { suggestedEntries } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { closeAction } from "../account/action.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
-
-/** The page of each kind of record that has one. The explorer shows all others. */
-const RECORD_PAGES: Readonly<Record<string, string>> = {
-  acct: "/participants",
-  chan: "/channels",
-  ctrt: "/contracts",
-  file: "/files",
-  inv: "/invoices",
-  ordr: "/orders",
-  prop: "/governance",
-  rcll: "/recalls",
-  rfq: "/rfqs",
-  rwrd: "/rewards",
-  vers: "/designs",
-};
-
-export function recordHref(id: string): string {
-  return `${RECORD_PAGES[id.slice(0, id.indexOf("1"))] ?? "/explorer/records"}/${encodeURIComponent(id)}`;
-}
+import { recordHref } from "../records/ids.ts";
 
 /** The form of a task, or the page of the record that a command shows. Undefined if the web app has neither. */
 async function suggestedLink(suggestion: Suggestion) {

@@ -19,7 +19,8 @@ import { useAction } from "../account/action.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Button, type ButtonStyle } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
-import { Form, RadioGroup } from "../ui/forms/fields.tsx";
+import { RadioGroup } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { isShown, type TaskFieldsOptions, useTaskFields } from "./task-fields.tsx";
 
 export interface StartOptions {
@@ -51,15 +52,13 @@ export function TaskForm(
   const { task, onCancel, children } = props;
   const [fields, start] = [useTaskFields(task, props), useStartTask()];
   return (
-    <Form onSubmit={() => start(task, fields.entries, props)}>
+    <Form
+      submitLabel={onCancel ? "Continue" : task.title}
+      onCancel={onCancel}
+      onSubmit={() => start(task, fields.entries, props)}
+    >
       {children}
       {fields.renderRest()}
-      <div class={onCancel && "dialog-actions"}>
-        {onCancel && <Button onClick={onCancel}>Cancel</Button>}
-        <Button submit variant="primary">
-          {onCancel ? "Continue" : task.title}
-        </Button>
-      </div>
     </Form>
   );
 }
@@ -71,7 +70,7 @@ interface TaskButtonProps extends Omit<TaskProps, "task">, ButtonStyle {
   readonly note?: ComponentChildren;
 }
 
-/** Opens the task's form in a dialog, or starts the task if the page has fixed all of its fields. */
+/** Opens the task's form in a dialog, or starts the task if the form would be empty. */
 export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
@@ -91,7 +90,11 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
     <>
       <Button
         {...props}
-        onClick={() => (hasForm || tasks.length > 1 ? setOpenName(first.name) : start(first, fixed, props))}
+        onClick={() =>
+          hasForm || note !== undefined || tasks.length > 1
+            ? setOpenName(first.name)
+            : start(first, fixed, props)
+        }
       >
         {children ?? first.title}
       </Button>

@@ -4,13 +4,13 @@ import type { Control, ControlOption } from "@touchmark/tasks";
 import { type AnyField, type AnyTask, applies, type Entries, type Entry } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { fileInputOf } from "../records/file-input.ts";
 import { ParticipantField } from "../records/participant-field.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { Checkbox, FileField, Select, TextArea, TextField } from "../ui/forms/fields.tsx";
+import { Checkbox, DecimalField, FileField, Select, TextArea, TextField } from "../ui/forms/fields.tsx";
 import { capitalize } from "../ui/text.ts";
 import { RecordField } from "./record-field.tsx";
 
@@ -62,8 +62,7 @@ function OptionsControl({
   onChange,
   load,
 }: ControlProps & Extract<Control, { kind: "options" }>) {
-  const client = useClient();
-  const loaded = valueOfLoad(useLoad(async () => await load(client), [client, field]));
+  const loaded = valueOfLoad(useRead(async (client) => await load(client), [field]));
   // A link can set a value that is not listed. The user must see it, because the task receives it.
   const unlisted = entries
     .filter((it) => typeof it === "string")
@@ -134,7 +133,7 @@ function FieldControl(props: ControlProps) {
       />
     );
   const unit = currency ?? (codes.length === 1 ? codes[0] : undefined) ?? "";
-  return <TextField {...text} example={defaultText} inputMode="decimal" unit={unit} />;
+  return <DecimalField {...text} example={defaultText} unit={unit} />;
 }
 
 export interface TaskFieldsOptions {

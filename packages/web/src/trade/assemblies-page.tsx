@@ -5,14 +5,13 @@ import { orders } from "@touchmark/state";
 import { findMine, type TaskClient } from "@touchmark/tasks";
 import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/trade";
 import { Boxes } from "lucide-preact";
-import { useClient } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { ParticipantName } from "../records/links.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 import { OrderParts } from "./order-parts.tsx";
 
@@ -34,14 +33,11 @@ async function readAssemblyOrders(client: TaskClient) {
 }
 
 function AssemblyOrders() {
-  const client = useClient();
-  const load = useLoad(() => readAssemblyOrders(client), [client], { live: true });
+  const load = useLiveRead(readAssemblyOrders);
   const none = (
-    <Card>
-      <Empty icon={Boxes} title="You have no assemblies in production">
-        An order appears here once you accept it, if its design has a bill of materials.
-      </Empty>
-    </Card>
+    <EmptyCard icon={Boxes} title="You have no assemblies in production">
+      An order appears here once you accept it, if its design has a bill of materials.
+    </EmptyCard>
   );
   return (
     <Loaded load={load}>

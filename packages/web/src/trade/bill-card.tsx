@@ -3,8 +3,8 @@
 import { type Id, idToText } from "@touchmark/core";
 import { type BillOfMaterials, findAssemblies } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
@@ -42,11 +42,7 @@ export function BillCard({
   readonly id: Id<"vers">;
   readonly bill: BillOfMaterials | undefined;
 }) {
-  const client = useClient();
-  const load = useLoad(
-    () => findAssemblies(client, id, ASSEMBLIES_SHOWN_MAX),
-    [client, idToText("vers", id)],
-  );
+  const load = useRead((client) => findAssemblies(client, id, ASSEMBLIES_SHOWN_MAX), [idToText("vers", id)]);
   const usedIn = (valueOfLoad(load) ?? []).map((it) => (
     <div>
       <DesignLink version={it} />

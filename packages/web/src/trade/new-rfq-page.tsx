@@ -4,18 +4,16 @@ import { designVersions } from "@touchmark/state";
 import type { TaskClient, TaskReport } from "@touchmark/tasks";
 import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
-import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignLink } from "../records/links.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { OrderTermsFields } from "./terms-fields.tsx";
@@ -38,7 +36,7 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
   });
   const onDone = (report: TaskReport) => route(`/rfqs/${report.fields?.["rfq"]}`);
   return (
-    <Form onSubmit={() => start(createRfq, fields.entries, { onDone })}>
+    <Form submitLabel="Review the request" onSubmit={() => start(createRfq, fields.entries, { onDone })}>
       <Card
         title="What you need"
         description={
@@ -62,11 +60,6 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
       <Card title="Terms of the order">
         <OrderTermsFields fields={fields} except={[...NEEDS, ...BIDDING]} />
       </Card>
-      <div>
-        <Button submit variant="primary">
-          Review the request
-        </Button>
-      </div>
     </Form>
   );
 }
@@ -78,8 +71,7 @@ async function readDesign(client: TaskClient, text: string): Promise<RequestedDe
 }
 
 function LoadedForm({ design }: { readonly design: string }) {
-  const client = useClient();
-  const load = useLoad(() => readDesign(client, design), [design]);
+  const load = useRead((client) => readDesign(client, design), [design]);
   return <Loaded load={load}>{(it) => <NewRfqForm {...it} />}</Loaded>;
 }
 

@@ -79,13 +79,7 @@ export function OrderParts({ order, parts, canSource }: OrderPartsProps) {
         rows={parts}
         keyOf={(it) => idToText("vers", it.version)}
       />
-      <Table
-        label={`Sub-orders of ${name}`}
-        columns={SUB_ORDER_COLUMNS}
-        rows={subOrders}
-        keyOf={pathOf}
-        empty={null}
-      />
+      <Table label={`Sub-orders of ${name}`} columns={SUB_ORDER_COLUMNS} rows={subOrders} keyOf={pathOf} />
     </>
   );
 }

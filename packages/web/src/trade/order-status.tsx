@@ -1,9 +1,9 @@
 import type { Order } from "@touchmark/state";
 import { Check, X } from "lucide-preact";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import "../records/trade.css";
 
-const STATUSES: Readonly<Record<Order["status"], readonly [label: string, tone: Tone]>> = {
+export const OrderBadge = statusBadge<Order["status"]>({
   PLACED: ["Placed", "warning"],
   ACCEPTED: ["Accepted", "info"],
   MAKING: ["In production", "info"],
@@ -14,12 +14,7 @@ const STATUSES: Readonly<Record<Order["status"], readonly [label: string, tone: 
   RULED: ["Ruled", "warning"],
   SETTLED: ["Settled", "success"],
   CANCELLED: ["Cancelled", "neutral"],
-};
-
-export function OrderBadge({ status }: Pick<Order, "status">) {
-  const [label, tone] = STATUSES[status];
-  return <Badge tone={tone}>{label}</Badge>;
-}
+});
 
 const STEP_STATES = { done: "done", problem: "reached", ahead: "not yet" } as const;
 

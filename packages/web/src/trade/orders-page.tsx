@@ -4,21 +4,22 @@ import type { Found } from "@touchmark/tasks";
 import { type OrderParty, partyIn } from "@touchmark/tasks/trade";
 import { ClipboardList } from "lucide-preact";
 import { useLocation } from "preact-iso";
-import { type Me, useClient } from "../account/account.ts";
+import { type Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { ParticipantName } from "../records/links.tsx";
-import { type Listing, readListing } from "../records/listing.ts";
-import { Money } from "../records/money.tsx";
+import { type Listing } from "../records/listing.ts";
+import { moneyColumn } from "../records/money.tsx";
+import { ListingNote, useLinked } from "../records/own-records.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty, EmptyCard, Loaded } from "../ui/states.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
+import { GoodsLink } from "./goods-link.tsx";
 import { OrderBadge } from "./order-status.tsx";
-import { GoodsLink, RecordList } from "./record-list.tsx";
 
 type Row = Found<"ordr", Order>;
 
@@ -61,28 +62,22 @@ const COLUMNS: readonly Column<Row>[] = [
   { header: "Buyer", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.terms.buyer} /> },
   { header: "Maker", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.terms.maker} /> },
   { header: "Placed", wideOnly: true, cell: ({ record }) => <Time value={record.placedAt} /> },
-  {
-    header: "Price",
-    number: true,
-    cell: ({ record: { terms } }) => <Money amount={orderTotal(terms)} currency={terms.currency} />,
-  },
+  moneyColumn("Price", ({ record: { terms } }) => [orderTotal(terms), terms.currency]),
 ];
 
 function NoOrders() {
   return (
-    <Card>
-      <Empty
-        icon={ClipboardList}
-        title="You have no orders yet"
-        actions={
-          <ButtonLink variant="primary" href="/">
-            Browse designs
-          </ButtonLink>
-        }
-      >
-        The orders that you place, make, inspect or deliver appear here.
-      </Empty>
-    </Card>
+    <EmptyCard
+      icon={ClipboardList}
+      title="You have no orders yet"
+      actions={
+        <ButtonLink variant="primary" href="/">
+          Browse designs
+        </ButtonLink>
+      }
+    >
+      The orders that you place, make, inspect or deliver appear here.
+    </EmptyCard>
   );
 }
 
@@ -113,23 +108,21 @@ function FilteredOrders({ me, listing }: { readonly me: Me; readonly listing: Li
         ))}
       </nav>
       <Card>
-        <RecordList
+        <PagedTable
           label="Orders"
           columns={COLUMNS}
           rows={rows.toSorted((a, b) => Number(b.record.placedAt - a.record.placedAt))}
-          isComplete={listing.isComplete}
           keyOf={(it) => idToText("ordr", it.id)}
           empty={<Empty icon={ClipboardList} title="No orders match these filters" />}
         />
+        <ListingNote isComplete={listing.isComplete} />
       </Card>
     </>
   );
 }
 
 function MyOrders({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const listing = useLoad(() => readListing(client.api, orders, { of: me.idText }), [client], { live: true });
-  return <Loaded load={listing}>{(it) => <FilteredOrders me={me} listing={it} />}</Loaded>;
+  return <Loaded load={useLinked(orders, me)}>{(it) => <FilteredOrders me={me} listing={it} />}</Loaded>;
 }
 
 export function OrdersPage() {

@@ -4,15 +4,15 @@ import type { TaskReport } from "@touchmark/tasks";
 import { createOrder } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, RadioGroup } from "../ui/forms/fields.tsx";
+import { RadioGroup } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -123,10 +123,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
 }
 
 function LoadedForm({ version }: { readonly version: string }) {
-  const client = useClient();
-  const choices = useLoad(() => readOrderChoices(client, parseId("vers", version)), [version], {
-    live: true,
-  });
+  const choices = useLiveRead((client) => readOrderChoices(client, parseId("vers", version)), [version]);
   return <Loaded load={choices}>{(it) => <PlaceOrderForm choices={it} />}</Loaded>;
 }
 

@@ -7,7 +7,7 @@ import { useLocation } from "preact-iso";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
@@ -15,19 +15,19 @@ import { countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import type { RfqView } from "./rfq-view.ts";
 
-const STATUSES: Readonly<Record<Bid["status"], readonly [label: string, tone: Tone]>> = {
+const BidBadge = statusBadge<Bid["status"]>({
   SEALED: ["Sealed", "neutral"],
   STANDING: ["Standing", "info"],
   AWARDED: ["Won", "success"],
   RETURNED: ["Not chosen", "neutral"],
   FORFEITED: ["Deposit lost", "danger"],
-};
+});
 
 function BidStatus({ view, bid }: { readonly view: RfqView; readonly bid: Bid }) {
   const { route } = useLocation();
-  const [label, tone] = STATUSES[bid.status];
+
   if (!(view.isBuyer && view.rfq.status === "CHOOSING" && bid.status === "STANDING"))
-    return <Badge tone={tone}>{label}</Badge>;
+    return <BidBadge status={bid.status} />;
   return (
     <TaskButton
       small

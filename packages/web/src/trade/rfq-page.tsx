@@ -1,19 +1,15 @@
-import { shortId } from "@touchmark/client/text";
-import { idToText } from "@touchmark/core";
 import { useRoute } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useMe } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
-import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { CopyableId, DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Notes } from "../records/payouts.tsx";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { RfqBids } from "./rfq-bids.tsx";
@@ -45,7 +41,7 @@ function RfqDetails({ view: { id, rfq, openTo } }: { readonly view: RfqView }) {
           ["Bids", capitalize(rfq.bidding.kind)],
           ["Bidder's deposit", <Money amount={bond} currency={currency} />],
           ["Open to", capitalize(openTo)],
-          ["Id", <Copyable text={idToText("rfq", id)} shown={shortId("rfq", id)} />],
+          ["Id", <CopyableId kind="rfq" id={id} />],
         ]}
       />
     </Card>
@@ -87,15 +83,8 @@ function LoadedRfq({ view }: { readonly view: RfqView }) {
 
 export function RfqPage() {
   const { params } = useRoute();
-  const client = useClient();
   const me = useMe();
-  const view = useLoad(() => readRfqView(client, parseId("rfq", params["rfq"]), me), [client], {
-    live: true,
-  });
+  const view = useLiveRead((client) => readRfqView(client, parseId("rfq", params["rfq"]), me));
   if (view.status === "done") return <LoadedRfq view={view.value} />;
-  return (
-    <Page title="Request for quotes" back={BACK}>
-      <Loaded load={view}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Request for quotes" back={BACK} load={view} />;
 }

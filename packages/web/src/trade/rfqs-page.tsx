@@ -2,20 +2,17 @@ import { idToText, Nanos } from "@touchmark/core";
 import { type Rfq, rfqs } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { MessageSquareQuote, Plus } from "lucide-preact";
-import { useLocation } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useMe } from "../account/account.ts";
 import { ParticipantName } from "../records/links.tsx";
-import { readListing } from "../records/listing.ts";
-import { Money } from "../records/money.tsx";
+import { moneyColumn } from "../records/money.tsx";
+import { RecordList } from "../records/record-list.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty } from "../ui/states.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { Tabs } from "../ui/tabs.tsx";
+import { Tabs, useViews } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
-import { GoodsLink, RecordList } from "./record-list.tsx";
+import { GoodsLink } from "./goods-link.tsx";
 import { RfqBadge } from "./rfq-status.tsx";
 
 type Row = Found<"rfq", Rfq>;
@@ -37,22 +34,17 @@ const COLUMNS: readonly Column<Row>[] = [
     wideOnly: true,
     cell: ({ record: { until } }) => until !== undefined && <Time relative value={until} />,
   },
-  {
-    header: "Up to, each",
-    number: true,
-    cell: ({ record }) => <Money amount={record.maxUnitPrice} currency={record.agreement.currency} />,
-  },
+  moneyColumn("Up to, each", ({ record }) => [record.maxUnitPrice, record.agreement.currency]),
 ];
 
 /** The nearest deadline comes first. Requests that have ended follow, latest first. */
-function byUrgency({ record: a }: Row, { record: b }: Row): number {
+function byUrgency(a: Rfq, b: Rfq): number {
   return Number((a.until ?? Nanos.max) - (b.until ?? Nanos.max)) || Number(b.decidedBy - a.decidedBy);
 }
 
 export function RfqsPage() {
-  const client = useClient();
   const me = useMe();
-  const views = [
+  const [view, tabs] = useViews([
     {
       name: "open",
       label: "Open for bids",
@@ -63,12 +55,7 @@ export function RfqsPage() {
       ? [{ name: "mine", label: "Yours", filter: { of: me.idText }, empty: "You have no requests or bids" }]
       : []),
     { name: "all", label: "All", filter: {}, empty: "No one has requested quotes yet" },
-  ];
-  const { show } = useLocation().query;
-  const view = views.find((it) => it.name === show) ?? views[0];
-  const listing = useLoad(() => readListing(client.api, rfqs, view?.filter ?? {}), [client, show], {
-    live: true,
-  });
+  ]);
   return (
     <Page
       title="Requests for quotes"
@@ -79,28 +66,20 @@ export function RfqsPage() {
         </ButtonLink>
       }
     >
-      <Tabs
-        label="Requests"
-        tabs={views.map((it) => ({ href: `/rfqs?show=${it.name}`, label: it.label, isCurrent: it === view }))}
+      <Tabs label="Requests" tabs={tabs} />
+      <RecordList
+        label="Requests for quotes"
+        kind="rfq"
+        entity={rfqs}
+        filter={view.filter}
+        columns={COLUMNS}
+        compare={byUrgency}
+        empty={
+          <Empty icon={MessageSquareQuote} title={view.empty}>
+            Request quotes for a design, and the winning bid becomes an order.
+          </Empty>
+        }
       />
-      <Card>
-        <Loaded load={listing}>
-          {({ rows, isComplete }) => (
-            <RecordList
-              label="Requests for quotes"
-              columns={COLUMNS}
-              rows={rows.toSorted(byUrgency)}
-              isComplete={isComplete}
-              keyOf={(it) => idToText("rfq", it.id)}
-              empty={
-                <Empty icon={MessageSquareQuote} title={view?.empty ?? ""}>
-                  Request quotes for a design, and the winning bid becomes an order.
-                </Empty>
-              }
-            />
-          )}
-        </Loaded>
-      </Card>
     </Page>
   );
 }

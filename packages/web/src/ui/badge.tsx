@@ -11,3 +11,12 @@ export function Badge({
 }) {
   return <span class={`badge tone-${tone}`}>{children}</span>;
 }
+
+/** Makes the badge of one kind of record from the label and the tone of each status. */
+export function statusBadge<Status extends string>(
+  statuses: Readonly<Record<Status, readonly [label: string, tone: Tone]>>,
+) {
+  return ({ status }: { readonly status: Status }) => (
+    <Badge tone={statuses[status][1]}>{statuses[status][0]}</Badge>
+  );
+}

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from "preact";
 
 interface CardProps {
-  readonly title?: string;
+  readonly title?: ComponentChildren;
   readonly description?: ComponentChildren;
   readonly actions?: ComponentChildren;
   readonly children?: ComponentChildren;

@@ -118,7 +118,7 @@ function ChartTable({ label, times, series, formatTime, formatValue }: TimeChart
       label={label}
       rows={rows}
       keyOf={(row) => row.time}
-      empty={<p class="muted">Every value in this period is zero.</p>}
+      empty="Every value in this period is zero."
       columns={[
         {
           header: "Time",

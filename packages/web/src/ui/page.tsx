@@ -2,6 +2,8 @@ import { ArrowLeft } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import { currentChain } from "../network/chains.ts";
+import type { Load } from "../network/use-load.ts";
+import { Loaded } from "./states.tsx";
 
 interface PageProps {
   readonly title: string;
@@ -40,5 +42,14 @@ export function Page({ title, badge, description, actions, back, narrow, childre
       </div>
       {children}
     </div>
+  );
+}
+
+/** Stands in for a record's page while the record is loading, or if it could not be read. */
+export function PendingPage({ load, ...page }: PageProps & { readonly load: Load<unknown> }) {
+  return (
+    <Page {...page}>
+      <Loaded load={load}>{() => null}</Loaded>
+    </Page>
   );
 }

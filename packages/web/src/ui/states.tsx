@@ -3,6 +3,7 @@ import { KeyRound, LoaderCircle, Lock, type LucideIcon } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import type { Load } from "../network/use-load.ts";
 import { Button, ButtonLink } from "./button.tsx";
+import { Card } from "./card.tsx";
 import { CodeText } from "./code-text.tsx";
 import { Notice } from "./notice.tsx";
 import { signInLink } from "./sign-in-link.ts";
@@ -129,4 +130,12 @@ interface LoadedProps<T> {
 export function Loaded<T>({ load, loading = <Loading />, children }: LoadedProps<T>) {
   if (load.status === "failed") return <LoadFailure error={load.error} onRetry={load.reload} />;
   return <>{load.status === "done" ? children(load.value) : loading}</>;
+}
+
+export function EmptyCard(props: EmptyProps) {
+  return (
+    <Card>
+      <Empty {...props} />
+    </Card>
+  );
 }

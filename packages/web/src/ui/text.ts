@@ -13,7 +13,11 @@ export function humanize(identifier: string): string {
   );
 }
 
+export function formatCount(count: number): string {
+  return count.toLocaleString("en-GB");
+}
+
 /** For example "1 unit" or "1,200 units". */
 export function countOf(count: number, singular: string, plural = `${singular}s`): string {
-  return `${count.toLocaleString("en-GB")} ${count === 1 ? singular : plural}`;
+  return `${formatCount(count)} ${count === 1 ? singular : plural}`;
 }

@@ -6,15 +6,14 @@ import { publicSeals, publicUnits } from "@touchmark/state";
 import { checkSeal, type TaskClient } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
 import { chipsInReach } from "../account/chips.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { openPage } from "../network/address.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { saveOwnScan } from "../network/own-scan.ts";
 import { tapInAddress } from "../network/tap-address.ts";
-import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
@@ -42,8 +41,7 @@ type Subject = Awaited<ReturnType<typeof readSubject>>;
 
 export function CheckChipPage() {
   const text = useRoute().params["seal"];
-  const client = useClient();
-  const load = useLoad(() => readSubject(client, parseId("seal", text)), [client, text], { live: true });
+  const load = useLiveRead((client) => readSubject(client, parseId("seal", text)), [text]);
   return (
     <Page
       narrow

@@ -11,16 +11,15 @@ import {
   type IssuedCode,
 } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
-import { type Me, useClient } from "../account/account.ts";
+import { type Me } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
+import { useRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { RecordLink } from "../records/record-link.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -93,13 +92,8 @@ function ResultForm<F extends Fields, Result>(props: {
     });
   };
   return (
-    <Form onSubmit={submit}>
+    <Form submitLabel={task.title} onSubmit={submit}>
       {fields.renderRest()}
-      <div>
-        <Button submit variant="primary">
-          {task.title}
-        </Button>
-      </div>
     </Form>
   );
 }
@@ -151,8 +145,7 @@ const DIVERSION_COLUMNS: readonly Column<Diversion>[] = [
 ];
 
 function Diversions({ me }: { readonly me: Me }) {
-  const { api } = useClient();
-  const load = useLoad(() => api.call(listDiversions, { participant: me.id, limit: SEARCH_PAGE_MAX }), [api]);
+  const load = useRead(({ api }) => api.call(listDiversions, { participant: me.id, limit: SEARCH_PAGE_MAX }));
   const empty = <p class="muted small">No recent sale or scan is outside its market.</p>;
   return (
     <Card

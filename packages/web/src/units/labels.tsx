@@ -4,30 +4,27 @@ import { formatMeasurement, parseMeasurement, shortId } from "@touchmark/client/
 import { type Id, idToText } from "@touchmark/core";
 import { type Job, type Machine, type PublicUnit, publicMachines } from "@touchmark/state";
 import type { Found, UnitSeal } from "@touchmark/tasks";
-import type { ComponentChildren } from "preact";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { Money } from "../records/money.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { LoadingText } from "../ui/states.tsx";
 
-type Labels<Key extends string> = Readonly<Record<Key, readonly [string, Tone]>>;
-
-const JOB_LABELS: Labels<Job["status"]> = {
+export const JobBadge = statusBadge<Job["status"]>({
   OPEN: ["Not started", "warning"],
   RUNNING: ["Running", "info"],
   COMPLETED: ["Completed", "success"],
   ABORTED: ["Aborted", "neutral"],
-};
+});
 
-const QUALITY_LABELS: Labels<PublicUnit["quality"]> = {
+export const QualityBadge = statusBadge<PublicUnit["quality"]>({
   NONE: ["Not inspected", "neutral"],
   PASS: ["Passed", "success"],
   FAIL: ["Failed", "danger"],
   CONCESSION: ["Deviation accepted", "warning"],
-};
+});
 
-const SEAL_LABELS: Labels<UnitSeal["record"]["status"]> = {
+export const SealBadge = statusBadge<UnitSeal["record"]["status"]>({
   PROVISIONED: ["Blank", "info"],
   BOUND: ["Not activated", "warning"],
   ACTIVE: ["Active", "success"],
@@ -35,17 +32,7 @@ const SEAL_LABELS: Labels<UnitSeal["record"]["status"]> = {
   SUSPECT: ["Suspected clone", "danger"],
   TAMPERED: ["Tampered", "danger"],
   RETIRED: ["Retired", "neutral"],
-};
-
-function badgeFor<Key extends string>(labels: Labels<Key>) {
-  return ({ status }: { readonly status: Key }) => (
-    <Badge tone={labels[status][1]}>{labels[status][0]}</Badge>
-  );
-}
-
-export const JobBadge = badgeFor(JOB_LABELS);
-export const QualityBadge = badgeFor(QUALITY_LABELS);
-export const SealBadge = badgeFor(SEAL_LABELS);
+});
 
 export function MachineName({ id }: { readonly id: Id<"mach"> }) {
   const machine = useCached(`machine ${idToText("mach", id)}`, (client) => client.get(publicMachines, id));
@@ -82,14 +69,4 @@ export function familiarUnit(value: number, unit: string): string {
 
 export function OfferPrice({ price }: { readonly price: { amount: number; currency: string } | undefined }) {
   return price === undefined ? <>Free</> : <Money {...price} />;
-}
-
-/** A table cell with a value and a smaller note under it. */
-export function TwoLines({ first, second }: Readonly<Record<"first" | "second", ComponentChildren>>) {
-  return (
-    <>
-      <div>{first}</div>
-      <div class="muted small">{second}</div>
-    </>
-  );
 }

@@ -1,12 +1,12 @@
 /** The actions that need chips. Each asks for the chip files first if some are out of reach. */
 
 import { equalBytes, idToText } from "@touchmark/core";
-import type { UnitSeal } from "@touchmark/tasks";
+import type { TaskClient, UnitSeal } from "@touchmark/tasks";
 import type { SealedUnit } from "@touchmark/tasks/production";
 import { attachSeals, findBlankSeals } from "@touchmark/tasks/units";
 import type { ComponentChildren } from "preact";
-import { useClient } from "../account/account.ts";
 import { chipsInReach } from "../account/chips.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
@@ -28,9 +28,9 @@ export function AttachSeals({
   units,
   variant,
 }: Pick<ButtonStyle, "variant"> & { readonly units: readonly SealedUnit[] }) {
-  const client = useClient();
-  const countBlanks = async () => (await findBlankSeals(client, await chipsInReach(), units.length)).length;
-  const blanks = useLoad(countBlanks, [client, units.length], { live: true });
+  const countBlanks = async (client: TaskClient) =>
+    (await findBlankSeals(client, await chipsInReach(), units.length)).length;
+  const blanks = useLiveRead(countBlanks, [units.length]);
   const ids = units.map((it) => idToText("unit", it.id));
   return (
     <Loaded load={blanks} loading={<LoadingText />}>

@@ -7,10 +7,9 @@ import type { TaskClient } from "@touchmark/tasks";
 import { activateByTap, receiveByTap } from "@touchmark/tasks/units";
 import { Nfc } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { openPage } from "../network/address.ts";
 import { reserveNextTap, tapInAddress } from "../network/tap-address.ts";
-import { useLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -60,8 +59,7 @@ async function readArrival(client: TaskClient, unit: Id<"unit">) {
 }
 
 function Receipt({ seal, unit }: TagProps) {
-  const client = useClient();
-  const load = useLoad(() => readArrival(client, unit), [client, idToText("unit", unit)], { live: true });
+  const load = useLiveRead((client) => readArrival(client, unit), [idToText("unit", unit)]);
   return (
     <Loaded load={load}>
       {({ href, isAccepted }) => {

@@ -12,8 +12,8 @@ import {
   type UnitSeal,
 } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/units";
-import { type Me, useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { type Me } from "../account/account.ts";
+import { useRead } from "../account/reads.ts";
 import { isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
@@ -44,15 +44,17 @@ const DESIGNED_TASKS: readonly AnyTask[] = [
 const OTHER_TASKS = tasksIn(tasks).filter((it) => !MAIN_TASKS.includes(it) && !DESIGNED_TASKS.includes(it));
 
 export function UnitActions({ unit, seals, me, isRecalled }: UnitActionsProps) {
-  const client = useClient();
   const { status, order, offer, owner, custodian, flag } = unit.record;
   const isInOrder = status === "MADE" && order !== undefined;
-  const isHandledByOrder = useLoad(async () => {
-    if (!isInOrder) return false;
-    const record = await getIfReadable(client, orders, order);
-    if (record === undefined || record.status === "SETTLED" || record.status === "CANCELLED") return false;
-    return record.shippedAt !== undefined || (offer === undefined && isMe(me, record.terms.maker));
-  }, [client, unit.record.seq]);
+  const isHandledByOrder = useRead(
+    async (client) => {
+      if (!isInOrder) return false;
+      const record = await getIfReadable(client, orders, order);
+      if (record === undefined || record.status === "SETTLED" || record.status === "CANCELLED") return false;
+      return record.shippedAt !== undefined || (offer === undefined && isMe(me, record.terms.maker));
+    },
+    [unit.record.seq],
+  );
   const fixed = { unit: idToText("unit", unit.id) };
   const only = !isMe(me, owner) ? "custody" : isMe(me, custodian) ? "" : "ownership";
   return (

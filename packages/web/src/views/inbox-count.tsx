@@ -1,14 +1,11 @@
 import { getInbox } from "@touchmark/api";
-import { useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { useLiveRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { Badge } from "../ui/badge.tsx";
 
 /** The number of items in the inbox, for the navigation. */
 export function InboxCount() {
-  const client = useClient();
-  const inbox = useLoad(async () => client.api.call(getInbox, { participant: await client.me() }), [client], {
-    live: true,
-  });
+  const inbox = useLiveRead(async (client) => client.api.call(getInbox, { participant: await client.me() }));
   const count = valueOfLoad(inbox)?.items.length ?? 0;
   if (count === 0) return null;
   return (

@@ -5,9 +5,8 @@ import type { TaskClient } from "@touchmark/tasks";
 import { cached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
 
-/** `ID` stands for the record's id. Actions on orders and RFQs link to their record's page. */
+/** `ID` stands for the record's id. An action that is not listed links to its record's page. */
 const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
-  "invoice.pay": "/invoices/ID",
   "job.start": "/workshop/jobs",
   "job.finish": "/workshop/jobs",
   "lot.accept": "/workshop/materials",
@@ -26,18 +25,12 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "warranty.rule": "/warranties",
   "unit.recalled": "/units",
   "unit.partRecalled": "/units",
-  "contest.appeal": "/designs/ID",
-  "file.answer": "/files/ID",
   "file.rekey": "/files",
-  "recall.extend": "/recalls/ID",
   "participant.verify": "/registrar",
-  "proposal.vote": "/governance/ID",
-  "proposal.memberVote": "/governance/ID",
 };
 
 /** By the kind of the record whose arbiter is drawn. */
 const CASE_PAGES: Readonly<Record<string, string>> = {
-  vers: "/designs/ID",
   core: "/warranties/cores",
   wclm: "/warranties",
 };
@@ -47,15 +40,11 @@ export async function inboxLink(
   client: TaskClient,
   { action, record }: InboxItem,
 ): Promise<string | undefined> {
-  if (action.startsWith("order.")) return `/orders/${record}`;
-  if (action.startsWith("rfq.")) return `/rfqs/${record}`;
-  if (action.startsWith("contract.")) return `/contracts/${record}`;
   if (action === "arbiter.reject" && record.startsWith("freq1")) {
     const read = () => client.require(fileRequests, parseId("freq", record));
     return `/files/${idToText("file", (await cached(client, `request ${record}`, read)).file)}`;
   }
-  if (action === "arbiter.reject")
-    return CASE_PAGES[record.slice(0, record.indexOf("1"))]?.replace("ID", record);
+  if (action === "arbiter.reject") return CASE_PAGES[record.slice(0, record.indexOf("1"))];
   if (action === "reward.decide") {
     const read = () => client.require(rewardClaims, parseId("rwcl", record));
     return `/rewards/${idToText("rwrd", (await cached(client, `claim ${record}`, read)).reward)}`;

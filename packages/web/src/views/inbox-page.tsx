@@ -13,10 +13,9 @@ import {
   MessageSquareQuote,
   Package,
 } from "lucide-preact";
-import { useClient } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
-import { recordHref } from "../tasks/suggestions.tsx";
+import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -108,8 +107,7 @@ const CSV_COLUMNS: readonly Column<InboxItem>[] = [
 ];
 
 function InboxList() {
-  const client = useClient();
-  const inbox = useLoad(() => readLinkedInbox(client), [client], { live: true });
+  const inbox = useLiveRead(readLinkedInbox);
   return (
     <Loaded load={inbox}>
       {({ items, isComplete }) => (

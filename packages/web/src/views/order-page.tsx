@@ -8,13 +8,13 @@ import * as production from "@touchmark/tasks/production";
 import * as trade from "@touchmark/tasks/trade";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
 import { useRoute } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
+import { useMe } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
 import { OrderExport, OrderFinance } from "../finance/order-finance.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { ProductionPanel } from "../production/production-panel.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
-import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { CopyableId, DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
@@ -26,10 +26,8 @@ import { OrderBadge, OrderSteps } from "../trade/order-status.tsx";
 import { OrderTimeline } from "../trade/order-timeline.tsx";
 import { type OrderView, readOrderView } from "../trade/order-view.ts";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 
@@ -127,7 +125,7 @@ function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: O
               <a href={`/orders/${idToText("ordr", order.parent)}`}>{shortId("ordr", order.parent)}</a>
             ),
           ],
-          ["Id", <Copyable text={idToText("ordr", id)} shown={shortId("ordr", id)} />],
+          ["Id", <CopyableId kind="ordr" id={id} />],
         ]}
       />
     </Card>
@@ -182,15 +180,8 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
 
 export function OrderPage() {
   const { params } = useRoute();
-  const client = useClient();
   const me = useMe();
-  const view = useLoad(() => readOrderView(client, parseId("ordr", params["order"]), me?.id), [client], {
-    live: true,
-  });
+  const view = useLiveRead((client) => readOrderView(client, parseId("ordr", params["order"]), me?.id));
   if (view.status === "done") return <LoadedOrder view={view.value} />;
-  return (
-    <Page title="Order" back={BACK}>
-      <Loaded load={view}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Order" back={BACK} load={view} />;
 }

@@ -7,7 +7,7 @@ import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useLoad } from "../network/use-load.ts";
-import { recordHref } from "../tasks/suggestions.tsx";
+import { recordHref } from "../records/ids.ts";
 import { TaskForm } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
@@ -15,7 +15,7 @@ import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Page } from "../ui/page.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { TASK_PAGES } from "./task-pages.ts";
@@ -136,9 +136,5 @@ export function TaskPage() {
   };
   const load = useLoad(read, [name]);
   if (load.status === "done") return <LoadedTask task={load.value} />;
-  return (
-    <Page title="Task" back={BACK}>
-      <Loaded load={load}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Task" back={BACK} load={load} />;
 }

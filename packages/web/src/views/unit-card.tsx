@@ -2,10 +2,12 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
 import { type Found, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
-import { type Me, useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { type Me } from "../account/account.ts";
+import { useLiveRead } from "../account/reads.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { UnitWarnings, useAuthenticity } from "../recalls/unit-warnings.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
@@ -33,9 +35,8 @@ const RIGHTS = {
 
 /** The list is not verified, so each card proves its unit before it offers an action on it. */
 export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me }) {
-  const client = useClient();
-  const read = () => Promise.all([client.require(units, id), sealsOnUnits(client, [id])]);
-  const load = useLoad(read, [client, idToText("unit", id)], { live: true });
+  const read = (client: TaskClient) => Promise.all([client.require(units, id), sealsOnUnits(client, [id])]);
+  const load = useLiveRead(read, [idToText("unit", id)]);
   return (
     <li class="card unit-card">
       <Loaded load={load}>

@@ -7,9 +7,8 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { INCOMPLETE, isMe, useLinked } from "../records/own-records.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
@@ -69,15 +68,13 @@ function Units({ me }: { readonly me: Me }) {
         const held = sorted.filter((it) => isHeld(it) && !isOffered(it));
         if (offered.length + held.length === 0)
           return (
-            <Card>
-              <Empty
-                icon={Package}
-                title="No products yet"
-                actions={<ButtonLink href="/">Browse designs</ButtonLink>}
-              >
-                The units that you order appear here when you receive them.
-              </Empty>
-            </Card>
+            <EmptyCard
+              icon={Package}
+              title="No products yet"
+              actions={<ButtonLink href="/">Browse designs</ButtonLink>}
+            >
+              The units that you order appear here when you receive them.
+            </EmptyCard>
           );
         return (
           <>

@@ -38,7 +38,7 @@ export function Field({
   );
 }
 
-interface ValueProps<T> extends FieldProps {
+export interface ValueProps<T> extends FieldProps {
   readonly value: T;
   readonly onChange: (value: T) => void;
   readonly required?: boolean;
@@ -60,11 +60,20 @@ interface TextFieldProps extends ValueProps<string> {
   readonly example?: string;
   /** Shown after the input, such as "EUR" or "mm". */
   readonly unit?: string;
+  /** Values that the browser offers while the user types. */
+  readonly suggestions?: readonly { readonly value: string; readonly label?: string | undefined }[];
 }
 
 export function TextField(props: TextFieldProps) {
   const { value, onChange, required, type = "text", inputMode, autoComplete = "off", example, unit } = props;
-  const attributes = { ...INPUT_TYPES[type], value, required, inputMode, autoComplete };
+  const [{ suggestions }, listId] = [props, useId()];
+  const attributes = {
+    ...(suggestions ? { list: listId } : INPUT_TYPES[type]),
+    value,
+    required,
+    inputMode,
+    autoComplete,
+  };
   return (
     <Field {...props}>
       {(control) => (
@@ -76,10 +85,22 @@ export function TextField(props: TextFieldProps) {
             onInput={(event) => onChange(event.currentTarget.value)}
           />
           {unit && <span class="muted">{unit}</span>}
+          {suggestions && (
+            <datalist id={listId}>
+              {suggestions.map((it) => (
+                <option value={it.value}>{it.label}</option>
+              ))}
+            </datalist>
+          )}
         </div>
       )}
     </Field>
   );
+}
+
+/** A number in a unit, such as an amount or a length. */
+export function DecimalField(props: TextFieldProps) {
+  return <TextField {...props} inputMode="decimal" />;
 }
 
 export function TextArea(props: ValueProps<string>) {
@@ -184,24 +205,5 @@ export function FileField(props: FileFieldProps) {
         />
       )}
     </Field>
-  );
-}
-
-/** A form that never leaves the page. */
-export function Form({
-  onSubmit,
-  children,
-}: {
-  readonly onSubmit: () => unknown;
-  readonly children: ComponentChildren;
-}) {
-  const submit = (event: Event): void => {
-    event.preventDefault();
-    onSubmit();
-  };
-  return (
-    <form class="stack" onSubmit={submit}>
-      {children}
-    </form>
   );
 }

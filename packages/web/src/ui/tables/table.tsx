@@ -12,7 +12,7 @@ interface TableProps<Row> {
   /** The rows for the CSV file, if `rows` is only one page of them. */
   readonly allRows?: AllRows<Row> | undefined;
   readonly keyOf: (row: Row) => string | number;
-  /** Replaces a table that has no rows. */
+  /** Replaces a table that has no rows. Without it, such a table renders nothing. */
   readonly empty?: ComponentChildren;
 }
 
@@ -21,7 +21,7 @@ function classOf<Row>({ number, wideOnly }: Column<Row>): string {
 }
 
 export function Table<Row>({ label, columns, rows, allRows = rows, keyOf, empty }: TableProps<Row>) {
-  if (rows.length === 0 && empty !== undefined) return <>{empty}</>;
+  if (rows.length === 0) return typeof empty === "string" ? <p class="muted small">{empty}</p> : <>{empty}</>;
   return (
     <div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a wide table */}
@@ -49,5 +49,15 @@ export function Table<Row>({ label, columns, rows, allRows = rows, keyOf, empty 
       </section>
       <DownloadCsv label={label} columns={columns} rows={allRows} keyOf={keyOf} />
     </div>
+  );
+}
+
+/** A cell with a value and a smaller note under it. */
+export function TwoLines({ first, second }: Readonly<Record<"first" | "second", ComponentChildren>>) {
+  return (
+    <>
+      <div>{first}</div>
+      <div class="muted small">{second}</div>
+    </>
   );
 }

@@ -1,0 +1,20 @@
+import type { Id } from "@touchmark/core";
+import { DesignImage } from "../records/design-image.tsx";
+import { DesignTitle } from "../records/links.tsx";
+import "../records/trade.css";
+
+interface GoodsLinkProps {
+  readonly href: string;
+  readonly goods: { readonly qty: number; readonly version: Id<"vers"> };
+}
+
+export function GoodsLink({ href, goods }: GoodsLinkProps) {
+  return (
+    <a class="goods" href={href}>
+      <DesignImage version={goods.version} />
+      <span>
+        {goods.qty} × <DesignTitle version={goods.version} />
+      </span>
+    </a>
+  );
+}
