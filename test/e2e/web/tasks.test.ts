@@ -3,7 +3,7 @@ import { Amount, idToText } from "@touchmark/core";
 import { loadAllTasks } from "@touchmark/tasks/domains";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
-import { goTo, settled, visit } from "./support/browser.ts";
+import { goTo, openTab, settled, visit } from "./support/browser.ts";
 import { fill, press } from "./support/controls.ts";
 import { clientOf } from "./support/devnet.ts";
 
@@ -33,6 +33,23 @@ test("every task is listed, and its form has a labelled control for each field o
     const unobtainable = fields.filter((it) => it.kind.control.kind === "provided" && it.options.isRequired);
     expect.soft(unobtainable, `${name} needs a page of its own`).toEqual([]);
   }
+});
+
+test("the first page loads no task, and another page loads only the tasks that it needs", async () => {
+  await visit("/unknown", "cy");
+  const loadedOn = async (path: string) => {
+    const page = await openTab(path);
+    await settled(page);
+    const scripts = await page.evaluate<string>(
+      `Promise.all(performance.getEntriesByType("resource").filter((it) => it.name.endsWith(".js"))
+        .map(async (it) => (await fetch(it.name)).text())).then((all) => all.join())`,
+    );
+    return tasks.filter((it) => scripts.includes(it.summary)).map((it) => it.name);
+  };
+  expect(await loadedOn("/")).toEqual([]);
+  const loaded = await loadedOn("/balances");
+  expect(loaded).toContain("pay.transfer");
+  expect(loaded).not.toContain("channel.deposit");
 });
 
 test("a generated form explains an invalid value, and then runs its task", async () => {

@@ -1,5 +1,5 @@
 export { channelClientOf, clientsOf, linkClients } from "./channel-field.ts";
-export * from "./channel-nodes.ts";
+
 export { closeChannel } from "./closing.ts";
 export { confirmRecovery } from "./confirm-recovery.ts";
 export * from "./create.ts";

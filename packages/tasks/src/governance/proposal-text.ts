@@ -9,8 +9,8 @@ import {
   parameterOf,
   parkedTimers,
 } from "@touchmark/state";
-import { operationName } from "../identity/scopes.ts";
 import { participantName } from "../records/names.ts";
+import { operationName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { parkedSubjects } from "./parked-timers.ts";
 

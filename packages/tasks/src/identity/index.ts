@@ -7,5 +7,5 @@ export * from "./participant-keys.ts";
 export * from "./participants.ts";
 export * from "./profiles.ts";
 export * from "./registration.ts";
-export { describeScope, operationName, operationNamed, type ScopeInput } from "./scopes.ts";
+export { describeScope, operationNamed, type ScopeInput } from "./scopes.ts";
 export * from "./sessions.ts";

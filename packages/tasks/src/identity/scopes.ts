@@ -5,6 +5,7 @@ import { parseMoney } from "@touchmark/client/text";
 import { closestMatch, durationToText, fromBech32m, isRejection } from "@touchmark/core";
 import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { operationName } from "../records/record-names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import { splitAmount } from "../runtime/input.ts";
@@ -75,10 +76,6 @@ export function operationNamed(name: string): number {
 /** L-18: the operations that a proposal can disable. */
 export function disableableOperations(): readonly string[] {
   return registry.operations.filter((it) => it.alwaysAllowed !== true).map((it) => it.name);
-}
-
-export function operationName(number: number): string {
-  return registry.operations.find((it) => it.number === number)?.name ?? `operation ${number}`;
 }
 
 function delegableOperations(name: string, via: "session" | "delegation"): readonly number[] {

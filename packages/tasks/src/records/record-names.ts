@@ -7,6 +7,7 @@ import {
   invoices,
   kits,
   publicUnits,
+  registry,
   rewardClaims,
   rfqs,
 } from "@touchmark/state";
@@ -99,4 +100,8 @@ async function versionOf(
 
 function fieldOf(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
+}
+
+export function operationName(number: number): string {
+  return registry.operations.find((it) => it.number === number)?.name ?? `operation ${number}`;
 }

@@ -9,7 +9,7 @@ import { showToast } from "../ui/toasts.tsx";
 import { actAs, type Me, switchTo, useConnection, useMe } from "./account.ts";
 import { type Connection, connect } from "./connection.ts";
 import { devnetParticipants } from "./devnet-participants.ts";
-import { signOut } from "./sessions.ts";
+
 import { isApplicant, signInOf, storedKey, storedKeys } from "./stored-keys.ts";
 import "./account-menu.css";
 
@@ -58,11 +58,11 @@ function Menu({ me, connection }: { readonly me: Me; readonly connection: Connec
   const id = useId();
   const menu = useRef<HTMLDivElement>(null);
   const hide = () => menu.current?.hidePopover();
-  const leave = (): void => {
+  const leave = async (): Promise<void> => {
     hide();
     const stored = connection.key.kind === "stored" ? storedKey(connection.key.file.publicKey) : undefined;
     if (stored === undefined) switchTo(undefined);
-    else void signOut(connection, stored);
+    else await (await import("./sessions.ts")).signOut(connection, stored);
   };
   return (
     <>

@@ -5,7 +5,7 @@ import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { type Progress, TaskClient } from "@touchmark/tasks";
-import { sessionOfKey } from "@touchmark/tasks/identity";
+
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
@@ -72,6 +72,7 @@ function keysOf({ chain, key, client }: Connection, unlocked: AsyncSigner | unde
     unlocked,
     unlock: async (passphrase) => signerOf(await unlockKey(key.file, passphrase)),
     async session() {
+      const { sessionOfKey } = await import("@touchmark/tasks/identity");
       const signer = sessionSigner(key.file.publicKey, chain);
       // In members mode, a session that has ended cannot even read its own record.
       const state = signer && (await sessionOfKey(client, signer.publicKey).catch(ignoreDenial));

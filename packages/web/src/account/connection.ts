@@ -4,8 +4,7 @@ import { type AsyncSigner, type KeyFile, publicKeyOfFile } from "@touchmark/clie
 import { shortId } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import { keys, type Participant, participants } from "@touchmark/state";
-import { TaskClient } from "@touchmark/tasks";
-import { requireChannelId } from "@touchmark/tasks/channels";
+import { requireChannelId, TaskClient } from "@touchmark/tasks";
 import { type Chain, currentChain } from "../network/chains.ts";
 import { ownerOn } from "./database.ts";
 import { runStore } from "./run-store.ts";

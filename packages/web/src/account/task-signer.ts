@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import type { Op } from "@touchmark/state";
 import type { StepToSign, Summary } from "@touchmark/tasks";
-import { type SessionState, sessionCovers } from "@touchmark/tasks/identity";
+import type { SessionState } from "@touchmark/tasks/identity";
 
 /** Why a step needs the passphrase. */
 export type PassphraseReason = "noSession" | "outOfScope" | "overLimit";
@@ -89,7 +89,10 @@ export class TaskSigner {
     if (isAuthorization === true) return this.needsPassphrase("outOfScope");
     if (refusal !== undefined)
       return this.needsPassphrase(refusal === "SPENDING_LIMIT" ? "overLimit" : "outOfScope");
-    const session = await chain.session();
+    const [session, { sessionCovers }] = await Promise.all([
+      chain.session(),
+      import("@touchmark/tasks/identity"),
+    ]);
     if (session !== undefined && sessionCovers(session.state, ops))
       return { signedBy: "session", signer: session.signer };
     return this.needsPassphrase(session?.state.status === "active" ? "outOfScope" : "noSession");

@@ -14,7 +14,6 @@ import { CopyableId } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
@@ -67,17 +66,16 @@ function About({ view }: ViewProps) {
   const { id, record, arbiterName, main, pools } = view.summary;
   const pool = pools?.map((it) => moneyText(view.summary, it.amount, it.currency.code)).join(", ");
   return (
-    <Card title="On the main chain">
-      <Details
-        items={[
-          ["Pool", record.currencies.length > 0 && (pool ?? "Private to the members")],
-          ["Last anchor", <AnchorAge anchor={main.anchor} />],
-          ["Anchor timeout", durationInWords(record.anchorTimeout)],
-          ["Arbiter", <AccountLink view={view} id={record.arbiter} name={arbiterName} />],
-          ["Id", <CopyableId kind="chan" id={id} />],
-        ]}
-      />
-    </Card>
+    <Card
+      title="On the main chain"
+      details={[
+        ["Pool", record.currencies.length > 0 && (pool ?? "Private to the members")],
+        ["Last anchor", <AnchorAge anchor={main.anchor} />],
+        ["Anchor timeout", durationInWords(record.anchorTimeout)],
+        ["Arbiter", <AccountLink view={view} id={record.arbiter} name={arbiterName} />],
+        ["Id", <CopyableId kind="chan" id={id} />],
+      ]}
+    />
   );
 }
 

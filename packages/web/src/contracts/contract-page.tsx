@@ -11,8 +11,8 @@ import {
 import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { useAction } from "../account/action.tsx";
-import { useLiveRead } from "../account/reads.ts";
+import { ActionButton } from "../account/action-button.tsx";
+import { useLiveRead } from "../account/reads.tsx";
 import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
@@ -20,9 +20,7 @@ import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { AmountRow, Notes } from "../records/payouts.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
 import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
@@ -58,18 +56,16 @@ const PRIMARY = [
 ];
 
 function DownloadRight({ page: { id: contract, serial } }: PageProps) {
-  const start = useAction();
-  const save = () =>
-    start({
-      title: "Download the right of use",
-      success: "You downloaded the file. Anyone who has a copy can present it to a lock.",
-      run: (client) => tasks.exportRightOfUse(client, { contract }),
-      onDone: ({ file }) => download(`${serial.replaceAll(/[^\w-]/g, "_")}.right`, JSON.stringify(file)),
-    });
   return (
-    <Button icon={Download} onClick={save}>
+    <ActionButton
+      icon={Download}
+      title="Download the right of use"
+      success="You downloaded the file. Anyone who has a copy can present it to a lock."
+      run={(client) => tasks.exportRightOfUse(client, { contract })}
+      onDone={({ file }) => download(`${serial.replaceAll(/[^\w-]/g, "_")}.right`, JSON.stringify(file))}
+    >
       Right-of-use file
-    </Button>
+    </ActionButton>
   );
 }
 
@@ -145,23 +141,22 @@ function Escrow({ page: { contract, reserved } }: PageProps) {
 function ContractDetails({ page: { id, contract, serial, version, reading } }: PageProps) {
   const { terms, account } = contract;
   return (
-    <Card title="Details">
-      <Details
-        items={[
-          ["Unit", <a href={`/p/${idToText("unit", terms.unit)}`}>{serial}</a>],
-          ["Design", version && <DesignLink version={version} />],
-          ["Provider", <ParticipantLink id={terms.provider} />],
-          ["Customer", <ParticipantLink id={terms.customer} />],
-          ["Arbiter", <ParticipantLink id={terms.arbiter} />],
-          ["Started", account && <Time value={account.start} />],
-          ["Periods settled", account && `${account.settled} of ${account.periods}`],
-          ["Meter", reading && `${reading.total.toLocaleString("en-GB")} ${terms.meter}`],
-          ["Last reading", reading && <Time value={reading.at} />],
-          ["Cap per period", terms.meter && <Money amount={terms.cap} currency={terms.currency} />],
-          ["Id", <CopyableId kind="ctrt" id={id} />],
-        ]}
-      />
-    </Card>
+    <Card
+      title="Details"
+      details={[
+        ["Unit", <a href={`/p/${idToText("unit", terms.unit)}`}>{serial}</a>],
+        ["Design", version && <DesignLink version={version} />],
+        ["Provider", <ParticipantLink id={terms.provider} />],
+        ["Customer", <ParticipantLink id={terms.customer} />],
+        ["Arbiter", <ParticipantLink id={terms.arbiter} />],
+        ["Started", account && <Time value={account.start} />],
+        ["Periods settled", account && `${account.settled} of ${account.periods}`],
+        ["Meter", reading && `${reading.total.toLocaleString("en-GB")} ${terms.meter}`],
+        ["Last reading", reading && <Time value={reading.at} />],
+        ["Cap per period", terms.meter && <Money amount={terms.cap} currency={terms.currency} />],
+        ["Id", <CopyableId kind="ctrt" id={id} />],
+      ]}
+    />
   );
 }
 

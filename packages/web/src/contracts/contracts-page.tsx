@@ -2,7 +2,6 @@ import { idToText } from "@touchmark/core";
 import { type Contract, contracts } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { KeyRound, Plus } from "lucide-preact";
-import type { Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { ParticipantName, UnitSerial } from "../records/links.tsx";
 import { moneyColumn } from "../records/money.tsx";
@@ -52,23 +51,11 @@ function byRelevance(a: Contract, b: Contract): number {
   return Number(a.until === undefined) - Number(b.until === undefined) || Number(b.offeredAt - a.offeredAt);
 }
 
-function OwnContracts({ me }: { readonly me: Me }) {
-  return (
-    <RecordList
-      label="Contracts"
-      kind="ctrt"
-      entity={contracts}
-      filter={{ of: me.idText }}
-      columns={COLUMNS}
-      compare={byRelevance}
-      empty={
-        <Empty icon={KeyRound} title="You have no contracts">
-          Rent out one of your products, or charge for the hours that it runs.
-        </Empty>
-      }
-    />
-  );
-}
+const EMPTY = (
+  <Empty icon={KeyRound} title="You have no contracts">
+    Rent out one of your products, or charge for the hours that it runs.
+  </Empty>
+);
 
 export function ContractsPage() {
   const offer = (
@@ -82,7 +69,19 @@ export function ContractsPage() {
       description="Rentals, and products that are paid for by their use."
       actions={offer}
     >
-      <SignedIn to="see your contracts">{(me) => <OwnContracts me={me} />}</SignedIn>
+      <SignedIn to="see your contracts">
+        {(me) => (
+          <RecordList
+            label="Contracts"
+            kind="ctrt"
+            entity={contracts}
+            filter={{ of: me.idText }}
+            columns={COLUMNS}
+            compare={byRelevance}
+            empty={EMPTY}
+          />
+        )}
+      </SignedIn>
     </Page>
   );
 }

@@ -5,7 +5,7 @@ import { designVersions } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { appealContest, confirmAuthorship, describeContest } from "@touchmark/tasks/designs";
 import { useMe } from "../account/account.ts";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { RecordTasks } from "../tasks/task-controls.tsx";

@@ -5,6 +5,7 @@ import { Box, Search, SearchX, Upload, X } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
+import { ListingNote } from "../records/own-records.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { DecimalField, Select, TextField } from "../ui/forms/fields.tsx";
@@ -83,14 +84,8 @@ export function CataloguePage() {
                 allDesigns={(after) => findDesigns(client, { ...query, after }, SEARCH_PAGE_MAX)}
               />
             )}
-            <div class="row-between">
-              <Pager next={next} />
-              {items.length > 0 && (
-                <p class="muted small">
-                  This list comes from the node's index. Each design's page is verified.
-                </p>
-              )}
-            </div>
+            <Pager next={next} />
+            {items.length > 0 && <ListingNote isComplete />}
           </>
         )}
       </Loaded>

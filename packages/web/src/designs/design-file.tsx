@@ -8,7 +8,7 @@ import { mayReadFile } from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { Money } from "../records/money.tsx";
 import { saveFile } from "../records/save-file.ts";
 import { Button } from "../ui/button.tsx";
@@ -18,7 +18,7 @@ import { download } from "../ui/download.ts";
 import { useSubmit } from "../ui/forms/use-submit.ts";
 import { Notice } from "../ui/notice.tsx";
 import { signInLink } from "../ui/sign-in-link.ts";
-import { ErrorNotice, Loaded, LoadingText } from "../ui/states.tsx";
+import { ErrorNotice } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
 import { policyOf } from "./policies.tsx";
@@ -73,11 +73,10 @@ export function DesignFile({ page: { version, metadata, files, content } }: Desi
 }
 
 function Restriction({ standard }: NonNullable<FileRecord["restriction"]>) {
-  const record = useRead((client) => client.require(standards, standard), [standard]);
   return (
-    <Loaded load={record} loading={<LoadingText />}>
+    <Read read={(client) => client.require(standards, standard)} inputs={[standard]} inline>
       {(it) => `Machines certified to ${it.code}`}
-    </Loaded>
+    </Read>
   );
 }
 
@@ -117,9 +116,8 @@ function ProtectedDownload({
   readonly record: FileRecord;
   readonly name: string;
 }) {
-  const access = useRead((client) => mayReadFile(client, { id, record }), [record]);
   return (
-    <Loaded load={access} loading={<LoadingText />}>
+    <Read read={(client) => mayReadFile(client, { id, record })} inputs={[record]} inline>
       {(mayRead) =>
         mayRead ? (
           <ActionButton
@@ -134,6 +132,6 @@ function ProtectedDownload({
           <p class="muted small">Only makers with a licence can get the file. You do not need it to order.</p>
         )
       }
-    </Loaded>
+    </Read>
   );
 }

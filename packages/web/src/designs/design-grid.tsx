@@ -60,7 +60,7 @@ export function DesignGrid({ designs, allDesigns }: DesignGridProps) {
   const keyOf = (it: FoundDesign) => idToText("vers", it.version);
   return (
     <div>
-      <ul class="design-grid" aria-label="Designs">
+      <ul class="tiles design-grid" aria-label="Designs">
         {designs.map((it) => (
           <DesignCard key={keyOf(it)} design={it} />
         ))}
@@ -72,7 +72,7 @@ export function DesignGrid({ designs, allDesigns }: DesignGridProps) {
 
 export function LoadingGrid() {
   return (
-    <div class="design-grid" role="status" aria-busy="true" aria-label="Loading">
+    <div class="tiles design-grid" role="status" aria-busy="true" aria-label="Loading">
       {Array.from({ length: DESIGNS_PER_PAGE }, () => (
         <div class="skeleton design-card-skeleton" />
       ))}

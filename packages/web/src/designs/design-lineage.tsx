@@ -3,14 +3,13 @@ import { type Id, idToText } from "@touchmark/core";
 import { findRemixes } from "@touchmark/tasks/designs";
 import { GitFork } from "lucide-preact";
 import type { ComponentChildren } from "preact";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
 import type { DesignView } from "./design-view.ts";
 import { REMIX_RULES } from "./policies.tsx";
 import "./designs.css";
@@ -26,7 +25,7 @@ export function DesignRow({
   readonly children?: ComponentChildren;
 }) {
   return (
-    <div class="design-row">
+    <div class="with-picture design-row">
       <DesignImage version={version} />
       <div>
         <DesignLink version={version} />
@@ -37,7 +36,6 @@ export function DesignRow({
 }
 
 export function Lineage({ id, idText, page: { version, ancestors } }: DesignView) {
-  const remixes = useRead((client) => findRemixes(client, id, REMIXES_SHOWN_MAX), [idText]);
   const share = (
     <>
       {formatShare(version.remixBps)} of a remix's royalty
@@ -55,7 +53,7 @@ export function Lineage({ id, idText, page: { version, ancestors } }: DesignView
           {it.generation === 1 ? "The original" : "An earlier original"}, by <ParticipantLink id={it.owner} />
         </DesignRow>
       ))}
-      <Loaded load={remixes} loading={<LoadingText />}>
+      <Read read={(client) => findRemixes(client, id, REMIXES_SHOWN_MAX)} inputs={[idText]} inline>
         {(all) =>
           all.map((it) => (
             <DesignRow key={idToText("vers", it)} version={it}>
@@ -63,7 +61,7 @@ export function Lineage({ id, idText, page: { version, ancestors } }: DesignView
             </DesignRow>
           ))
         }
-      </Loaded>
+      </Read>
       <Details
         items={[
           ["Who may remix", REMIX_RULES.find((it) => it.value === version.remix)?.label],

@@ -1,17 +1,19 @@
 /** The parts of a design's page about ordering it: the price, the royalty split and makers' offers. */
 import { ignoreDenial } from "@touchmark/client";
 import { DAY, equalBytes, idToText } from "@touchmark/core";
+import type { Offer } from "@touchmark/state";
+import type { Found } from "@touchmark/tasks";
 import { findOffers } from "@touchmark/tasks/trade";
 import { Factory, MessageSquareQuote, ShoppingCart } from "lucide-preact";
 import { useMe } from "../account/account.ts";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money, moneyColumn } from "../records/money.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded, LoadingText, SignInNotice } from "../ui/states.tsx";
-import { Table } from "../ui/tables/table.tsx";
+import { actionsColumn, Table } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
 import { regionName } from "./places.ts";
@@ -115,16 +117,15 @@ export function Offers({ idText, offers }: OffersProps) {
                   header: "Lead time",
                   cell: (it) => countOf(Math.ceil(Number(it.record.leadTime) / Number(DAY)), "day"),
                 },
-                moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
-                {
-                  header: "Action",
-                  number: true,
-                  cell: (it) => (
-                    <ButtonLink small href={`/designs/${idText}/order?offer=${idToText("offr", it.id)}`}>
-                      Choose
-                    </ButtonLink>
-                  ),
-                },
+                moneyColumn<Found<"offr", Offer>>("Unit price", ({ record }) => [
+                  record.unitPrice,
+                  record.agreement.currency,
+                ]),
+                actionsColumn<Found<"offr", Offer>>((it) => (
+                  <ButtonLink small href={`/designs/${idText}/order?offer=${idToText("offr", it.id)}`}>
+                    Choose
+                  </ButtonLink>
+                )),
               ]}
             />
           )

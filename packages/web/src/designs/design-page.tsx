@@ -10,7 +10,7 @@ import { readDesignPage } from "@touchmark/tasks/designs";
 import { validCertificates } from "@touchmark/tasks/identity";
 import { BadgeCheck } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
@@ -19,7 +19,7 @@ import { RecordTasks } from "../tasks/task-controls.tsx";
 import { BillCard } from "../trade/bill-card.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
+import { lines } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -188,7 +188,7 @@ function About({ page: { metadata } }: DesignView) {
         </p>
       )}
       {tags.length > 0 && (
-        <ul class="row plain-list" aria-label="Tags">
+        <ul class="row" aria-label="Tags">
           {tags.map((tag) => (
             <li>
               <a class="tag" href={`/?${new URLSearchParams({ tag })}`}>
@@ -218,42 +218,36 @@ function Specification({ id, idText, page: { version, metadata } }: DesignView) 
       )}
     </div>
   ));
-  const lines = (texts: readonly string[]) => texts.length > 0 && texts.map((it) => <div>{it}</div>);
-  const authors = version.confirmedAuthors.map((it) => (
-    <div>
-      <ParticipantLink id={it} />
-    </div>
-  ));
-  const shares = version.authors.map(({ payee, bps }) => (
-    <div>
-      <ParticipantLink id={payee} /> ({formatShare(bps)})
-    </div>
-  ));
+
+  const authors = lines(version.confirmedAuthors.map((it) => <ParticipantLink id={it} />));
+  const shares = version.authors.map(({ payee, bps }) => [
+    <ParticipantLink id={payee} />,
+    ` (${formatShare(bps)})`,
+  ]);
   return (
-    <Card title="Specification">
-      <Details
-        items={[
-          ...geometryDetails(metadata?.geometry),
-          [
-            "Material per unit",
-            lines(version.materials.map((it) => `${it.class}: ${formatRange(it.min, it.max, it.unit)}`)),
-          ],
-          [
-            "Tolerances",
-            lines(
-              version.characteristics.map(
-                (it) => `${capitalize(it.code)}: ${formatRange(it.lower, it.upper, it.unit)}`,
-              ),
+    <Card
+      title="Specification"
+      details={[
+        ...geometryDetails(metadata?.geometry),
+        [
+          "Material per unit",
+          lines(version.materials.map((it) => `${it.class}: ${formatRange(it.min, it.max, it.unit)}`)),
+        ],
+        [
+          "Tolerances",
+          lines(
+            version.characteristics.map(
+              (it) => `${capitalize(it.code)}: ${formatRange(it.lower, it.upper, it.unit)}`,
             ),
-          ],
-          ["Required steps", lines(version.requiredSteps.map(capitalize))],
-          ["Certified to", certified !== undefined && certified.length > 0 && certified],
-          ["Authors", shares.length > 1 && authors.length > 0 && authors],
-          ["Royalty shares", shares.length > 1 && shares],
-          ["Published", <Time value={version.claimedAt} />],
-          [`Version ${version.seq}`, <CopyableId kind="vers" id={id} />],
-        ]}
-      />
-    </Card>
+          ),
+        ],
+        ["Required steps", lines(version.requiredSteps.map(capitalize))],
+        ["Certified to", certified !== undefined && certified.length > 0 && certified],
+        ["Authors", shares.length > 1 && authors],
+        ["Royalty shares", shares.length > 1 && lines(shares)],
+        ["Published", <Time value={version.claimedAt} />],
+        [`Version ${version.seq}`, <CopyableId kind="vers" id={id} />],
+      ]}
+    />
   );
 }

@@ -1,5 +1,7 @@
 import type { Geometry } from "@touchmark/client/files";
 
+import type { DetailItems } from "../ui/details.tsx";
+
 const CUBIC_MM_PER_CUBIC_CM = 1_000;
 
 function rounded(value: number): string {
@@ -7,9 +9,7 @@ function rounded(value: number): string {
 }
 
 /** A model's measurements, as items for `Details`. */
-export function geometryDetails(
-  geometry: Geometry | undefined,
-): readonly (readonly [string, string | undefined])[] {
+export function geometryDetails(geometry: Geometry | undefined): DetailItems {
   if (geometry === undefined) return [];
   const { dimensions, volume, triangles } = geometry;
   return [

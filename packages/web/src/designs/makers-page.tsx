@@ -7,6 +7,7 @@ import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
+import { ListingNote } from "../records/own-records.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
@@ -94,21 +95,15 @@ export function MakersPage() {
               {page.items.length === 0 ? (
                 empty
               ) : (
-                <ul class="maker-grid plain-list" aria-label="Makers">
+                <ul class="tiles maker-grid" aria-label="Makers">
                   {page.items.map((it) => (
                     <MakerCard key={idToText("acct", it.maker)} {...it} />
                   ))}
                 </ul>
               )}
               {page.items.length > 0 && <DownloadCsv label="Makers" columns={CSV_COLUMNS} rows={search} />}
-              <div class="row-between">
-                <Pager next={page.next} />
-                {page.items.length > 0 && (
-                  <p class="muted small">
-                    This list comes from the node's index. Each maker's page is verified.
-                  </p>
-                )}
-              </div>
+              <Pager next={page.next} />
+              {page.items.length > 0 && <ListingNote isComplete />}
             </>
           )
         }
@@ -140,7 +135,7 @@ function MakerNames() {
       <Loaded load={found}>
         {({ items: makers, next }) => (
           <>
-            <ul class="maker-grid plain-list" aria-label="Makers">
+            <ul class="tiles maker-grid" aria-label="Makers">
               {makers.map(({ id, record }) => (
                 <MakerTile key={idToText("acct", id)} id={id} name={record.name} places={[record.country]} />
               ))}
@@ -169,7 +164,7 @@ interface MakerTileProps {
 function MakerTile({ id, name, places, children }: MakerTileProps) {
   return (
     <li class="card maker-card">
-      <div class="maker-heading">
+      <div class="with-picture maker-heading">
         <span class="maker-initial" aria-hidden="true">
           {[...(name ?? "?")][0]}
         </span>

@@ -10,7 +10,7 @@ import {
   revokeLicence,
 } from "@touchmark/tasks/designs";
 import { PencilRuler, Upload } from "lucide-preact";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -21,7 +21,7 @@ import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { actionsColumn, type Column, Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { DesignRow } from "./design-lineage.tsx";
@@ -70,7 +70,7 @@ function OwnDesigns() {
               empty
             ) : (
               <>
-                <ul class="own-designs plain-list" aria-label="Your designs">
+                <ul class="items" aria-label="Your designs">
                   {all.map((it) => (
                     <OwnDesign key={idToText("vers", it.id)} {...it} onDone={reload} />
                   ))}
@@ -143,15 +143,11 @@ function Licences({
           number: true,
           cell: ({ record }) => `${record.used} of ${record.quota}`,
         },
-        {
-          header: "Action",
-          number: true,
-          cell: ({ id }) => (
-            <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }} onDone={onDone}>
-              Revoke
-            </TaskButton>
-          ),
-        },
+        actionsColumn<Found<"licn", Licence>>(({ id }) => (
+          <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }} onDone={onDone}>
+            Revoke
+          </TaskButton>
+        )),
       ]}
     />
   );

@@ -8,14 +8,13 @@ import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchQuery } from "../ui/search-query.tsx";
 import { EmptyCard, Loaded, SignInNotice } from "../ui/states.tsx";
@@ -70,17 +69,16 @@ function Sections({ id, record }: ParticipantView) {
     .map((it) => it.role);
   return (
     <>
-      <Card title="Profile">
-        <Details
-          items={[
-            ["Roles", roles.length === 0 ? "Member" : roles.map(humanize).join(", ")],
-            ["Country", regionName(record.country)],
-            ["Member since", record.memberSince ? <Time value={record.memberSince} /> : undefined],
-            ["Verified by", record.registrar && <ParticipantLink id={record.registrar} />],
-            ["Id", <CopyableId kind="acct" id={id} />],
-          ]}
-        />
-      </Card>
+      <Card
+        title="Profile"
+        details={[
+          ["Roles", roles.length === 0 ? "Member" : roles.map(humanize).join(", ")],
+          ["Country", regionName(record.country)],
+          ["Member since", record.memberSince ? <Time value={record.memberSince} /> : undefined],
+          ["Verified by", record.registrar && <ParticipantLink id={record.registrar} />],
+          ["Id", <CopyableId kind="acct" id={id} />],
+        ]}
+      />
       <Loaded load={profile}>
         {(it) =>
           it === undefined ? (

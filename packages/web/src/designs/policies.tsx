@@ -32,6 +32,13 @@ export const REMIX_RULES: readonly { readonly value: Version["remix"]; readonly 
   { value: "none", label: "Only the owner" },
 ];
 
+export const LICENCES = [
+  { value: "CC-BY-4.0", label: "Creative Commons Attribution" },
+  { value: "CC-BY-SA-4.0", label: "Creative Commons Attribution-ShareAlike" },
+  { value: "CERN-OHL-S-2.0", label: "CERN Open Hardware, strongly reciprocal" },
+  { value: "CC0-1.0", label: "Public domain (CC0)" },
+];
+
 export function policyOf(value: string | undefined) {
   return POLICIES.find((it) => it.value === value);
 }

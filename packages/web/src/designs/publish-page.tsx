@@ -7,31 +7,41 @@ import type { Found, TaskClient } from "@touchmark/tasks";
 import { createDesign, mayRemix } from "@touchmark/tasks/designs";
 import { PencilRuler } from "lucide-preact";
 import { useLocation } from "preact-iso";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
-import { useCurrencyCodes } from "../records/currencies.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
+import { useTaskFields } from "../tasks/task-fields.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { RadioGroup } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { EmptyCard, Loaded } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { DesignRow } from "./design-lineage.tsx";
 import { PartFields } from "./part-fields.tsx";
-import { ListingFields, ProductionFields, TermsFields } from "./publish-fields.tsx";
+import { LICENCES, POLICIES, REMIX_RULES } from "./policies.tsx";
+import { ProductionFields } from "./production-fields.tsx";
 import { FileFields, usePublishFiles } from "./publish-files.tsx";
-import { entriesOf, INITIAL_VALUES, type PublishValues } from "./publish-values.ts";
+import { entriesOf, INITIAL_VALUES } from "./publish-values.ts";
 
 type Parent = Found<"vers", Version>;
 
+const LISTING = ["title", "description", "tags"];
+const TERMS = ["currency", "price", "accessFee", "remix", "remixBps", "licence"];
+
 export function PublishPage() {
   const { remix } = useLocation().query;
+  const form = (
+    <Read key={remix} read={async (client) => (remix ? await readParent(client, remix) : undefined)}>
+      {(it) => <PublishForm parent={it} />}
+    </Read>
+  );
   const noRole = (
     <EmptyCard icon={PencilRuler} title="Only designers can publish">
       Ask a registrar to give you the designer role.
@@ -43,9 +53,7 @@ export function PublishPage() {
       title={remix ? "Publish a remix" : "Publish a design"}
       description="Earn a royalty on every unit that is made."
     >
-      <SignedIn to="publish a design">
-        {(me) => (me.roles.includes("designer") ? <Preparation key={remix} remix={remix} /> : noRole)}
-      </SignedIn>
+      <SignedIn to="publish a design">{(me) => (me.roles.includes("designer") ? form : noRole)}</SignedIn>
     </Page>
   );
 }
@@ -64,20 +72,6 @@ async function readParent(client: TaskClient, text: string): Promise<Parent> {
   );
 }
 
-function Preparation({ remix }: { readonly remix: string | undefined }) {
-  const codes = useCurrencyCodes();
-  const parent = useRead(async (client) => (remix ? await readParent(client, remix) : undefined), [remix]);
-  return (
-    <Loaded load={parent}>
-      {(it) => (
-        <Loaded load={codes}>
-          {(all) => <PublishForm parent={it} currencies={it ? [it.record.currency] : all} />}
-        </Loaded>
-      )}
-    </Loaded>
-  );
-}
-
 function titleOf(fileName: string): string {
   return capitalize(
     fileName
@@ -87,45 +81,48 @@ function titleOf(fileName: string): string {
   );
 }
 
-function PublishForm({
-  parent,
-  currencies,
-}: {
-  readonly parent: Parent | undefined;
-  readonly currencies: readonly string[];
-}) {
+function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
   const { route } = useLocation();
   const [files, start] = [usePublishFiles(), useStartTask()];
-  const [values, bind] = useForm<PublishValues>({ ...INITIAL_VALUES, currency: currencies[0] ?? "" });
-  const form = { values, bind };
+  const [values, bind] = useForm(INITIAL_VALUES);
   const isMeasured = valueOfLoad(files.model)?.geometry !== undefined;
+  const images = files.images.map((it, at) => ({
+    name: `picture-${at + 1}.${extensionOf(it.type)}`,
+    source: blobSource(it),
+  }));
+  const fields = useTaskFields(createDesign, {
+    fixed: {
+      ...entriesOf(values, isMeasured),
+      file: files.file,
+      images,
+      parents: parent && idToText("vers", parent.id),
+      ...(parent && { currency: parent.record.currency }),
+    },
+    choices: { remix: REMIX_RULES, licence: LICENCES },
+  });
   const choose = (file: File): void => {
-    if (values.title === titleOf(files.file?.name ?? "") || values.title === "")
-      bind("title").onChange(titleOf(file.name));
+    const title = [fields.entries["title"]].flat().join("");
+    if (title === titleOf(files.file?.name ?? "") || title === "") fields.set("title", titleOf(file.name));
     files.choose(file);
   };
-  const publish = () => {
-    const images = files.images.map((it, at) => ({
-      name: `picture-${at + 1}.${extensionOf(it.type)}`,
-      source: blobSource(it),
-    }));
-    const parents = parent && idToText("vers", parent.id);
-    return start(
-      createDesign,
-      { ...entriesOf(values, isMeasured), file: files.file, images, parents },
-      {
-        provide: () => ({ confirmsTerms: true }),
-        onDone: ({ fields }) => route(`/designs/${fields?.["version"]}`),
-      },
-    );
-  };
+  const publish = () =>
+    start(createDesign, fields.entries, {
+      provide: () => ({ confirmsTerms: true }),
+      onDone: (report) => route(`/designs/${report.fields?.["version"]}`),
+    });
   return (
     <Form onSubmit={publish}>
       {parent && <Original {...parent} />}
       <FileFields files={files} onChoose={choose} />
-      <ListingFields {...form} />
-      <TermsFields {...form} currencies={currencies} />
-      <ProductionFields {...form} isMeasured={isMeasured} />
+      <Card title="Listing" description="Everyone can read this part.">
+        {fields.render(...LISTING)}
+      </Card>
+      <Card title="Terms">
+        <RadioGroup label="Access" options={POLICIES} {...bind("policy")} />
+        <div class="columns">{fields.render(...TERMS)}</div>
+        {fields.renderRest(...LISTING, ...TERMS)}
+      </Card>
+      <ProductionFields values={values} bind={bind} isMeasured={isMeasured} />
       <PartFields {...bind("parts")} />
       <Notice tone={values.policy === "open" ? "warning" : "info"}>
         {values.policy === "open"

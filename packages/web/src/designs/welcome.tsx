@@ -26,7 +26,7 @@ export function Welcome() {
       </div>
       <div class="columns">
         {STEPS.map(({ icon: Icon, title, text }) => (
-          <div class="welcome-step small">
+          <div class="with-icon welcome-step small">
             <Icon size={20} />
             <p>
               <strong>{title}</strong>

@@ -1,7 +1,7 @@
 import { getOpenApi } from "@touchmark/api";
 import { Download, SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";

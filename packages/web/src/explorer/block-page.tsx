@@ -4,23 +4,21 @@ import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/views";
 import { ChevronLeft, ChevronRight } from "lucide-preact";
-import { useRoute } from "preact-iso";
+import { useLocation, useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
-import { Details } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager } from "../ui/search-query.tsx";
 import { countOf, formatCount } from "../ui/text.ts";
 import { usePolling } from "../ui/use-polling.ts";
 import { BlockLink, blockPath, ExactTime } from "./chain-links.tsx";
 import { LookupStatus, undefinedIfMissing } from "./lookup-failure.tsx";
-import { PAGE_ROWS, usePageCursor } from "./paging.ts";
 import { ProofBadge } from "./status-badge.tsx";
-import { allTransactions, TransactionTable } from "./tables.tsx";
+import { allTransactions, PAGE_ROWS, TransactionTable } from "./tables.tsx";
 import "./explorer.css";
 
 async function readPage({ api, light }: TaskClient, height: number, after: string | undefined) {
@@ -41,16 +39,16 @@ function hashOf(bytes: Uint8Array) {
 function SummaryCard({ block, proven }: BlockDetails) {
   const time = proven?.header.time ?? block.horizon;
   return (
-    <Card title="Summary" actions={<ProofBadge isProven={proven !== undefined} />}>
-      <Details
-        items={[
-          ["Time", <ExactTime value={time} />],
-          ["Transactions", formatCount(block.transactionCount)],
-          ["Block hash", hashOf(block.blockHash)],
-          ["Receipts root", hashOf(block.receiptsRoot)],
-        ]}
-      />
-    </Card>
+    <Card
+      title="Summary"
+      actions={<ProofBadge isProven={proven !== undefined} />}
+      details={[
+        ["Time", <ExactTime value={time} />],
+        ["Transactions", formatCount(block.transactionCount)],
+        ["Block hash", hashOf(block.blockHash)],
+        ["Receipts root", hashOf(block.receiptsRoot)],
+      ]}
+    />
   );
 }
 
@@ -62,17 +60,17 @@ function ConsensusCard({ block: { finality, ...block } }: { readonly block: Bloc
     </>
   );
   return (
-    <Card title="Consensus and state" actions={<ProofBadge isProven={false} />}>
-      <Details
-        items={[
-          ["Epoch", formatCount(block.epoch)],
-          ["Certificate", certificate],
-          ["Events", formatCount(block.eventCount)],
-          ["Parent hash", hashOf(block.parentBlockHash)],
-          ["State root", hashOf(block.stateRoot)],
-        ]}
-      />
-    </Card>
+    <Card
+      title="Consensus and state"
+      actions={<ProofBadge isProven={false} />}
+      details={[
+        ["Epoch", formatCount(block.epoch)],
+        ["Certificate", certificate],
+        ["Events", formatCount(block.eventCount)],
+        ["Parent hash", hashOf(block.parentBlockHash)],
+        ["State root", hashOf(block.stateRoot)],
+      ]}
+    />
   );
 }
 
@@ -88,7 +86,7 @@ function Neighbours({ height }: { readonly height: number }) {
 export function BlockPage() {
   const client = useClient();
   const height = Number(useRoute().params["height"]);
-  const after = usePageCursor();
+  const after = useLocation().query["after"];
   const load = useLoad(() => readPage(client, height, after), [client, height, after]);
   const found = load.status === "done" ? load.value : undefined;
   const isFinal = found?.details.proven !== undefined;

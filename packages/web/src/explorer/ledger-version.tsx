@@ -1,14 +1,9 @@
 /** N-373: the ledger versions, as the node reports them. */
 import type { LedgerVersions } from "@touchmark/api";
-import { Stat } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { formatCount } from "../ui/text.ts";
 
-export function LedgerVersionStat({ versions }: { readonly versions: LedgerVersions }) {
-  const note = `This node supports up to ${versions.supported}`;
-  return <Stat label="Ledger version" value={versions.active} note={note} />;
-}
-
+/** N-373: the next ledger version, as the node reports it. */
 export function ActivationNotice({ versions }: { readonly versions: LedgerVersions | undefined }) {
   const next = versions?.scheduled[0];
   if (versions === undefined || next === undefined) return null;

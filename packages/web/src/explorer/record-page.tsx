@@ -3,10 +3,9 @@ import { entityOfId } from "@touchmark/client/text";
 import { isCurrencyCode } from "@touchmark/state";
 import { type RecordDetails, readRecordDetails } from "@touchmark/tasks/views";
 import { Download } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { DisclosePrompt } from "../channels/disclose-prompt.tsx";
 import { currentChain } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -17,6 +16,7 @@ import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { download } from "../ui/download.ts";
+import { useSubmit } from "../ui/forms/use-submit.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { ErrorNotice } from "../ui/states.tsx";
@@ -41,15 +41,13 @@ const APP_PAGES: Readonly<Record<string, readonly [path: string, label: string]>
 
 function ProofCard({ id, record }: { readonly id: string; readonly record: RecordDetails }) {
   const { api, chainId } = useClient();
-  const [error, setError] = useState<unknown>(undefined);
-  const save = async (): Promise<void> => {
+  const { submit, error } = useSubmit(async () => {
     const proof = await fetchProof(api, chainId, record.key);
     verifyProofFile(currentChain().trusted, proof);
     download(`${id}.proof.json`, JSON.stringify(proof));
-    setError(undefined);
-  };
+  });
   const button = (
-    <Button small icon={Download} onClick={() => save().catch(setError)}>
+    <Button small icon={Download} onClick={submit}>
       Download proof
     </Button>
   );

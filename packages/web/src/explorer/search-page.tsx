@@ -6,7 +6,7 @@ import { type LookupResult, lookUp } from "@touchmark/tasks/views";
 import { SearchX } from "lucide-preact";
 import { useEffect } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { RecordLink, recordPath } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";

@@ -20,6 +20,8 @@ import { Time } from "../ui/time.tsx";
 import { BlockLink, transactionPath } from "./chain-links.tsx";
 import { StatusBadge } from "./status-badge.tsx";
 
+export const PAGE_ROWS = 25;
+
 const BLOCK_COLUMNS: readonly Column<BlockSummary>[] = [
   { header: "Block", cell: (it) => <BlockLink height={it.height} /> },
   { header: "Age", csvHeader: "Time", cell: (it) => <Time relative value={it.horizon} /> },
@@ -64,18 +66,22 @@ interface TableProps<Row> {
   readonly allRows?: PageReader<Row>;
 }
 
-export function allBlocks(api: Api): PageReader<BlockSummary> {
+export function allBlocks(api: Api, limit = PAGE_MAX): PageReader<BlockSummary> {
   return (cursor) => {
     const before = Number(cursor);
-    return api.call(listBlocks, { limit: PAGE_MAX, ...(Height.is(before) && { before }) });
+    return api.call(listBlocks, { limit, ...(Height.is(before) && { before }) });
   };
 }
 
 /** The transactions of one block, or of the chain. */
-export function allTransactions(api: Api, height?: Height): PageReader<TransactionSummary> {
+export function allTransactions(
+  api: Api,
+  height?: Height,
+  limit = SEARCH_PAGE_MAX,
+): PageReader<TransactionSummary> {
   return (after) =>
     api.call(listTransactions, {
-      limit: SEARCH_PAGE_MAX,
+      limit,
       ...(height !== undefined && { height }),
       ...(after && { after }),
     });

@@ -3,14 +3,13 @@ import type { TaskClient } from "@touchmark/tasks";
 import { type ProvenReceipt, readTransactionDetails, type TransactionDetails } from "@touchmark/tasks/views";
 import { Lock } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { EventView, kindTitle, OperationView } from "../records/operation-view.tsx";
 import { RecordLink } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
-import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
@@ -59,18 +58,18 @@ function Sender({ sender }: { readonly sender: Uint8Array }) {
 
 function SummaryCard({ txid, signed, receipt }: TransactionDetails & { readonly txid: string }) {
   return (
-    <Card title="Summary" actions={<ProofBadge isProven={receipt !== undefined} />}>
-      <Details
-        items={[
-          ["Transaction id", <Copyable text={txid} />],
-          ["Block", receipt ? <BlockLink height={receipt.height} /> : "Not in a final block"],
-          ["Consensus timestamp", receipt && <ExactTime value={receipt.time} />],
-          ["Signing key", signed && <Sender sender={signed.sender} />],
-          ["On behalf of", signed?.for && <RecordLink id={idToText("acct", signed.for)} />],
-          ["Valid until", signed && formatExactTime(signed.validUntil)],
-        ]}
-      />
-    </Card>
+    <Card
+      title="Summary"
+      actions={<ProofBadge isProven={receipt !== undefined} />}
+      details={[
+        ["Transaction id", <Copyable text={txid} />],
+        ["Block", receipt ? <BlockLink height={receipt.height} /> : "Not in a final block"],
+        ["Consensus timestamp", receipt && <ExactTime value={receipt.time} />],
+        ["Signing key", signed && <Sender sender={signed.sender} />],
+        ["On behalf of", signed?.for && <RecordLink id={idToText("acct", signed.for)} />],
+        ["Valid until", signed && formatExactTime(signed.validUntil)],
+      ]}
+    />
   );
 }
 

@@ -1,20 +1,16 @@
-import { listTransactions } from "@touchmark/api";
+import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Pager } from "../ui/search-query.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { ExplorerPage } from "./explorer-page.tsx";
-import { PAGE_ROWS, usePageCursor } from "./paging.ts";
-import { allTransactions, TransactionTable } from "./tables.tsx";
+import { allTransactions, PAGE_ROWS, TransactionTable } from "./tables.tsx";
 
 export function TransactionsPage() {
   const { api } = useClient();
-  const after = usePageCursor();
-  const load = useLoad(
-    () => api.call(listTransactions, { limit: PAGE_ROWS, ...(after && { after }) }),
-    [api, after],
-  );
+  const after = useLocation().query["after"];
+  const load = useLoad(() => allTransactions(api, undefined, PAGE_ROWS)(after), [api, after]);
   return (
     <ExplorerPage title="Transactions" description="Newest first. Open a transaction to verify it.">
       <Card>

@@ -3,7 +3,7 @@ import { getLedgerVersions, listClocks, listValidators } from "@touchmark/api";
 import type { Api } from "@touchmark/client";
 import { isAccessError } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, idToText, SECOND } from "@touchmark/core";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { RecordLink } from "../records/record-link.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
@@ -16,7 +16,7 @@ import { countOf, formatCount, humanize } from "../ui/text.ts";
 import { usePolling } from "../ui/use-polling.ts";
 import { ExplorerPage } from "./explorer-page.tsx";
 import { formatNanos, formatOffset } from "./format.ts";
-import { ActivationNotice, LedgerVersionStat } from "./ledger-version.tsx";
+import { ActivationNotice } from "./ledger-version.tsx";
 import { ProofBadge } from "./status-badge.tsx";
 
 /** S-7: consensus ignores an older clock measurement too. */
@@ -124,7 +124,11 @@ function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeo
         <Stat label="Validators" value={status.validators} note="In the current set" />
         <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />
         <Stat label="Epoch" value={formatCount(status.epoch)} note="Of the validator set" />
-        <LedgerVersionStat versions={versions} />
+        <Stat
+          label="Ledger version"
+          value={versions.active}
+          note={`This node supports up to ${versions.supported}`}
+        />
         {clocks?.uncertainty !== undefined && (
           <Stat
             label="This node's clock"

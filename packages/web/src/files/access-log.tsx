@@ -5,7 +5,7 @@ import type { TaskClient } from "@touchmark/tasks";
 import { fileAccessLog, type LoggedRequest } from "@touchmark/tasks/files";
 import { ScrollText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
-import { useLiveRead, useRead } from "../account/reads.ts";
+import { useLiveRead, useRead } from "../account/reads.tsx";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { currentChain } from "../network/chains.ts";
 import { ParticipantLink } from "../records/links.tsx";

@@ -15,7 +15,7 @@ import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { fileTitle } from "../records/file-title.ts";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, DesignLink, ParticipantLink } from "../records/links.tsx";
@@ -59,19 +59,18 @@ async function readView(
 function About({ file: { id, record, owner, use } }: { readonly file: FileView }) {
   const digest = bytesToHex(contentDigestOf(record));
   return (
-    <Card title="Details">
-      <Details
-        items={[
-          ["Owner", <ParticipantLink id={owner} />],
-          ["Design", use && <DesignLink version={use.version} />],
-          ["Type", <bdi>{record.mediaType}</bdi>],
-          ["Size", formatSize(record.size)],
-          ["Stored", <Time value={record.registeredAt} />],
-          ["SHA-256", <Copyable text={digest} shown={`${digest.slice(0, DIGEST_DIGITS_SHOWN)}…`} />],
-          ["Id", <CopyableId kind="file" id={id} />],
-        ]}
-      />
-    </Card>
+    <Card
+      title="Details"
+      details={[
+        ["Owner", <ParticipantLink id={owner} />],
+        ["Design", use && <DesignLink version={use.version} />],
+        ["Type", <bdi>{record.mediaType}</bdi>],
+        ["Size", formatSize(record.size)],
+        ["Stored", <Time value={record.registeredAt} />],
+        ["SHA-256", <Copyable text={digest} shown={`${digest.slice(0, DIGEST_DIGITS_SHOWN)}…`} />],
+        ["Id", <CopyableId kind="file" id={id} />],
+      ]}
+    />
   );
 }
 

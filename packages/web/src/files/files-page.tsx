@@ -6,14 +6,15 @@ import { createFile, type FileRef, listFilesOf, reencryptFile, rekeyFile } from 
 import { Files, Upload } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { type Me, useMe } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read, useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
+import { Name } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import { type Column } from "../ui/tables/table.tsx";
 import { Tabs, useViews } from "../ui/tabs.tsx";
@@ -61,10 +62,10 @@ const VIEWS: readonly [View, ...View[]] = [
 function FileLink({ file }: { readonly file: FileRef }) {
   const id = idToText("file", file.id);
   const title = useCached(`file ${id} ${file.record.attachedTo?.kind}`, (client) => fileTitle(client, file));
-  if (title.status === "loading") return <LoadingText />;
+
   return (
     <a href={`/files/${id}`}>
-      <bdi>{title.status === "done" ? title.value : shortId("file", file.id)}</bdi>
+      <Name load={title} fallback={shortId("file", file.id)} />
     </a>
   );
 }
@@ -80,7 +81,7 @@ function StorageUse({ me }: { readonly me: Me }) {
   const read = (client: TaskClient) =>
     Promise.all([client.get(storageUsage, me.id), client.parameter("storageQuotaMiB")]);
   return (
-    <Loaded load={useLiveRead(read)} loading={<LoadingText />}>
+    <Loaded load={useLiveRead(read)} inline>
       {([used = 0, quota]) => (
         <p class="muted small">
           You use {formatSize(used)} of your {formatSize(quota * MIB)}. This node lists the files, and each
@@ -93,7 +94,6 @@ function StorageUse({ me }: { readonly me: Me }) {
 
 function FileList({ me }: { readonly me: Me }) {
   const [view, tabs] = useViews(VIEWS);
-  const load = useLiveRead((client) => listFilesOf(client, me.id));
   const isShown = ({ record }: FileRef) =>
     view.includes(equalBytes(record.registrant, me.id), record.plainDigest !== undefined);
   const empty = (
@@ -106,7 +106,7 @@ function FileList({ me }: { readonly me: Me }) {
     <>
       <Tabs label="Kinds of file" tabs={tabs} />
       <Card>
-        <Loaded load={load}>
+        <Read live read={(client) => listFilesOf(client, me.id)}>
           {(all) => (
             <PagedTable
               key={view.name}
@@ -117,7 +117,7 @@ function FileList({ me }: { readonly me: Me }) {
               empty={empty}
             />
           )}
-        </Loaded>
+        </Read>
       </Card>
       <StorageUse me={me} />
     </>

@@ -7,7 +7,7 @@ import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
 import { type InvoicePart, type InvoicePage as InvoiceView, readInvoicePage } from "@touchmark/tasks/finance";
 import { useRoute } from "preact-iso";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";

@@ -11,7 +11,7 @@ import {
 import type { Found } from "@touchmark/tasks";
 import { ReceiptText } from "lucide-preact";
 import { type Me } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { readListing } from "../records/listing.ts";
@@ -19,7 +19,7 @@ import { moneyColumn } from "../records/money.tsx";
 import { ListingNote } from "../records/own-records.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { EmptyCard, Loaded } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
@@ -138,15 +138,16 @@ function Lists({ toPay, toReceive, loans, isComplete }: Awaited<ReturnType<typeo
   );
 }
 
-function MyInvoices({ me }: { readonly me: Me }) {
-  const lists = useLiveRead((client) => readLists(client.api, me));
-  return <Loaded load={lists}>{(it) => <Lists {...it} />}</Loaded>;
-}
-
 export function InvoicesPage() {
   return (
     <Page title="Invoices" description="What you owe and are owed for orders with payment terms.">
-      <SignedIn to="see your invoices">{(me) => <MyInvoices me={me} />}</SignedIn>
+      <SignedIn to="see your invoices">
+        {(me) => (
+          <Read live read={({ api }) => readLists(api, me)}>
+            {(it) => <Lists {...it} />}
+          </Read>
+        )}
+      </SignedIn>
     </Page>
   );
 }

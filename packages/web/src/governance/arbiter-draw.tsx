@@ -3,7 +3,7 @@ import type { ArbitrationCase } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { describeDraw, readDraw, rejectArbiter } from "@touchmark/tasks/governance";
 import { useMe } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { isMe } from "../records/own-records.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";

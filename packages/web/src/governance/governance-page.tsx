@@ -1,7 +1,7 @@
 import { isVoter } from "@touchmark/tasks/governance";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Page } from "../ui/page.tsx";
 import { LoadingText } from "../ui/states.tsx";

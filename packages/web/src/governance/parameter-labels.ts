@@ -1,8 +1,8 @@
 /** The governance parameters in plain words. */
 
+import { formatShare } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
 import type { ParameterName } from "@touchmark/state";
-import { formatPercent } from "@touchmark/tasks/trade";
 import { countOf } from "../ui/text.ts";
 
 export const PARAMETER_GROUPS = {
@@ -109,7 +109,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
 
 const MIB = 1_048_576;
 const UNIT_FORMATS: Readonly<Record<Unit, (value: number) => string>> = {
-  basisPoints: formatPercent,
+  basisPoints: formatShare,
   minorUnits: (it) => countOf(it, "minor unit"),
   mebibytes: (it) => formatSize(it * MIB),
   switch: (it) => (it === 1 ? "Yes" : "No"),

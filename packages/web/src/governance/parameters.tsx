@@ -1,5 +1,5 @@
 import { listParameters, type ParameterRow } from "@touchmark/tasks/governance";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Column, Table, TwoLines } from "../ui/tables/table.tsx";

@@ -4,11 +4,11 @@ import { type Proposal, proposals } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { isPendingProposal, listProposals } from "@touchmark/tasks/governance";
 import { Landmark } from "lucide-preact";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { useCached } from "../records/cache.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { Name, ParticipantLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
-import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
+import { Empty } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import { type Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
@@ -22,10 +22,10 @@ function ProposalLink({ id }: Pick<Row, "id">) {
   const title = useCached(`proposal ${text}`, async (client) =>
     proposalTitle(client, (await client.require(proposals, id)).action),
   );
-  if (title.status === "loading") return <LoadingText />;
+
   return (
     <a href={`/governance/${text}`}>
-      <bdi>{title.status === "done" ? title.value : shortId("prop", id)}</bdi>
+      <Name load={title} fallback={shortId("prop", id)} />
     </a>
   );
 }
@@ -56,11 +56,10 @@ const EMPTY = (
 
 /** Pending proposals come first. */
 export function ProposalList() {
-  const load = useLiveRead(listProposals);
   const rank = (it: Row) => Number(!isPendingProposal(it.record));
   return (
     <Card>
-      <Loaded load={load}>
+      <Read live read={listProposals}>
         {(all) => (
           <>
             <PagedTable
@@ -77,7 +76,7 @@ export function ProposalList() {
             )}
           </>
         )}
-      </Loaded>
+      </Read>
     </Card>
   );
 }

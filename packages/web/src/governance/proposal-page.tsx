@@ -12,11 +12,10 @@ import {
 } from "@touchmark/tasks/governance";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
 import { Time } from "../ui/time.tsx";
 import { parameterValueText } from "./parameter-labels.ts";
@@ -72,23 +71,22 @@ function About({ view }: { readonly view: View }) {
   const { action, status, proposer, openedAt, closesAt, executesAt } = record;
   const subject = action.kind === "fund.spend" ? action.to : "participant" in action && action.participant;
   return (
-    <Card title="Details">
-      <Details
-        items={[
-          ["Exact effect", effect !== title && <bdi>{effect}</bdi>],
-          ["Current value", current && parameterValueText(current.name, current.value)],
-          ["Effect on files", view.custody],
-          ["Concerns", subject && <ParticipantLink id={subject} />],
-          ["Justification", action.kind === "fund.spend" && <Justification view={view} />],
-          ["Proposed by", <ParticipantLink id={proposer} />],
-          ["Opened", <Time value={openedAt} />],
-          ["Voting closes", status === "OPEN" && <Time value={closesAt} />],
-          ["Takes effect", status === "PASSED" && executesAt !== undefined && <Time value={executesAt} />],
-          ["Took effect", status === "EXECUTED" && executesAt !== undefined && <Time value={executesAt} />],
-          ["Id", <CopyableId kind="prop" id={id} />],
-        ]}
-      />
-    </Card>
+    <Card
+      title="Details"
+      details={[
+        ["Exact effect", effect !== title && <bdi>{effect}</bdi>],
+        ["Current value", current && parameterValueText(current.name, current.value)],
+        ["Effect on files", view.custody],
+        ["Concerns", subject && <ParticipantLink id={subject} />],
+        ["Justification", action.kind === "fund.spend" && <Justification view={view} />],
+        ["Proposed by", <ParticipantLink id={proposer} />],
+        ["Opened", <Time value={openedAt} />],
+        ["Voting closes", status === "OPEN" && <Time value={closesAt} />],
+        ["Takes effect", status === "PASSED" && executesAt !== undefined && <Time value={executesAt} />],
+        ["Took effect", status === "EXECUTED" && executesAt !== undefined && <Time value={executesAt} />],
+        ["Id", <CopyableId kind="prop" id={id} />],
+      ]}
+    />
   );
 }
 

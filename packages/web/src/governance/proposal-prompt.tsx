@@ -6,7 +6,7 @@ import * as governance from "@touchmark/tasks/governance";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { type TaskFields, useTaskFields } from "../tasks/task-fields.tsx";

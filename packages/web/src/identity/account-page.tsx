@@ -10,7 +10,6 @@ import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
-import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { countryName } from "./countries.ts";
@@ -22,7 +21,6 @@ import { SessionForm } from "./session-form.tsx";
 import { SessionList } from "./session-list.tsx";
 import { StorageCard } from "./storage-card.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
-import "./identity.css";
 
 function KeyCards({ stored }: { readonly stored: StoredKey }) {
   return (
@@ -61,19 +59,19 @@ function Account({ me }: { readonly me: Me }) {
           <a href="/join">join the network</a>.
         </Notice>
       )}
-      <Card title="Profile" actions={<TestMoneyButton me={me} />}>
-        <Details
-          items={[
-            ["Name", <ParticipantLink id={me.id} />],
-            ["Status", <ParticipantBadge status={record.status} />],
-            ["Country", countryName(record.country)],
-            ["Roles", <RoleBadges roles={me.roles} />],
-            ["Registrar", record.registrar && <ParticipantLink id={record.registrar} />],
-            ["Account id", <Copyable text={me.idText} shown={`${shortIdText(me.idText)}…`} />],
-            ["Key fingerprint", <Fingerprint publicKey={bytesToHex(record.key)} />],
-          ]}
-        />
-      </Card>
+      <Card
+        title="Profile"
+        actions={<TestMoneyButton me={me} />}
+        details={[
+          ["Name", <ParticipantLink id={me.id} />],
+          ["Status", <ParticipantBadge status={record.status} />],
+          ["Country", countryName(record.country)],
+          ["Roles", <RoleBadges roles={me.roles} />],
+          ["Registrar", record.registrar && <ParticipantLink id={record.registrar} />],
+          ["Account id", <Copyable text={me.idText} shown={`${shortIdText(me.idText)}…`} />],
+          ["Key fingerprint", <Fingerprint publicKey={bytesToHex(record.key)} />],
+        ]}
+      />
       <Card
         title="Sessions"
         description="Temporary keys that sign daily work for you. Each one is verified, but the node could leave one out of the list."

@@ -13,14 +13,14 @@ import { UserX } from "lucide-preact";
 import { useMemo } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import type { StoredKey } from "../account/database.ts";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { saveKey, unlockKey } from "../account/stored-keys.ts";
 import { parseId } from "../records/ids.ts";
 import { Card } from "../ui/card.tsx";
 import { Select, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
-import { EmptyCard, Loaded } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
 import { countryOptions } from "./countries.ts";
 import { checkedPassphrase, type NewPassphrase, NewPassphraseFields, PassphraseField } from "./key-parts.tsx";
 import { RolesField } from "./roles.tsx";
@@ -126,9 +126,8 @@ async function readRegistrars(client: TaskClient): Promise<Registrars> {
 
 /** `stored` is a key that is not registered and has no application. */
 export function ApplicationForm({ stored }: { readonly stored: StoredKey | undefined }) {
-  const load = useRead(readRegistrars);
   return (
-    <Loaded load={load}>
+    <Read read={readRegistrars}>
       {(registrars) =>
         registrars.length > 0 ? (
           <Fields registrars={registrars} stored={stored} />
@@ -138,6 +137,6 @@ export function ApplicationForm({ stored }: { readonly stored: StoredKey | undef
           </EmptyCard>
         )
       }
-    </Loaded>
+    </Read>
   );
 }

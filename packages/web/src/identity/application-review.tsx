@@ -11,7 +11,7 @@ import {
 import { useState } from "preact/hooks";
 import { findHolder } from "../account/connection.ts";
 import type { Application } from "../account/database.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { storedKey } from "../account/stored-keys.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
@@ -19,7 +19,6 @@ import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { requestOf } from "./application-link.ts";
 import { countryName } from "./countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
@@ -98,9 +97,8 @@ function ApprovalForm({
 }
 
 export function ApplicationReview({ application }: { readonly application: Application }) {
-  const load = useLiveRead((client) => check(client, application), [application]);
   return (
-    <Loaded load={load}>
+    <Read live read={(client) => check(client, application)} inputs={[application]}>
       {({ request, approvedAs }) =>
         approvedAs === undefined ? (
           <ApprovalForm request={request} application={application} />
@@ -108,6 +106,6 @@ export function ApplicationReview({ application }: { readonly application: Appli
           <Approved request={request} participant={approvedAs} />
         )
       }
-    </Loaded>
+    </Read>
   );
 }

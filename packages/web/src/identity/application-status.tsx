@@ -106,7 +106,7 @@ export function WaitingStep({
       />
       <DevnetShortcut registrar={registrar} path={path} />
       <div class="row-between">
-        <p class="waiting muted small" role="status">
+        <p class="row  muted small" role="status">
           <Spinner /> Waiting for approval. You can come back later.
         </p>
         <Button small onClick={() => updateKey(stored, { application: undefined })}>

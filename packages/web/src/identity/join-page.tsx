@@ -1,48 +1,42 @@
 import { publicKeyOfFile } from "@touchmark/client/keys";
-import { Check, PartyPopper } from "lucide-preact";
+import { PartyPopper } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
 import { type Me, useConnection, useMe } from "../account/account.ts";
 import { findHolder } from "../account/connection.ts";
 import type { StoredKey } from "../account/database.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { isApplicant, storedKeys } from "../account/stored-keys.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { EmptyCard, Loaded } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
+import { Steps } from "../ui/steps.tsx";
 import { ApplicationForm } from "./application-form.tsx";
 import { BackupStep, WaitingStep } from "./application-status.tsx";
 import { SecureContext } from "./key-parts.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
 import { SessionForm } from "./session-form.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
-import "./identity.css";
 
 const STEPS = ["Details", "Backup", "Approval", "Sign in"] as const;
 
-function Steps({ current }: { readonly current: (typeof STEPS)[number] }) {
+function JoinSteps({ current }: { readonly current: (typeof STEPS)[number] }) {
   const at = STEPS.indexOf(current);
-  const list = useRef<HTMLOListElement>(null);
+  const list = useRef<HTMLDivElement>(null);
   // Each step replaces the button that had the focus.
   useEffect(() => {
     if (at === 0) return;
     list.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [at]);
+  const stateOf = (index: number) => (index < at ? "done" : index === at ? "current" : "ahead");
   return (
-    <ol
-      ref={list}
-      tabIndex={-1}
-      class="join-steps"
-      aria-label={`Step ${at + 1} of ${STEPS.length}: ${current}`}
-    >
-      {STEPS.map((step, index) => (
-        <li aria-current={index === at ? "step" : undefined} class={index < at ? "is-done" : undefined}>
-          <span aria-hidden="true">{index < at ? <Check size={14} /> : index + 1}</span>
-          {step}
-        </li>
-      ))}
-    </ol>
+    <div ref={list} tabIndex={-1}>
+      <Steps
+        label={`Step ${at + 1} of ${STEPS.length}: ${current}`}
+        steps={STEPS.map((it, index) => [it, stateOf(index)])}
+      />
+    </div>
   );
 }
 
@@ -51,7 +45,7 @@ function NextStep({ stored, isApproved }: { readonly stored: StoredKey; readonly
   if (isApproved)
     return (
       <>
-        <Steps current="Sign in" />
+        <JoinSteps current="Sign in" />
         <Card
           title="Your application was approved"
           description="Sign in to start. The next step asks for your passphrase."
@@ -63,13 +57,13 @@ function NextStep({ stored, isApproved }: { readonly stored: StoredKey; readonly
   if (!stored.hasBackup)
     return (
       <>
-        <Steps current="Backup" />
+        <JoinSteps current="Backup" />
         <BackupStep stored={stored} />
       </>
     );
   return (
     <>
-      <Steps current={application === undefined ? "Details" : "Approval"} />
+      <JoinSteps current={application === undefined ? "Details" : "Approval"} />
       {application === undefined ? (
         <ApplicationForm stored={stored} />
       ) : (
@@ -81,10 +75,11 @@ function NextStep({ stored, isApproved }: { readonly stored: StoredKey; readonly
 
 function Applicant({ stored }: { readonly stored: StoredKey }) {
   const { file } = stored;
-  const holder = useLiveRead((client) => findHolder(client, publicKeyOfFile(file)), [file.publicKey]);
   return (
     <>
-      <Loaded load={holder}>{(it) => <NextStep stored={stored} isApproved={it !== undefined} />}</Loaded>
+      <Read live read={(client) => findHolder(client, publicKeyOfFile(file))} inputs={[file.publicKey]}>
+        {(it) => <NextStep stored={stored} isApproved={it !== undefined} />}
+      </Read>
       <div>
         <RemoveKeyButton stored={stored} />
       </div>
@@ -118,7 +113,7 @@ function Join() {
   if (me !== undefined && connection?.key.kind === "stored") return <Welcome me={me} />;
   return (
     <>
-      <Steps current="Details" />
+      <JoinSteps current="Details" />
       <ApplicationForm stored={undefined} />
       <p class="muted small">
         Already a participant? <a href="/sign-in">Sign in with your key</a>.

@@ -25,7 +25,7 @@ export function SecureContext({ children }: { readonly children: ComponentChildr
 
 /** The start of a public key, in groups that two people can read to each other. */
 export function Fingerprint({ publicKey }: { readonly publicKey: string }) {
-  return <span class="fingerprint">{publicKey.slice(0, FINGERPRINT_DIGITS).match(/.{4}/g)?.join(" ")}</span>;
+  return <code class="fingerprint">{publicKey.slice(0, FINGERPRINT_DIGITS).match(/.{4}/g)?.join(" ")}</code>;
 }
 
 /** A participant's name, reduced to characters that are safe in a file name. */

@@ -12,13 +12,14 @@ import {
 import { Search } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { type Me } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { ParticipantBadge } from "../records/links.tsx";
+import { readListing } from "../records/listing.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import { actionsColumn, type Column } from "../ui/tables/table.tsx";
 import { countryName } from "./countries.ts";
 import { RoleBadges } from "./roles.tsx";
 
@@ -27,18 +28,12 @@ interface Row {
   readonly record: Participant;
 }
 
-const REQUEST_LIMIT = 1_000;
 /** Bounds the work that a node can cause with an endless list. */
 const REQUESTS_MAX = 20;
 
 /** The node lists by id, so sorting and searching by name need the whole list. */
 async function readAll({ api }: TaskClient): Promise<readonly Row[]> {
-  let page = await api.list(participants, { limit: REQUEST_LIMIT });
-  const rows = [...page.items];
-  for (let requests = 1; page.next !== undefined && requests < REQUESTS_MAX; requests++) {
-    page = await api.list(participants, { limit: REQUEST_LIMIT, after: page.next });
-    rows.push(...page.items);
-  }
+  const { rows } = await readListing(api, participants, {}, REQUESTS_MAX);
   return rows.filter((it) => it.record.status !== "FUND").sort((a, b) => nameOf(a).localeCompare(nameOf(b)));
 }
 
@@ -62,7 +57,7 @@ function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
   const [task, fixed] = [STATUS_TASKS[status], { participant: idToText("acct", row.id) }];
   const isMine = registrar !== undefined && equalBytes(registrar, me.id);
   return (
-    <div class="row participant-actions">
+    <div class="row">
       {(isMine || status === "UNVERIFIED") && (
         <TaskButton small variant="quiet" label={`${task.title} ${nameOf(row)}`} task={task} fixed={fixed} />
       )}
@@ -91,7 +86,7 @@ function Rows({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me }) 
     { header: "Country", wideOnly: true, cell: (it) => countryName(it.record.country) },
     { header: "Roles", wideOnly: true, cell: (it) => <RoleBadges roles={rolesOf(it)} /> },
     { header: "Status", wideOnly: true, cell: (it) => <ParticipantBadge status={it.record.status} /> },
-    { header: "Actions", number: true, cell: (it) => <Actions row={it} me={me} /> },
+    actionsColumn((it) => <Actions row={it} me={me} />),
   ];
   return (
     <>

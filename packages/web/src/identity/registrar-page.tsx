@@ -13,7 +13,6 @@ import { EmptyCard } from "../ui/states.tsx";
 import { APPLICATION_BYTES_MAX, applicationIn } from "./application-link.ts";
 import { ApplicationReview } from "./application-review.tsx";
 import { ParticipantList } from "./participant-list.tsx";
-import "./identity.css";
 
 function linkedApplication(): Application | undefined {
   const { hash } = currentAddress();

@@ -1,12 +1,13 @@
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
-import { activeSessions, operationName, revokeSession, type SessionState } from "@touchmark/tasks/identity";
+import { operationName } from "@touchmark/tasks";
+import { activeSessions, revokeSession, type SessionState } from "@touchmark/tasks/identity";
 import { MonitorSmartphone } from "lucide-preact";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { Details } from "../ui/details.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Details, lines } from "../ui/details.tsx";
+import { Empty } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { countOf, humanize } from "../ui/text.ts";
@@ -19,7 +20,7 @@ function Scope({ ops }: { readonly ops: readonly number[] }) {
   return (
     <details>
       <summary>{countOf(ops.length, "operation")}</summary>
-      <ul class="session-scope">
+      <ul class="disclosed">
         {groups.map(([noun, items]) => (
           <li>
             <strong>{noun === "rfq" ? "Quote" : humanize(noun)}:</strong>{" "}
@@ -31,6 +32,10 @@ function Scope({ ops }: { readonly ops: readonly number[] }) {
   );
 }
 
+function limitsOf({ limits }: SessionState["record"]) {
+  return lines(limits.map(({ currency, left }) => <Money amount={left} currency={currency} />));
+}
+
 function SessionItem({
   session: { id, record },
   isOwn,
@@ -39,11 +44,7 @@ function SessionItem({
   readonly isOwn: boolean;
 }) {
   const name = isOwn ? "This browser" : "Another browser or program";
-  const limits = record.limits.map(({ currency, left }) => (
-    <div>
-      <Money amount={left} currency={currency} />
-    </div>
-  ));
+
   return (
     <li class="stack-tight">
       <div class="row-between">
@@ -60,7 +61,7 @@ function SessionItem({
       <Details
         items={[
           ["Expires", <Time value={record.until} />],
-          ["Can still spend", limits.length > 0 ? limits : "Nothing"],
+          ["Can still spend", limitsOf(record) || "Nothing"],
           ["Can sign", <Scope ops={record.ops} />],
           ["Limited to", record.objects && countOf(record.objects.length, "record")],
           ["Can read", record.read ? "Everything that you can read" : "Only public records"],
@@ -74,12 +75,7 @@ const CSV_COLUMNS: readonly Column<SessionState>[] = [
   { header: "Expires", cell: (it) => <Time value={it.record.until} /> },
   {
     header: "Can still spend",
-    cell: (it) =>
-      it.record.limits.map(({ currency, left }) => (
-        <div>
-          <Money amount={left} currency={currency} />
-        </div>
-      )),
+    cell: (it) => limitsOf(it.record),
   },
   { header: "Can sign", cell: (it) => <Scope ops={it.record.ops} /> },
   { header: "Can read private records", cell: (it) => (it.record.read ? "Yes" : "No") },
@@ -88,10 +84,9 @@ const CSV_COLUMNS: readonly Column<SessionState>[] = [
 
 /** `ownKey` is the public key of this browser's session. */
 export function SessionList({ ownKey }: { readonly ownKey: Uint8Array | undefined }) {
-  const load = useLiveRead(activeSessions);
   const isOwn = ({ record }: SessionState) => ownKey !== undefined && equalBytes(record.key, ownKey);
   return (
-    <Loaded load={load}>
+    <Read live read={activeSessions}>
       {(sessions) =>
         sessions.length === 0 ? (
           <Empty icon={MonitorSmartphone} title="No active sessions">
@@ -99,7 +94,7 @@ export function SessionList({ ownKey }: { readonly ownKey: Uint8Array | undefine
           </Empty>
         ) : (
           <>
-            <ul class="session-list">
+            <ul class="items">
               {sessions
                 .toSorted((a, b) => Number(isOwn(b)) - Number(isOwn(a)))
                 .map((it) => (
@@ -110,6 +105,6 @@ export function SessionList({ ownKey }: { readonly ownKey: Uint8Array | undefine
           </>
         )
       }
-    </Loaded>
+    </Read>
   );
 }

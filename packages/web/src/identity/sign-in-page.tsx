@@ -10,7 +10,6 @@ import { SecureContext } from "./key-parts.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
 import { RestoreForm } from "./restore-form.tsx";
 import { SessionForm } from "./session-form.tsx";
-import "./identity.css";
 
 /** A path of this app. A second slash or a backslash would name another host. */
 const APP_PATH = /^\/(?![/\\])[!-~]*$/;

@@ -1,18 +1,16 @@
 import { describeLedgerStorage, readLedgerStorage } from "@touchmark/tasks/identity";
 import { type Me } from "../account/account.ts";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
 
 export function StorageCard({ me }: { readonly me: Me }) {
-  const load = useRead(async (client) => describeLedgerStorage(await readLedgerStorage(client, me.id)));
   return (
     <Card
       title="Ledger storage"
       description="Every node stores your transactions. Each budget allows a burst of one hour's share, and the validators can raise your limits."
     >
-      <Loaded load={load} loading={<LoadingText />}>
+      <Read read={async (client) => describeLedgerStorage(await readLedgerStorage(client, me.id))} inline>
         {({ state, dailyBudget, burstUsed }) => (
           <Details
             items={[
@@ -22,7 +20,7 @@ export function StorageCard({ me }: { readonly me: Me }) {
             ]}
           />
         )}
-      </Loaded>
+      </Read>
     </Card>
   );
 }

@@ -30,7 +30,7 @@ function Certificate({ record, standard, issuer, status }: PassportCertificate) 
   const { subject, verdict, values, issuedAt, until } = record;
   const [text, tone] = STATUSES[status];
   return (
-    <div class="entry">
+    <div class="stack-tight entry">
       <div class="row-between">
         <strong>{standard}</strong>
         <span class="row">

@@ -14,13 +14,13 @@ import {
   withCurrentStatus,
 } from "@touchmark/client/light";
 import { equalBytes } from "@touchmark/core";
-import { History, Landmark, QrCode, ShieldAlert, ShieldQuestionMark, Signature } from "lucide-preact";
+import { History, Landmark, QrCode, Signature } from "lucide-preact";
 import { useEffect } from "preact/hooks";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import { Banner, Checking, Note, UnreadableResult, WARNINGS } from "./result.tsx";
+import { Banner, Checking, Note, UnreadableResult, WARNINGS, Warning } from "./result.tsx";
 import type { Site } from "./site.ts";
 import { Timeline } from "./timeline.tsx";
 import { SiteTrust } from "./trust.tsx";
@@ -111,22 +111,14 @@ function Verdict({ report: { result, reasons, vouchers } }: Pick<ResultProps, "r
       </Banner>
     );
   const [title, advice] = VERDICTS[result];
-  const isUnverified = result === "unverified";
   return (
-    <Banner
-      tone={isUnverified ? "warning" : "alarm"}
-      icon={isUnverified ? ShieldQuestionMark : ShieldAlert}
-      title={title}
-    >
-      <p>
-        <strong>{advice}</strong>
-      </p>
+    <Warning result={result} title={title} advice={advice}>
       <ul class="small">
         {reasons.map((it) => (
           <li>{it}</li>
         ))}
       </ul>
-    </Banner>
+    </Warning>
   );
 }
 

@@ -2,22 +2,22 @@
 import { exportPassport, labelOf, labelSvg, type Product } from "@touchmark/client/light";
 import { idToText } from "@touchmark/core";
 import { Download, FileCheck, Printer } from "lucide-preact";
-import { useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { download } from "../ui/download.ts";
+import { useSubmit } from "../ui/forms/use-submit.ts";
 import { ErrorNotice } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 import type { Site } from "./site.ts";
 import type { OpenedPassport } from "./use-passport.ts";
 
-interface DocumentsProps {
+export interface ProductProps {
   readonly site: Site;
   readonly passport: OpenedPassport;
   readonly product: Product;
 }
 
-function labelFor({ site, product }: DocumentsProps): string | undefined {
+function labelFor({ site, product }: ProductProps): string | undefined {
   const url = site.publicUrlOf(product);
   return url && labelSvg(labelOf(product, url));
 }
@@ -41,21 +41,16 @@ function printCertificate(): void {
   print();
 }
 
-export function Documents(props: DocumentsProps) {
+export function Documents(props: ProductProps) {
   const { site, passport, product } = props;
   const { api, subject } = passport;
-  const [saving, setSaving] = useState<{ readonly error?: unknown }>();
+
   const svg = labelFor(props);
   const name = product.unit.serial.replace(/[^\w-]/g, "_");
-  const saveProof = async (from: NonNullable<typeof api>): Promise<void> => {
-    setSaving({});
-    try {
-      download(`${name}.proof.json`, JSON.stringify(await exportPassport(from, site.trusted, subject)));
-      setSaving(undefined);
-    } catch (error) {
-      setSaving({ error });
-    }
-  };
+  const saveProof = useSubmit(
+    async () =>
+      api && download(`${name}.proof.json`, JSON.stringify(await exportPassport(api, site.trusted, subject))),
+  );
   return (
     <div class="screen-only">
       <Card title="Label and proof">
@@ -75,16 +70,12 @@ export function Documents(props: DocumentsProps) {
             Print certificate
           </Button>
           {api && (
-            <Button
-              icon={FileCheck}
-              disabled={saving !== undefined && !("error" in saving)}
-              onClick={() => saveProof(api)}
-            >
+            <Button icon={FileCheck} disabled={saveProof.isBusy} onClick={saveProof.submit}>
               Download proof
             </Button>
           )}
         </div>
-        {saving?.error !== undefined && <ErrorNotice error={saving.error} />}
+        {saveProof.error !== undefined && <ErrorNotice error={saveProof.error} />}
         {api && (
           <p class="muted small">With the proof file, a static passport can verify these records offline.</p>
         )}
@@ -94,7 +85,7 @@ export function Documents(props: DocumentsProps) {
 }
 
 /** The top of the printed page. */
-export function CertificateHeading(props: DocumentsProps) {
+export function CertificateHeading(props: ProductProps) {
   const { time } = props.passport.authenticity;
   const svg = labelFor(props);
   return (

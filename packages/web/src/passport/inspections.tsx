@@ -24,7 +24,7 @@ export function Inspections({ product: { inspections, unit, maker } }: { readonl
       {earlier.length > 0 && (
         <details class="small">
           <summary>{countOf(earlier.length, "earlier inspection")}</summary>
-          <div class="stack inspection-details">{earlier.map(show)}</div>
+          <div class="stack disclosed">{earlier.map(show)}</div>
         </details>
       )}
     </Card>
@@ -66,7 +66,7 @@ function Results({ results }: Pick<PassportInspection, "results">) {
       ) : (
         <details class="small passed-measurements">
           <summary>{countOf(passed.length, "measurement")} within tolerance</summary>
-          <div class="stack inspection-details">{passed}</div>
+          <div class="stack disclosed">{passed}</div>
         </details>
       )}
     </>

@@ -44,7 +44,7 @@ export function Condition({ product: { laterLife, unit } }: { readonly product: 
   return (
     <Card title="Condition and warranty">
       {work.map(({ label, by, at }) => (
-        <div class="entry">
+        <div class="stack-tight entry">
           <strong>{capitalize(label)}</strong>
           <p class="muted small">
             By <Party party={by} /> on <Time value={at} />. {MEANINGS[label]}
@@ -61,7 +61,7 @@ export function Condition({ product: { laterLife, unit } }: { readonly product: 
 function Warranty(props: LaterLifeWarranty<PassportParty> & { readonly isInForce: boolean }) {
   const { basis, warrantor, arbiters, from, until, isUnhonoured, warrantorUnhonoured, isInForce } = props;
   return (
-    <div class="entry">
+    <div class="stack-tight entry">
       <div class="row-between">
         <strong>{BASES[basis]}</strong>
         <span class="row">

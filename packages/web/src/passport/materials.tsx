@@ -10,7 +10,7 @@ export function Materials({ product: { materials } }: { readonly product: Produc
     <Card title="Materials">
       {materials.length === 0 && <p class="muted small">The maker recorded no material.</p>}
       {materials.map((material) => (
-        <div class="entry">
+        <div class="stack-tight entry">
           <strong>{material.record.class}</strong>
           <ol class="trail small">
             {[material, ...material.origins].map((lot) => (

@@ -1,10 +1,10 @@
-import type { Product } from "@touchmark/client/light";
 import { idToText } from "@touchmark/core";
 import { useEffect } from "preact/hooks";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loading } from "../ui/states.tsx";
 import { Certificates } from "./certificates.tsx";
+import type { ProductProps } from "./documents.tsx";
 import { CertificateHeading, Documents } from "./documents.tsx";
 import { Inspections } from "./inspections.tsx";
 import { Condition } from "./later-life.tsx";
@@ -17,7 +17,7 @@ import { TapNote } from "./tap-note.tsx";
 import { Timeline } from "./timeline.tsx";
 import { Trust } from "./trust.tsx";
 import { Usage, UsageWarning } from "./usage.tsx";
-import { type OpenedPassport, type PassportRequest, usePassport } from "./use-passport.ts";
+import { type PassportRequest, usePassport } from "./use-passport.ts";
 
 /** The result, followed by the product only if all of it is proven. */
 export function PassportPage({ site, request }: { readonly site: Site; readonly request: PassportRequest }) {
@@ -62,13 +62,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
   );
 }
 
-interface SectionsProps {
-  readonly site: Site;
-  readonly passport: OpenedPassport;
-  readonly product: Product;
-}
-
-function ProductSections(props: SectionsProps) {
+function ProductSections(props: ProductProps) {
   const { site, passport, product } = props;
   return (
     <>

@@ -12,10 +12,10 @@ import { Copyable } from "../ui/copyable.tsx";
 import { Details } from "../ui/details.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
+import type { ProductProps } from "./documents.tsx";
 import { ConditionBadges } from "./later-life.tsx";
 import { Parties, Party } from "./party.tsx";
 import type { Site } from "./site.ts";
-import type { OpenedPassport } from "./use-passport.ts";
 
 const STATUSES: Readonly<Record<Product["unit"]["status"], readonly [string, Tone]>> = {
   MADE: ["Newly made", "neutral"],
@@ -79,17 +79,7 @@ function Picture({ product, source }: { readonly product: Product; readonly sour
   );
 }
 
-interface ProductCardProps {
-  readonly site: Site;
-  readonly passport: OpenedPassport;
-  readonly product: Product;
-}
-
-export function ProductCard({
-  site: { Model },
-  passport: { source, authenticity },
-  product,
-}: ProductCardProps) {
+export function ProductCard({ site: { Model }, passport: { source, authenticity }, product }: ProductProps) {
   const { id, unit, gtin, design, maker, madeAt } = product;
   const isBlocked = authenticity.reasons.some((it) => it.code === "LOT_BLOCKED");
   const isCompromised = authenticity.result === "suspected clone" || authenticity.result === "tampered";
@@ -152,7 +142,7 @@ export function Origin({ product: { design, lineage, machine } }: { readonly pro
           [
             "Remix of",
             lineage.length > 0 && (
-              <ol class="plain-list stack-tight">
+              <ol class="stack-tight">
                 {lineage.map((it) => (
                   <li>
                     <strong>{designTitle(it)}</strong> by <Parties parties={it.designers} />{" "}
@@ -178,7 +168,7 @@ export function Seals({ product: { seals } }: { readonly product: Product }) {
     <Card title="Seals">
       {seals.length === 0 && <p class="muted small">This unit has no seal.</p>}
       {seals.map(({ id, record: { slot, status, profile }, issuer }) => (
-        <div class="entry">
+        <div class="stack-tight entry">
           <div class="row-between">
             <strong>{humanize(slot ?? "")} seal</strong>
             <Badge tone={SEAL_TONES[status] ?? "warning"}>
@@ -204,7 +194,7 @@ interface PartsProps {
 export function Parts({ site, product: { parts, assembly, matchesBill }, canLink }: PartsProps) {
   if (parts.length === 0 && assembly === undefined && matchesBill === undefined) return null;
   const row = ({ id, record, title = record.serial }: RelatedUnit, relation: string) => (
-    <div class="entry">
+    <div class="stack-tight entry">
       <div class="row-between">
         <strong>{canLink ? <a href={site.hrefOf(id)}>{title}</a> : title}</strong>
         <Badge tone={QUALITIES[record.quality][1]}>{QUALITIES[record.quality][0]}</Badge>

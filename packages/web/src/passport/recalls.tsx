@@ -9,7 +9,7 @@ const REMEDIES = { repair: "Repaired", replacement: "Replaced", refund: "Refunde
 
 function Recall({ record, serial, issuer, remedy, refundsUntil }: PassportRecall) {
   return (
-    <div class="entry">
+    <div class="stack-tight entry">
       <div class="row-between">
         <strong>
           <bdi>{record.reason}</bdi>

@@ -62,13 +62,31 @@ interface BannerProps {
 
 export function Banner({ tone, icon: Icon, title, children }: BannerProps) {
   return (
-    <div class={`result-banner result-${tone}`} role={tone === "alarm" ? "alert" : undefined}>
+    <div class={`result-banner result-${tone} tone-${tone}`} role={tone === "alarm" ? "alert" : undefined}>
       <Icon size={40} strokeWidth={1.75} />
       <div class="stack-tight">
         <h1>{title}</h1>
         {children}
       </div>
     </div>
+  );
+}
+
+/** For an item that is not verified, or that has a proven problem. */
+export function Warning(
+  props: Pick<BannerProps, "title" | "children"> & Readonly<Record<"result" | "advice", string>>,
+) {
+  const [tone, icon] =
+    props.result === "unverified"
+      ? (["warning", ShieldQuestionMark] as const)
+      : (["alarm", ShieldAlert] as const);
+  return (
+    <Banner tone={tone} icon={icon} title={props.title}>
+      <p>
+        <strong>{props.advice}</strong>
+      </p>
+      {props.children}
+    </Banner>
   );
 }
 
@@ -163,16 +181,8 @@ function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
   const unverified = authenticity.challenge?.kind === "replayed" ? REPLAYED : NOT_VERIFIED;
   const [title, advice] = result === "unverified" ? unverified : WARNINGS[result];
   const reasons = authenticity.reasons.filter((it) => it.code !== "NOT_PROVEN");
-  const isUnverified = result === "unverified";
   return (
-    <Banner
-      tone={isUnverified ? "warning" : "alarm"}
-      icon={isUnverified ? ShieldQuestionMark : ShieldAlert}
-      title={title}
-    >
-      <p>
-        <strong>{advice}</strong>
-      </p>
+    <Warning result={result} title={title} advice={advice}>
       {failure && <p>{FAILURES[failure.code] ?? NO_ANSWER}</p>}
       {reasons.length > 0 && (
         <ul class="small">
@@ -184,7 +194,7 @@ function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
         </ul>
       )}
       {failure && <TechnicalDetails text={failure.message} />}
-    </Banner>
+    </Warning>
   );
 }
 

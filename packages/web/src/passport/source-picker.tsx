@@ -1,6 +1,5 @@
 import { LightApi } from "@touchmark/client";
 import { useState } from "preact/hooks";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { FileField, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
@@ -27,7 +26,7 @@ export function SourcePicker({ node, onNode, onFile }: SourcePickerProps) {
     <div class="screen-only">
       <Card title="Source of the records" description="This page verifies the records from any source.">
         <div class="columns">
-          <Form onSubmit={submit}>
+          <Form submitLabel="Use this node" onSubmit={submit}>
             <TextField
               label="Node address"
               example="https://node.example.com"
@@ -35,9 +34,6 @@ export function SourcePicker({ node, onNode, onFile }: SourcePickerProps) {
               onChange={setText}
               error={error}
             />
-            <div>
-              <Button submit>Use this node</Button>
-            </div>
           </Form>
           <ProofFileField onFile={onFile} />
         </div>

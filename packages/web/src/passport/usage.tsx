@@ -79,7 +79,7 @@ export function Usage({ product: { usage } }: { readonly product: Product }) {
         </Notice>
       )}
       {services.map(({ time, work, summary, organisation, totals, removed, installed }) => (
-        <div class="entry">
+        <div class="stack-tight entry">
           <div class="row-between">
             <strong>{capitalize(work)}</strong>
             <span class="muted small">{formatTotals(totals)}</span>

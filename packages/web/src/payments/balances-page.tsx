@@ -7,7 +7,7 @@ import {
 } from "@touchmark/tasks/payments";
 import { Send, ShieldCheck, Wallet } from "lucide-preact";
 import { type Me, useMe } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { TestMoneyButton } from "../identity/test-money.tsx";
 import { Money } from "../records/money.tsx";
@@ -15,7 +15,7 @@ import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { EmptyCard, Loaded } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Holds, HoldsOfOthers } from "./holds.tsx";
@@ -49,24 +49,14 @@ function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
         )}
       </div>
       <dl class="figures">
-        <div>
-          <dt>Available</dt>
-          <dd class="figure-main">
-            <Money amount={free} currency={currency} />
-          </dd>
-        </div>
-        <div>
-          <dt>On hold</dt>
-          <dd>
-            <Money amount={held} currency={currency} />
-          </dd>
-        </div>
-        <div>
-          <dt>Total</dt>
-          <dd>
-            <Money amount={free + held} currency={currency} />
-          </dd>
-        </div>
+        {Object.entries({ Available: free, "On hold": held, Total: free + held }).map(([label, amount]) => (
+          <div>
+            <dt>{label}</dt>
+            <dd>
+              <Money amount={amount} currency={currency} />
+            </dd>
+          </div>
+        ))}
       </dl>
       {frozen !== undefined && (
         <Notice tone="warning" title="The issuer has frozen this balance">
@@ -108,10 +98,11 @@ function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalanc
 }
 
 function Balances({ me }: { readonly me: Me }) {
-  const balances = useLiveRead(readBalances);
   return (
     <>
-      <Loaded load={balances}>{(it) => <BalanceCards balances={it} />}</Loaded>
+      <Read live read={readBalances}>
+        {(it) => <BalanceCards balances={it} />}
+      </Read>
       <HoldsOfOthers />
       <Statement me={me} />
     </>

@@ -6,7 +6,7 @@ import { TrendingUp } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { type Me } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";

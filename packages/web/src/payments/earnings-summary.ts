@@ -4,7 +4,7 @@ import { type Id, idToText } from "@touchmark/core";
 
 export const DAY_MS = 86_400_000;
 
-export type Sums = Readonly<Record<EarningSource | "total" | "payments", number>>;
+type Sums = Readonly<Record<EarningSource | "total" | "payments", number>>;
 
 export function sumOf(earnings: readonly DailyEarning[]): Sums {
   const sums = { royalty: 0, kitFee: 0, accessFee: 0, total: 0, payments: 0 };

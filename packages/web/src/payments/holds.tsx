@@ -10,7 +10,7 @@ import {
   readHoldsOfOthers,
   unexplainedHeld,
 } from "@touchmark/tasks/payments";
-import { useLiveRead, useRead } from "../account/reads.ts";
+import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { recordHref } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";

@@ -11,11 +11,10 @@ import {
   type SealedUnit,
 } from "@touchmark/tasks/production";
 import { useState } from "preact/hooks";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Select } from "../ui/forms/fields.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
 import { familiarUnit, machineOption, quantityText } from "../units/labels.tsx";
 import { type Quantity, useQuantities } from "../units/quantities.tsx";
 
@@ -37,9 +36,8 @@ function calibratedInstruments(client: TaskClient) {
 }
 
 export function InspectUnits(props: InspectProps) {
-  const instruments = useLiveRead(calibratedInstruments);
   return (
-    <Loaded load={instruments} loading={<LoadingText />}>
+    <Read live read={calibratedInstruments} inline>
       {(found) =>
         found.length === 0 ? (
           <p class="muted small">
@@ -49,7 +47,7 @@ export function InspectUnits(props: InspectProps) {
           <InspectionForm {...props} instruments={found} />
         )
       }
-    </Loaded>
+    </Read>
   );
 }
 

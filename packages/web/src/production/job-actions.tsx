@@ -5,12 +5,12 @@ import { designVersions, type Job, lots, machines, type Version } from "@touchma
 import type { Found, TaskClient } from "@touchmark/tasks";
 import { cancelJob, closeJob, finishJob, materialKindsOf, startJob } from "@touchmark/tasks/production";
 import { hasMachineKey } from "../account/machine-keys.ts";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
 import { Button } from "../ui/button.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
+import { Loaded } from "../ui/states.tsx";
 import { familiarUnit, quantityText } from "../units/labels.tsx";
 import { type Quantity, useQuantities } from "../units/quantities.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
@@ -32,13 +32,12 @@ async function readContext(client: TaskClient, job: Job) {
 type JobContext = Awaited<ReturnType<typeof readContext>>;
 
 export function JobActions({ job, small = false }: JobProps) {
-  const context = useRead((client) => readContext(client, job.record), [idToText("job", job.id)]);
   const fixed = { job: idToText("job", job.id) };
   return (
     <div class="row">
-      <Loaded load={context} loading={<LoadingText />}>
+      <Read read={(client) => readContext(client, job.record)} inputs={[idToText("job", job.id)]} inline>
         {(it) => <NextJobAction job={job} small={small} {...it} />}
-      </Loaded>
+      </Read>
       <TaskButton
         variant="quiet"
         small={small}
@@ -57,10 +56,15 @@ function NextJobAction({ job, small, machine, version }: JobProps & JobContext) 
   const needsKey = status === "OPEN" || version.requiredSteps.some((it) => !stepsDone.includes(it));
   if (made === qty) return null;
   return (
-    <Loaded load={hasKey} loading={<LoadingText />}>
+    <Loaded load={hasKey} inline>
       {(isHeld) => {
         if (needsKey && !isHeld) return <LoadMachineKey machine={machine} small={small} />;
-        if (status === "RUNNING") return <FinishJob key={made} {...{ job, version, style }} />;
+        if (status === "RUNNING")
+          return (
+            <Read inline key={made} read={(client) => usedFieldsOf(client, job.record, version)}>
+              {(fields) => <FinishJob {...{ job, style, fields }} />}
+            </Read>
+          );
         return (
           <Button {...style} onClick={() => start(startJob, { target: idToText("job", job.id) })}>
             Start the job
@@ -72,7 +76,7 @@ function NextJobAction({ job, small, machine, version }: JobProps & JobContext) 
 }
 
 interface FinishJobProps extends Pick<JobProps, "job"> {
-  readonly version: Version;
+  readonly fields: readonly Quantity[];
   readonly style: ButtonStyle;
 }
 
@@ -100,16 +104,7 @@ async function usedFieldsOf(
   }));
 }
 
-function FinishJob(props: FinishJobProps) {
-  const fields = useRead((client) => usedFieldsOf(client, props.job.record, props.version));
-  return (
-    <Loaded load={fields} loading={<LoadingText />}>
-      {(it) => <FinishJobForm {...props} fields={it} />}
-    </Loaded>
-  );
-}
-
-function FinishJobForm({ job, fields, style }: FinishJobProps & { readonly fields: readonly Quantity[] }) {
+function FinishJob({ job, fields, style }: FinishJobProps) {
   const { entries: used, controls } = useQuantities(fields);
   const fixed = { job: idToText("job", job.id), used };
   const initial = { qty: `${job.record.qty - job.record.made}` };

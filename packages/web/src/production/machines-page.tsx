@@ -18,10 +18,10 @@ import { isMe, useProven } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { TwoLines } from "../ui/tables/table.tsx";
+import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { countOf, humanize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
@@ -70,21 +70,15 @@ const OWN_COLUMNS: readonly Column<Row>[] = [
 const OFFERED_COLUMNS: readonly Column<Row>[] = [
   NAME_COLUMN,
   { header: "From", cell: ({ record }) => <ParticipantLink id={record.owner} /> },
-  {
-    header: "Actions",
-    number: true,
-    cell: (row) => (
-      <div class="row">
-        <RecordTasks
-          {...row}
-          small
-          entity={machines}
-          tasks={[acceptMachine, rejectMachine]}
-          provide={provideNewKey}
-        />
-      </div>
-    ),
-  },
+  actionsColumn((row) => (
+    <RecordTasks
+      {...row}
+      small
+      entity={machines}
+      tasks={[acceptMachine, rejectMachine]}
+      provide={provideNewKey}
+    />
+  )),
 ];
 
 const keyOf = ({ id }: Row) => idToText("mach", id);
@@ -162,7 +156,7 @@ function MachineStatus({
 function MachineKey({ machine }: { readonly machine: Machine }) {
   const isHeld = useLoad(() => hasMachineKey(machine), [machine.key.join()], { live: true });
   return (
-    <Loaded load={isHeld} loading={<LoadingText />}>
+    <Loaded load={isHeld} inline>
       {(it) => (it ? <span class="muted">Key available</span> : <LoadMachineKey small machine={machine} />)}
     </Loaded>
   );

@@ -20,7 +20,7 @@ import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { TwoLines } from "../ui/tables/table.tsx";
+import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { dateOf } from "../ui/time.tsx";
 import { OfferPrice, quantityText } from "../units/labels.tsx";
 import { RowTasks } from "./row-tasks.tsx";
@@ -68,15 +68,7 @@ const OFFERED_COLUMNS: readonly Column<Row>[] = [
       />
     ),
   },
-  {
-    header: "Actions",
-    number: true,
-    cell: (row) => (
-      <div class="row">
-        <RecordTasks {...row} small entity={lots} tasks={[acceptLot, rejectLot]} />
-      </div>
-    ),
-  },
+  actionsColumn((row) => <RecordTasks {...row} small entity={lots} tasks={[acceptLot, rejectLot]} />),
 ];
 
 const keyOf = ({ id }: Row) => idToText("lot", id);

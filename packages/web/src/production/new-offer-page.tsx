@@ -5,12 +5,11 @@ import { designVersions } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { createOffer, ownFabricators } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { DesignImage } from "../records/design-image.tsx";
+import { DesignLine } from "../records/design-image.tsx";
 import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
-import { DesignLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
@@ -19,9 +18,7 @@ import { Card } from "../ui/card.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { machineOption } from "../units/labels.tsx";
-import "./production.css";
 
 const OFFERS_PATH = "/workshop/offers";
 const DEAL = ["unitPrice", "qty", "leadTime", "expiresIn"];
@@ -54,23 +51,15 @@ async function readChoices(client: TaskClient, id: Id<"vers">) {
 }
 
 function OfferForDesign({ design }: { readonly design: string }) {
-  const load = useRead((client) => readChoices(client, parseId("vers", design)), [design]);
   return (
-    <Loaded load={load}>
+    <Read read={(client) => readChoices(client, parseId("vers", design))} inputs={[design]}>
       {(choices) => (
         <Card>
-          <div class="unit-heading">
-            <DesignImage version={choices.id} />
-            <div>
-              <h2>
-                <DesignLink version={choices.id} />
-              </h2>
-              <p class="muted small">
-                Royalty: <Money amount={choices.version.price} currency={choices.version.currency} /> for each
-                unit
-              </p>
-            </div>
-          </div>
+          <DesignLine version={choices.id} />
+          <p class="muted small">
+            Royalty: <Money amount={choices.version.price} currency={choices.version.currency} /> for each
+            unit
+          </p>
           {choices.machines.length === 0 ? (
             <Notice tone="warning" title="You need an active machine">
               <a href="/workshop">Register one in your workshop.</a>
@@ -80,7 +69,7 @@ function OfferForDesign({ design }: { readonly design: string }) {
           )}
         </Card>
       )}
-    </Loaded>
+    </Read>
   );
 }
 

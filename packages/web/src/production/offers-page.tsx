@@ -16,7 +16,7 @@ import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { TwoLines } from "../ui/tables/table.tsx";
+import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { Workshop } from "./workshop.tsx";
 
@@ -40,13 +40,9 @@ const COLUMNS: readonly Column<Row>[] = [
   { header: "Expires", wideOnly: true, cell: ({ record }) => <Time value={record.until} relative /> },
   { header: "Units left", number: true, wideOnly: true, cell: ({ record }) => record.qtyLeft },
   moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
-  {
-    header: "Actions",
-    number: true,
-    cell: ({ id: offer }) => (
-      <TaskButton small task={cancelOffer} fixed={{ offer: idToText("offr", offer) }} />
-    ),
-  },
+  actionsColumn(({ id: offer }) => (
+    <TaskButton small task={cancelOffer} fixed={{ offer: idToText("offr", offer) }} />
+  )),
 ];
 
 /** an offer stays OPEN after the design's royalty changes, but nobody can take it. */

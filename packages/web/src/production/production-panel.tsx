@@ -14,7 +14,7 @@ import {
 import { Clock, Download } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { saveFile } from "../records/save-file.ts";
@@ -97,13 +97,13 @@ function Production({ order, production }: PanelProps) {
       actions={downloads}
     >
       {steps.length > 0 && (
-        <ul class="production-steps" aria-label="Next steps">
+        <ul class="stack-tight" aria-label="Next steps">
           {steps.map((step) => (
             <li key={"job" in step ? idToText("job", step.job.id) : step.kind}>
               {isMine(step.by) ? (
                 <OwnStep order={order} production={production} step={step} />
               ) : (
-                <p class="production-waiting muted">
+                <p class="with-icon muted">
                   <Clock size={16} />
                   <span>
                     Waiting for <ParticipantName id={step.by} /> to {stepText(step, production).task}.

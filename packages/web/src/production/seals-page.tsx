@@ -6,17 +6,17 @@ import { Nfc, Plus } from "lucide-preact";
 import { type Me } from "../account/account.ts";
 import { chipNamed, deleteChip, storedChips } from "../account/chips.ts";
 import { devnetChips } from "../account/devnet-chips.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import { LocalPrompt } from "../records/local-prompt.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { TwoLines } from "../ui/tables/table.tsx";
+import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { HandOverChip, LoadChips } from "../units/chip-controls.tsx";
 import { PassportLink, SealBadge } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
@@ -49,12 +49,10 @@ const COLUMNS: readonly Column<Row>[] = [
   { header: "Seal", cell: ({ uid }) => <SealOfChip uid={uid} /> },
 ];
 
-const ACTIONS_COLUMN: Column<Row> = {
-  header: "Actions",
-  number: true,
-  cell: ({ uid, location }) =>
+const ACTIONS_COLUMN: Column<Row> = actionsColumn(
+  ({ uid, location }) =>
     location !== "On the devnet" && (
-      <div class="row">
+      <>
         <HandOverChip uid={uid} />
         <LocalPrompt
           small
@@ -67,9 +65,9 @@ const ACTIONS_COLUMN: Column<Row> = {
         >
           <p>Unless someone has the chip's file, its seal can never be scanned again.</p>
         </LocalPrompt>
-      </div>
+      </>
     ),
-};
+);
 
 function Seals({ me }: { readonly me: Me }) {
   const actions = (
@@ -122,7 +120,7 @@ async function readSeal(client: TaskClient, uid: Uint8Array) {
 function SealOfChip({ uid }: Pick<Row, "uid">) {
   const seal = useLiveRead((client) => readSeal(client, uid), [bytesToHex(uid)]);
   return (
-    <Loaded load={seal} loading={<LoadingText />}>
+    <Loaded load={seal} inline>
       {(it) => (
         <div class="row">
           {it === undefined ? (

@@ -15,11 +15,10 @@ import {
 import { ownFabricators } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { hasMachineKey } from "../account/machine-keys.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Checkbox, Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
 import { machineOption, quantityText } from "../units/labels.tsx";
 
 interface StartJobProps {
@@ -53,11 +52,10 @@ function freeIn({ record }: Found<"lot", Lot>): number {
 }
 
 export function StartJob(props: StartJobProps) {
-  const resources = useLiveRead((client) => readResources(client, props.production));
   return (
-    <Loaded load={resources} loading={<LoadingText />}>
+    <Read live read={(client) => readResources(client, props.production)} inline>
       {(it) => <StartJobIfEquipped {...props} {...it} />}
-    </Loaded>
+    </Read>
   );
 }
 

@@ -3,7 +3,6 @@ import type { Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { Page } from "../ui/page.tsx";
 import { Tabs } from "../ui/tabs.tsx";
-import "./production.css";
 
 const TABS = [
   { href: "/workshop", label: "Machines" },

@@ -12,7 +12,7 @@ import * as recallTasks from "@touchmark/tasks/recalls";
 import { describeRecallSource, extendRecall } from "@touchmark/tasks/recalls";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { useLiveRead, useRead } from "../account/reads.ts";
+import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
@@ -20,7 +20,7 @@ import { Money } from "../records/money.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
+import { lines } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -65,21 +65,16 @@ export function RecallPage() {
       <Loaded load={load}>
         {({ id, record, fund, source }) => (
           <>
-            <Card>
-              <Details
-                items={[
-                  ["Reason", <bdi>{record.reason}</bdi>],
-                  ["Recalls", <bdi>{source}</bdi>],
-                  [
-                    record.as === "certifier" ? "Certifier" : "Issuer",
-                    <ParticipantLink id={record.issuer} />,
-                  ],
-                  ["Opened", <Time value={record.openedAt} />],
-                  ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
-                  ["Claim by", fund && <Time value={fund.until} />],
-                ]}
-              />
-            </Card>
+            <Card
+              details={[
+                ["Reason", <bdi>{record.reason}</bdi>],
+                ["Recalls", <bdi>{source}</bdi>],
+                [record.as === "certifier" ? "Certifier" : "Issuer", <ParticipantLink id={record.issuer} />],
+                ["Opened", <Time value={record.openedAt} />],
+                ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
+                ["Claim by", fund && <Time value={fund.until} />],
+              ]}
+            />
             {me && <Reach recall={id} isOpen={record.status === "OPEN"} />}
           </>
         )}
@@ -92,12 +87,7 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
   { header: "Unit", cell: (it) => <PassportLink unit={it.id} serial={it.serial} /> },
   {
     header: "Installed in",
-    cell: ({ assemblies }) =>
-      assemblies.map((it) => (
-        <div>
-          <PassportLink unit={it.id} serial={it.serial} />
-        </div>
-      )),
+    cell: ({ assemblies }) => lines(assemblies.map((it) => <PassportLink unit={it.id} serial={it.serial} />)),
   },
   {
     header: "Owner",

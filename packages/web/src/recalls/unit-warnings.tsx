@@ -9,7 +9,7 @@ import {
 import { type Id, idToText } from "@touchmark/core";
 import { acceptRemedy, availableRemedies } from "@touchmark/tasks/recalls";
 import { useClient } from "../account/account.ts";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Notice } from "../ui/notice.tsx";

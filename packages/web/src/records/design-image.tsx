@@ -6,6 +6,7 @@ import { Box } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
 import { valueOfLoad } from "../network/use-load.ts";
 import { cached, useCached } from "./cache.ts";
+import { DesignLink } from "./links.tsx";
 import "./design-image.css";
 
 /** Each image fills the width of its parent, at a ratio of 4:3. */
@@ -62,5 +63,15 @@ export function BlobImage({
       {isShown && <img src={url} alt={alt} onError={() => setBroken(true)} />}
       {!isShown && !isBusy && <Box strokeWidth={1.25} />}
     </span>
+  );
+}
+
+/** A design's picture and its link. */
+export function DesignLine({ version }: { readonly version: Id<"vers"> }) {
+  return (
+    <div class="goods">
+      <DesignImage version={version} />
+      <DesignLink version={version} />
+    </div>
   );
 }

@@ -2,7 +2,7 @@ import { searchDesigns } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";

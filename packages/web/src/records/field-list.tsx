@@ -1,9 +1,10 @@
 /** Shows any record, operation or event from its shape and its JSON form, with names, money and times. */
+
+import { formatShare } from "@touchmark/client/files";
 import { formatMeasurement, type Units, unitsOf } from "@touchmark/client/text";
 import { Amount, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { operationName } from "@touchmark/tasks/identity";
-import { formatPercent } from "@touchmark/tasks/trade";
+import { operationName } from "@touchmark/tasks";
 import { readRecordDetails } from "@touchmark/tasks/views";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Details } from "../ui/details.tsx";
@@ -85,7 +86,7 @@ function ListValue({
   if (items.length === 0) return <span class="muted">None</span>;
   if (shape.kind === "choice") return <>{items.map((it) => humanize(`${it}`)).join(", ")}</>;
   return (
-    <div class="field-items">
+    <div class="stack-tight">
       <ShowMore items={items} step={LIST_STEP}>
         {(json) => (
           <div>
@@ -166,7 +167,7 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
     if (value === undefined) return [];
     const isShare = typeof value === "number" && BASIS_POINTS_FIELD.test(name);
     const shown = isShare ? (
-      formatPercent(value)
+      formatShare(value)
     ) : (
       <FieldValue name={name} shape={fieldShape} json={value} context={context} />
     );

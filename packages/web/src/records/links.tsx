@@ -10,7 +10,7 @@ import { LoadingText } from "../ui/states.tsx";
 import { useCached } from "./cache.ts";
 
 /** `bdi` stops a name in a right-to-left script from reordering the text around it. */
-function Name({ load, fallback }: { readonly load: Load<string>; readonly fallback: string }) {
+export function Name({ load, fallback }: { readonly load: Load<string>; readonly fallback: string }) {
   if (load.status === "loading") return <LoadingText />;
   return <bdi>{load.status === "done" ? load.value : fallback}</bdi>;
 }
@@ -63,7 +63,7 @@ export function CopyableId<Kind extends IdKind>({
 export function UnitSerial({ id }: { readonly id: Id<"unit"> }) {
   const load = useCached(
     `serial ${idToText("unit", id)}`,
-    async (client) => (await client.require(publicUnits, id)).serial,
+    async (client) => (await client.get(publicUnits, id))?.serial ?? shortId("unit", id),
   );
   return <Name load={load} fallback={shortId("unit", id)} />;
 }

@@ -14,10 +14,11 @@ export async function readListing<K, V>(
   api: Api,
   entity: ListedEntity<K, V>,
   filter: ListingOptions,
+  pagesMax = PAGES_MAX,
 ): Promise<Listing<{ readonly id: K; readonly record: V }>> {
   const rows: { readonly id: K; readonly record: V }[] = [];
   let after: string | undefined;
-  for (let pages = 0; pages < PAGES_MAX; pages++) {
+  for (let pages = 0; pages < pagesMax; pages++) {
     const page = await api.list(entity, { ...filter, limit: PAGE_MAX, ...(after && { after }) });
     rows.push(...page.items);
     after = page.next;

@@ -3,9 +3,8 @@ import { type Id, type IdKind, idToText } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { Card } from "../ui/card.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { readListing } from "./listing.ts";
@@ -29,10 +28,9 @@ export function RecordList<Kind extends IdKind, V>({
   compare,
   ...table
 }: RecordListProps<Kind, V>) {
-  const listing = useLiveRead(({ api }) => readListing(api, entity, filter), [JSON.stringify(filter)]);
   return (
     <Card>
-      <Loaded load={listing}>
+      <Read live read={({ api }) => readListing(api, entity, filter)} inputs={[JSON.stringify(filter)]}>
         {({ rows, isComplete }) => (
           <>
             <PagedTable
@@ -43,7 +41,7 @@ export function RecordList<Kind extends IdKind, V>({
             {rows.length > 0 && <ListingNote isComplete={isComplete} />}
           </>
         )}
-      </Loaded>
+      </Read>
     </Card>
   );
 }

@@ -3,7 +3,7 @@ import { rewards } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { readRewardPage } from "@touchmark/tasks/rewards";
 import { useRoute } from "preact-iso";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -37,19 +37,18 @@ function LoadedReward({ reward, claims, rateLines, termNotes }: Awaited<ReturnTy
             <Notes notes={termNotes} />
           </Card>
         </div>
-        <Card title="Details">
-          <Details
-            items={[
-              ["Funder", <ParticipantLink id={funder} />],
-              ["Budget", money(budget)],
-              ["Paid", money(paid)],
-              ["Pending", money(reserved)],
-              isOpen ? ["Available", money(available)] : ["Returned", money(budget - paid - reserved)],
-              [isOpen ? "Ends" : "Ended", <Time value={until} />],
-              ["Id", <CopyableId kind="rwrd" id={id} />],
-            ]}
-          />
-        </Card>
+        <Card
+          title="Details"
+          details={[
+            ["Funder", <ParticipantLink id={funder} />],
+            ["Budget", money(budget)],
+            ["Paid", money(paid)],
+            ["Pending", money(reserved)],
+            isOpen ? ["Available", money(available)] : ["Returned", money(budget - paid - reserved)],
+            [isOpen ? "Ends" : "Ended", <Time value={until} />],
+            ["Id", <CopyableId kind="rwrd" id={id} />],
+          ]}
+        />
       </div>
     </Page>
   );

@@ -8,7 +8,6 @@ import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { useProven } from "../records/own-records.tsx";
-import { RecordTasks } from "../tasks/task-controls.tsx";
 import { statusBadge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -18,7 +17,7 @@ import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { DocumentLink, LaterLifePage, openFirst, SERVICE_TASKS, UnitLink } from "./frame.tsx";
+import { CaseTasks, DocumentLink, LaterLifePage, openFirst, UnitLink } from "./frame.tsx";
 
 type Row = Found<"wclm", WarrantyClaim>;
 type Remedy = NonNullable<WarrantyClaim["answer"]>["remedy"];
@@ -112,15 +111,7 @@ function Claim(props: Row) {
       />
       {status === "DISPUTED" && <ArbiterDraw of={{ kind: "warranty", id: props.id }} />}
       {until !== undefined && (
-        <div class="row">
-          <RecordTasks
-            small
-            tasks={SERVICE_TASKS}
-            entity={warrantyClaims}
-            {...props}
-            primary={[answerWarrantyClaim, ruleOnWarrantyClaim]}
-          />
-        </div>
+        <CaseTasks entity={warrantyClaims} {...props} primary={[answerWarrantyClaim, ruleOnWarrantyClaim]} />
       )}
     </Card>
   );

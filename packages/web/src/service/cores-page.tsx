@@ -8,7 +8,6 @@ import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { useProven } from "../records/own-records.tsx";
-import { RecordTasks } from "../tasks/task-controls.tsx";
 import { statusBadge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
@@ -17,7 +16,7 @@ import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import { Paged } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { DocumentLink, LaterLifePage, openFirst, SERVICE_TASKS, UnitLink } from "./frame.tsx";
+import { CaseTasks, DocumentLink, LaterLifePage, openFirst, UnitLink } from "./frame.tsx";
 
 type Row = Found<"core", CoreDeposit>;
 
@@ -93,16 +92,7 @@ function Deposit({ id: deposit, record }: Row) {
       />
       {status === "DISPUTED" && <ArbiterDraw of={{ kind: "core", id: deposit }} />}
       {until !== undefined && (
-        <div class="row">
-          <RecordTasks
-            small
-            tasks={SERVICE_TASKS}
-            entity={coreDeposits}
-            id={deposit}
-            record={record}
-            primary={[returnCore, ruleOnCore]}
-          />
-        </div>
+        <CaseTasks entity={coreDeposits} id={deposit} record={record} primary={[returnCore, ruleOnCore]} />
       )}
     </Card>
   );

@@ -1,6 +1,7 @@
 import type { Maintenance, MaintenanceItem } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import type { ComponentChildren } from "preact";
+import { UnitSerial } from "../records/links.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Table } from "../ui/tables/table.tsx";
 import { formatCount } from "../ui/text.ts";
@@ -16,10 +17,10 @@ const STATUSES = {
   life: { ok: "Within its life", due: "Expires soon", overdue: "Expired" },
 } as const;
 
-export function UnitLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial: string }) {
+export function UnitLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial?: string }) {
   return (
     <a href={`/maintenance/${idToText("unit", unit)}`}>
-      <bdi>{serial}</bdi>
+      {serial === undefined ? <UnitSerial id={unit} /> : <bdi>{serial}</bdi>}
     </a>
   );
 }

@@ -6,14 +6,14 @@ import { Gauge } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { type Me, useClient } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty } from "../ui/states.tsx";
 import { DueTable } from "./due-table.tsx";
 
 export function FleetPage() {
@@ -28,7 +28,6 @@ export function FleetPage() {
 }
 
 function Fleet({ me }: { readonly me: Me }) {
-  const load = useLiveRead((client) => client.api.call(getFleetMaintenance, { owner: me.id }));
   const empty = (
     <Empty icon={Gauge} title="Nothing is scheduled">
       A unit appears here when its design has a service plan and a meter counts for it.
@@ -40,7 +39,9 @@ function Fleet({ me }: { readonly me: Me }) {
         title="Your units"
         actions={me.roles.includes("designer") && <TaskButton task={declareServicePlan} />}
       >
-        <Loaded load={load}>{(it) => <DueTable {...it} empty={empty} />}</Loaded>
+        <Read live read={(client) => client.api.call(getFleetMaintenance, { owner: me.id })}>
+          {(it) => <DueTable {...it} empty={empty} />}
+        </Read>
       </Card>
       <FindUnit />
     </>

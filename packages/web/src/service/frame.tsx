@@ -3,12 +3,13 @@
 import { type Digest, type Id, idToText } from "@touchmark/core";
 import { tasksIn } from "@touchmark/tasks";
 import * as service from "@touchmark/tasks/service";
-import type { ComponentChildren } from "preact";
+import type { ComponentChildren, ComponentProps } from "preact";
 import { type Me } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { UnitSerial } from "../records/links.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Page } from "../ui/page.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 
@@ -54,3 +55,12 @@ export function DocumentLink({ by, digest }: { readonly by: Id<"acct">; readonly
 }
 
 export const SERVICE_TASKS = tasksIn(service);
+
+/** The buttons of an open claim or deposit. */
+export function CaseTasks<K, V>(props: Omit<ComponentProps<typeof RecordTasks<K, V>>, "tasks">) {
+  return (
+    <div class="row">
+      <RecordTasks small tasks={SERVICE_TASKS} {...props} />
+    </div>
+  );
+}

@@ -16,7 +16,7 @@ import {
   repairUnit,
 } from "@touchmark/tasks/service";
 import { type Me } from "../account/account.ts";
-import { useLiveRead, useRead } from "../account/reads.ts";
+import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { isMe } from "../records/own-records.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";

@@ -5,7 +5,7 @@ import { type Found, findOwnVersions, type TaskClient, versionTitle } from "@tou
 import { grantRemanufacture, revokeLicence } from "@touchmark/tasks/designs";
 import { RefreshCw } from "lucide-preact";
 import { type Me, useClient } from "../account/account.ts";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { moneyColumn } from "../records/money.tsx";
@@ -13,7 +13,7 @@ import { useProven } from "../records/own-records.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { actionsColumn, type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { LaterLifePage } from "./frame.tsx";
 
@@ -36,14 +36,11 @@ function Licences({ me }: { readonly me: Me }) {
     },
     moneyColumn("Royalty", ({ terms }) => [terms.royalty, terms.currency]),
     { header: "Ends", wideOnly: true, cell: (it) => <Time value={it.record.until} /> },
-    {
-      header: "Action",
-      cell: ({ id: licence }) => (
-        <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", licence) }}>
-          End
-        </TaskButton>
-      ),
-    },
+    actionsColumn(({ id: licence }) => (
+      <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", licence) }}>
+        End
+      </TaskButton>
+    )),
   ];
   return (
     <Card

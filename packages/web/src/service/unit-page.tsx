@@ -17,22 +17,22 @@ import {
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read, useLiveRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
-import { DesignTitle, ParticipantLink, UnitSerial } from "../records/links.tsx";
+import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
-import { Details } from "../ui/details.tsx";
+import { Details, lines } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { Table, TwoLines } from "../ui/tables/table.tsx";
 import { capitalize, formatCount } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
-import { DueTable } from "./due-table.tsx";
+import { DueTable, UnitLink } from "./due-table.tsx";
 import { SERVICE_TASKS } from "./frame.tsx";
 
 const SERVICES_SHOWN = 25;
@@ -99,7 +99,6 @@ function Actions({ view: { id, unit, parts, chain } }: { readonly view: UnitView
 function Sections({ view }: { readonly view: UnitView }) {
   const { id, unit, faults, meters, histories, chain } = view;
   const me = useMe();
-  const due = useLiveRead((client) => client.api.call(getUnitMaintenance, { id }));
   const reason = chain[0].inspection?.reason;
   return (
     <>
@@ -114,14 +113,14 @@ function Sections({ view }: { readonly view: UnitView }) {
           <Details
             items={[
               ["Last reading", readAt === undefined ? "No meter counts for it now" : <Time value={readAt} />],
-              ["Installed in", unit.parent && <Serial unit={unit.parent} />],
+              ["Installed in", unit.parent && <UnitLink unit={unit.parent} />],
             ]}
           />
           <MeterChart meter={meter} points={histories[at] ?? []} />
         </Card>
       ))}
       <Card title="Limits">
-        <Loaded load={due}>
+        <Read live read={(client) => client.api.call(getUnitMaintenance, { id })}>
           {(it) => (
             <DueTable
               {...it}
@@ -130,19 +129,11 @@ function Sections({ view }: { readonly view: UnitView }) {
               }
             />
           )}
-        </Loaded>
+        </Read>
       </Card>
       <History view={view} />
       {me && <Authorisations unit={id} me={me} />}
     </>
-  );
-}
-
-function Serial({ unit }: { readonly unit: Id<"unit"> }) {
-  return (
-    <a href={`/maintenance/${idToText("unit", unit)}`}>
-      <UnitSerial id={unit} />
-    </a>
   );
 }
 
@@ -183,12 +174,7 @@ function History({ view: { id, chain } }: { readonly view: UnitView }) {
     () => readServiceHistory(client, id, SERVICES_SHOWN),
     [client, last && idToText("srvc", last)],
   );
-  const serials = (ids: readonly Id<"unit">[]) =>
-    ids.map((unit) => (
-      <div>
-        <Serial unit={unit} />
-      </div>
-    ));
+  const serials = (ids: readonly Id<"unit">[]) => lines(ids.map((unit) => <UnitLink unit={unit} />));
   return (
     <Card title="Service history">
       <Loaded load={load}>

@@ -18,7 +18,6 @@ import { Dialog } from "../ui/dialog.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
-import { useSubmit } from "../ui/forms/use-submit.ts";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Spinner } from "../ui/states.tsx";
 import { capitalize, countOf } from "../ui/text.ts";
@@ -97,12 +96,17 @@ function ReviewStep({
 }: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string }) {
   const { summaries, ops, signedBy, passphrase } = review;
   const [text, setText] = useState("");
-  const { submit, isBusy, error } = useSubmit(async () => {
+  const sign = async () => {
     await passphrase?.unlock(text);
     answer(true);
-  });
+  };
   return (
-    <Form onSubmit={submit}>
+    <Form
+      submitLabel="Sign"
+      busyLabel={passphrase ? "Unlocking…" : "Sign"}
+      onSubmit={sign}
+      onCancel={() => answer(false)}
+    >
       {summaries.map((summary) => (
         <SummaryView summary={summary} />
       ))}
@@ -118,8 +122,8 @@ function ReviewStep({
           hint={PASSPHRASE_REASONS[passphrase.reason]}
         />
       )}
-      {error !== undefined && <ErrorNotice error={error} />}
-      <p class="signed-by muted small">
+
+      <p class="with-icon muted small">
         <KeyRound size={16} />
         <span>
           You sign as{" "}
@@ -132,12 +136,6 @@ function ReviewStep({
           need your passphrase.
         </span>
       </p>
-      <div class="dialog-actions">
-        <Button onClick={() => answer(false)}>Cancel</Button>
-        <Button submit variant="primary">
-          {isBusy && passphrase ? "Unlocking…" : "Sign"}
-        </Button>
-      </div>
     </Form>
   );
 }

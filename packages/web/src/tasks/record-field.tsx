@@ -2,7 +2,7 @@ import { shortId } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
 import { isListed } from "@touchmark/state";
 import { type RecordControl, recordName, type TaskClient, viewerOf } from "@touchmark/tasks";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { TextField, type ValueProps } from "../ui/forms/fields.tsx";
 

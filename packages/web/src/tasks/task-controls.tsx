@@ -23,7 +23,7 @@ import { RadioGroup } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { isShown, type TaskFieldsOptions, useTaskFields } from "./task-fields.tsx";
 
-export interface StartOptions {
+interface StartOptions {
   /** Supplies the values that users do not enter, such as a new key. */
   readonly provide?: ((client: TaskClient) => object | Promise<object>) | undefined;
   readonly onDone?: ((report: TaskReport) => void) | undefined;

@@ -4,7 +4,7 @@ import type { Control, ControlOption } from "@touchmark/tasks";
 import { type AnyField, type AnyTask, applies, type Entries, type Entry } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useId, useState } from "preact/hooks";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { fileInputOf } from "../records/file-input.ts";
@@ -113,11 +113,12 @@ function FieldControl(props: ControlProps) {
   }
   if (control.kind === "flag")
     return <Checkbox {...shared} value={value === "true"} onChange={(it) => onChange(it ? ["true"] : [])} />;
+  const { choices } = props;
+  if (choices !== undefined) return <OptionsControl {...props} kind="options" load={() => choices} />;
   if (control.kind === "choice" && isList)
     return <ChoiceList {...props} options={optionsOf(control.choices)} />;
   if (control.kind === "choice") return select(control.choices, "Not set");
-  const { choices } = props;
-  if (choices !== undefined) return <OptionsControl {...props} kind="options" load={() => choices} />;
+
   if (control.kind === "options") return <OptionsControl {...props} {...control} />;
   if (control.kind === "currency") return codes.length > 1 ? select(codes, "Automatic") : null;
   if (isList || control.kind === "paragraph") return <TextArea {...text} />;

@@ -5,13 +5,13 @@ import { orders } from "@touchmark/state";
 import { findMine, type TaskClient } from "@touchmark/tasks";
 import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/trade";
 import { Boxes } from "lucide-preact";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { EmptyCard, Loaded } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
 import { OrderParts } from "./order-parts.tsx";
 
@@ -33,14 +33,13 @@ async function readAssemblyOrders(client: TaskClient) {
 }
 
 function AssemblyOrders() {
-  const load = useLiveRead(readAssemblyOrders);
   const none = (
     <EmptyCard icon={Boxes} title="You have no assemblies in production">
       An order appears here once you accept it, if its design has a bill of materials.
     </EmptyCard>
   );
   return (
-    <Loaded load={load}>
+    <Read live read={readAssemblyOrders}>
       {(all) =>
         all.length === 0
           ? none
@@ -63,7 +62,7 @@ function AssemblyOrders() {
               </Card>
             ))
       }
-    </Loaded>
+    </Read>
   );
 }
 

@@ -3,11 +3,11 @@
 import { type Id, idToText } from "@touchmark/core";
 import { type BillOfMaterials, findAssemblies } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
+import { Details, lines } from "../ui/details.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 
 const ASSEMBLIES_SHOWN_MAX = 12;
@@ -43,19 +43,15 @@ export function BillCard({
   readonly bill: BillOfMaterials | undefined;
 }) {
   const load = useRead((client) => findAssemblies(client, id, ASSEMBLIES_SHOWN_MAX), [idToText("vers", id)]);
-  const usedIn = (valueOfLoad(load) ?? []).map((it) => (
-    <div>
-      <DesignLink version={it} />
-    </div>
-  ));
-  if (bill === undefined && usedIn.length === 0) return null;
+  const usedIn = lines((valueOfLoad(load) ?? []).map((it) => <DesignLink version={it} />));
+  if (bill === undefined && !usedIn) return null;
   return (
     <Card
       title="Bill of materials"
       description={bill && "An order ships only when each unit has these parts."}
     >
       {bill && <Table label="Parts" columns={COLUMNS} rows={linesOf(bill)} keyOf={(it) => it.key} />}
-      {usedIn.length > 0 && <Details items={[["A part of", usedIn]]} />}
+      {usedIn && <Details items={[["A part of", usedIn]]} />}
     </Card>
   );
 }

@@ -4,18 +4,16 @@ import { designVersions } from "@touchmark/state";
 import type { TaskClient, TaskReport } from "@touchmark/tasks";
 import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { DesignImage } from "../records/design-image.tsx";
+import { DesignLine } from "../records/design-image.tsx";
 import { DesignPicker } from "../records/design-picker.tsx";
 import { parseId } from "../records/ids.ts";
-import { DesignLink } from "../records/links.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { OrderTermsFields } from "./terms-fields.tsx";
 
 const NEEDS = ["qty", "maxUnitPrice", "dueIn", "configuration"];
@@ -47,10 +45,7 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
           )
         }
       >
-        <div class="goods">
-          <DesignImage version={version} />
-          <DesignLink version={version} />
-        </div>
+        <DesignLine version={version} />
         <div class="columns">{fields.render(...NEEDS)}</div>
         {royalty > 0 && (
           <p class="muted small">The price includes the royalty of {formatMoney(royalty, currency)}.</p>
@@ -70,11 +65,6 @@ async function readDesign(client: TaskClient, text: string): Promise<RequestedDe
   return { version, currency: await client.currency(currency), royalty: price };
 }
 
-function LoadedForm({ design }: { readonly design: string }) {
-  const load = useRead((client) => readDesign(client, design), [design]);
-  return <Loaded load={load}>{(it) => <NewRfqForm {...it} />}</Loaded>;
-}
-
 export function NewRfqPage() {
   const { design } = useLocation().query;
   return (
@@ -86,7 +76,13 @@ export function NewRfqPage() {
     >
       <SignedIn to="request quotes">
         {() =>
-          design ? <LoadedForm design={design} /> : <DesignPicker hrefOf={(it) => `/rfqs/new?design=${it}`} />
+          design ? (
+            <Read read={(client) => readDesign(client, design)} inputs={[design]}>
+              {(it) => <NewRfqForm {...it} />}
+            </Read>
+          ) : (
+            <DesignPicker hrefOf={(it) => `/rfqs/new?design=${it}`} />
+          )
         }
       </SignedIn>
     </Page>

@@ -1,6 +1,6 @@
 import type { Order } from "@touchmark/state";
-import { Check, X } from "lucide-preact";
 import { statusBadge } from "../ui/badge.tsx";
+import { type Step, Steps } from "../ui/steps.tsx";
 import "../records/trade.css";
 
 export const OrderBadge = statusBadge<Order["status"]>({
@@ -15,10 +15,6 @@ export const OrderBadge = statusBadge<Order["status"]>({
   SETTLED: ["Settled", "success"],
   CANCELLED: ["Cancelled", "neutral"],
 });
-
-const STEP_STATES = { done: "done", problem: "reached", ahead: "not yet" } as const;
-
-type Step = readonly [label: string, state: keyof typeof STEP_STATES];
 
 /** An order that left the usual path shows only the usual steps that it completed. */
 function stepsOf(order: Order): readonly Step[] {
@@ -40,18 +36,5 @@ function stepsOf(order: Order): readonly Step[] {
 }
 
 export function OrderSteps({ order }: { readonly order: Order }) {
-  return (
-    <ol class="order-steps" aria-label="Progress">
-      {stepsOf(order).map(([label, state]) => (
-        <li key={label} data-state={state}>
-          <span class="order-step-mark">
-            {state === "done" && <Check size={13} strokeWidth={3} />}
-            {state === "problem" && <X size={13} strokeWidth={3} />}
-          </span>
-          {label}
-          <span class="visually-hidden">: {STEP_STATES[state]}</span>
-        </li>
-      ))}
-    </ol>
-  );
+  return <Steps label="Progress" steps={stepsOf(order)} />;
 }

@@ -29,9 +29,9 @@ export function OrderTimeline({ view }: { readonly view: OrderView }) {
     .toReversed();
   return (
     <Card title="Timeline">
-      <ol class="order-timeline">
-        {newestFirst.map(({ at, label, by }) => (
-          <li key={label}>
+      <ol class="trail small">
+        {newestFirst.map(({ at, label, by }, index) => (
+          <li key={label} class={index === 0 ? "tone-info" : "tone-neutral"}>
             <p>
               {label}{" "}
               {by && (

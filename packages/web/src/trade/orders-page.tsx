@@ -23,34 +23,33 @@ import { OrderBadge } from "./order-status.tsx";
 
 type Row = Found<"ordr", Order>;
 
-const ROLE_FILTERS: readonly {
+/** A filter without values matches every order. */
+interface Filter<T> {
   readonly name: string;
   readonly label: string;
-  readonly parties?: readonly OrderParty[];
-}[] = [
+  readonly values?: readonly T[];
+}
+
+const ROLE_FILTERS: readonly Filter<OrderParty>[] = [
   { name: "all", label: "All" },
-  { name: "buying", label: "Buying", parties: ["buyer"] },
-  { name: "making", label: "Making", parties: ["maker"] },
-  { name: "inspecting", label: "Inspecting", parties: ["inspector"] },
-  { name: "carrying", label: "Carrying", parties: ["carrier"] },
-  { name: "arbitrating", label: "Arbitrating", parties: ["arbiter", "backupArbiter"] },
+  { name: "buying", label: "Buying", values: ["buyer"] },
+  { name: "making", label: "Making", values: ["maker"] },
+  { name: "inspecting", label: "Inspecting", values: ["inspector"] },
+  { name: "carrying", label: "Carrying", values: ["carrier"] },
+  { name: "arbitrating", label: "Arbitrating", values: ["arbiter", "backupArbiter"] },
 ];
 
-const STATUS_FILTERS: readonly {
-  readonly name: string;
-  readonly label: string;
-  readonly statuses?: readonly Order["status"][];
-}[] = [
+const STATUS_FILTERS: readonly Filter<Order["status"]>[] = [
   { name: "all", label: "All" },
-  { name: "placed", label: "Placed", statuses: ["PLACED"] },
+  { name: "placed", label: "Placed", values: ["PLACED"] },
   {
     name: "running",
     label: "In progress",
-    statuses: ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED"],
+    values: ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED"],
   },
-  { name: "disputed", label: "Disputed", statuses: ["DISPUTED", "RULED"] },
-  { name: "settled", label: "Settled", statuses: ["SETTLED"] },
-  { name: "cancelled", label: "Cancelled", statuses: ["CANCELLED"] },
+  { name: "disputed", label: "Disputed", values: ["DISPUTED", "RULED"] },
+  { name: "settled", label: "Settled", values: ["SETTLED"] },
+  { name: "cancelled", label: "Cancelled", values: ["CANCELLED"] },
 ];
 
 const COLUMNS: readonly Column<Row>[] = [
@@ -90,20 +89,20 @@ function FilteredOrders({ me, listing }: { readonly me: Me; readonly listing: Li
       return party !== undefined && (parties?.includes(party) ?? true);
     });
   if (withRole(undefined).length === 0) return <NoOrders />;
-  const inRole = withRole(ROLE_FILTERS.find((it) => it.name === role)?.parties);
+  const inRole = withRole(ROLE_FILTERS.find((it) => it.name === role)?.values);
   const withStatus = (statuses: readonly Order["status"][] | undefined) =>
     inRole.filter(({ record }) => statuses?.includes(record.status) ?? true);
-  const rows = withStatus(STATUS_FILTERS.find((it) => it.name === status)?.statuses);
-  const tabs = ROLE_FILTERS.filter((it) => it.name === role || withRole(it.parties).length > 0).map(
+  const rows = withStatus(STATUS_FILTERS.find((it) => it.name === status)?.values);
+  const tabs = ROLE_FILTERS.filter((it) => it.name === role || withRole(it.values).length > 0).map(
     ({ name, label }) => ({ href: hrefOf({ role: name }), label, isCurrent: name === role }),
   );
   return (
     <>
       <Tabs label="Your role" tabs={tabs} />
       <nav class="status-filters" aria-label="Status">
-        {STATUS_FILTERS.map(({ name, label, statuses }) => (
+        {STATUS_FILTERS.map(({ name, label, values }) => (
           <a href={hrefOf({ status: name })} aria-current={name === status ? "page" : undefined}>
-            {label} <strong>{withStatus(statuses).length}</strong>
+            {label} <strong>{withStatus(values).length}</strong>
           </a>
         ))}
       </nav>

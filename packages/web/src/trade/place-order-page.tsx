@@ -4,7 +4,7 @@ import type { TaskReport } from "@touchmark/tasks";
 import { createOrder } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
@@ -15,7 +15,6 @@ import { RadioGroup } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { type OrderChoices, readOrderChoices } from "./order-form.ts";
 import { OrderSummary } from "./order-summary.tsx";
 import { OrderTermsFields } from "./terms-fields.tsx";
@@ -122,11 +121,6 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
   );
 }
 
-function LoadedForm({ version }: { readonly version: string }) {
-  const choices = useLiveRead((client) => readOrderChoices(client, parseId("vers", version)), [version]);
-  return <Loaded load={choices}>{(it) => <PlaceOrderForm choices={it} />}</Loaded>;
-}
-
 export function PlaceOrderPage() {
   const { version = "" } = useRoute().params;
   return (
@@ -134,7 +128,13 @@ export function PlaceOrderPage() {
       title="Place an order"
       back={{ href: `/designs/${encodeURIComponent(version)}`, label: "Back to the design" }}
     >
-      <SignedIn to="order this design">{() => <LoadedForm version={version} />}</SignedIn>
+      <SignedIn to="order this design">
+        {() => (
+          <Read live read={(client) => readOrderChoices(client, parseId("vers", version))}>
+            {(it) => <PlaceOrderForm choices={it} />}
+          </Read>
+        )}
+      </SignedIn>
     </Page>
   );
 }

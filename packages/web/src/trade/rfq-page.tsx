@@ -1,10 +1,10 @@
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
-import { DesignImage } from "../records/design-image.tsx";
+import { useLiveRead } from "../account/reads.tsx";
+import { DesignLine } from "../records/design-image.tsx";
 import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
-import { CopyableId, DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Notes } from "../records/payouts.tsx";
 import { Card } from "../ui/card.tsx";
@@ -23,10 +23,7 @@ function RfqDetails({ view: { id, rfq, openTo } }: { readonly view: RfqView }) {
   const { version, qty, currency, bond } = rfq.agreement;
   return (
     <Card title="Details">
-      <div class="goods">
-        <DesignImage version={version} />
-        <DesignLink version={version} />
-      </div>
+      <DesignLine version={version} />
       <Details
         items={[
           ["Quantity", qty],

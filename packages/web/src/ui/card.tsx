@@ -1,13 +1,17 @@
 import type { ComponentChildren } from "preact";
 
+import { type DetailItems, Details } from "./details.tsx";
+
 interface CardProps {
   readonly title?: ComponentChildren;
   readonly description?: ComponentChildren;
   readonly actions?: ComponentChildren;
+  /** Labels and values, shown above the children. */
+  readonly details?: DetailItems;
   readonly children?: ComponentChildren;
 }
 
-export function Card({ title, description, actions, children }: CardProps) {
+export function Card({ title, description, actions, details, children }: CardProps) {
   return (
     <section class="card">
       {title !== undefined && (
@@ -19,6 +23,7 @@ export function Card({ title, description, actions, children }: CardProps) {
           {actions && <div class="row">{actions}</div>}
         </div>
       )}
+      {details && <Details items={details} />}
       {children}
     </section>
   );

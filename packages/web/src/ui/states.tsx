@@ -118,16 +118,23 @@ export function ErrorNotice({ error, onRetry }: ErrorProps) {
   );
 }
 
-interface LoadedProps<T> {
+export interface LoadedProps<T> {
   readonly load: Load<T>;
   /** Replaces the default loading state. */
   readonly loading?: ComponentChildren;
+  /** The value is a word or two, or a button. */
+  readonly inline?: boolean;
   /** It must not call hooks. Render a component instead. */
   readonly children: (value: T) => ComponentChildren;
 }
 
 /** Renders the value of `useLoad`, or its loading or error state. */
-export function Loaded<T>({ load, loading = <Loading />, children }: LoadedProps<T>) {
+export function Loaded<T>({
+  load,
+  inline,
+  loading = inline ? <LoadingText /> : <Loading />,
+  children,
+}: LoadedProps<T>) {
   if (load.status === "failed") return <LoadFailure error={load.error} onRetry={load.reload} />;
   return <>{load.status === "done" ? children(load.value) : loading}</>;
 }

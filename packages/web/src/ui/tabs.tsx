@@ -20,12 +20,15 @@ export function Tabs({ label, tabs }: TabsProps) {
   );
 }
 
+interface View {
+  readonly name: string;
+  readonly label: string;
+}
+
 /** The view that the query parameter `show` names, or else the first one, and a tab for each view. */
-export function useViews<View extends { readonly name: string; readonly label: string }>(
-  views: readonly [View, ...View[]],
-) {
+export function useViews<Views extends readonly [View, ...View[]]>(views: Views) {
   const { path, query } = useLocation();
-  const view = views.find((it) => it.name === query["show"]) ?? views[0];
+  const view: Views[number] = views.find((it) => it.name === query["show"]) ?? views[0];
   const tabs = views.map((it) => ({
     href: `${path}?show=${it.name}`,
     label: it.label,

@@ -8,7 +8,7 @@ import { Nfc } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useAction } from "../account/action.tsx";
 import { chipsInReach } from "../account/chips.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { openPage } from "../network/address.ts";
 import { isDevnet } from "../network/devnet.ts";
@@ -22,11 +22,9 @@ import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { LoadChips } from "./chip-controls.tsx";
 import { PassportLink, SealBadge } from "./labels.tsx";
 import { TagActions } from "./tag-actions.tsx";
-import "./units.css";
 
 async function readSubject(client: TaskClient, id: Id<"seal">) {
   const seal = await client.get(publicSeals, id);
@@ -41,14 +39,13 @@ type Subject = Awaited<ReturnType<typeof readSubject>>;
 
 export function CheckChipPage() {
   const text = useRoute().params["seal"];
-  const load = useLiveRead((client) => readSubject(client, parseId("seal", text)), [text]);
   return (
     <Page
       narrow
       title="Check the chip"
       description="Anyone can copy a QR code. Only the seal's chip can show that the item is present."
     >
-      <Loaded load={load}>
+      <Read live read={(client) => readSubject(client, parseId("seal", text))} inputs={[text]}>
         {(subject) => (
           <>
             <Product {...subject} />
@@ -68,7 +65,7 @@ export function CheckChipPage() {
             </SignedIn>
           </>
         )}
-      </Loaded>
+      </Read>
     </Page>
   );
 }
@@ -76,7 +73,7 @@ export function CheckChipPage() {
 function Product({ seal, unitId, unit }: Subject) {
   return (
     <Card>
-      <div class="unit-heading">
+      <div class="with-picture">
         <DesignImage version={unit.version} />
         <div>
           <h2>

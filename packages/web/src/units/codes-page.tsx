@@ -13,7 +13,7 @@ import {
 import { useState } from "preact/hooks";
 import { type Me } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
-import { useRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { RecordLink } from "../records/record-link.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
@@ -22,7 +22,6 @@ import { Card } from "../ui/card.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 
@@ -145,7 +144,6 @@ const DIVERSION_COLUMNS: readonly Column<Diversion>[] = [
 ];
 
 function Diversions({ me }: { readonly me: Me }) {
-  const load = useRead(({ api }) => api.call(listDiversions, { participant: me.id, limit: SEARCH_PAGE_MAX }));
   const empty = <p class="muted small">No recent sale or scan is outside its market.</p>;
   return (
     <Card
@@ -153,7 +151,7 @@ function Diversions({ me }: { readonly me: Me }) {
       description="Recent sales and scans outside the intended market. Locations can be faked, so treat this as advice."
       actions={me.roles.includes("maker") && <TaskButton small task={assignMarket} />}
     >
-      <Loaded load={load}>
+      <Read read={({ api }) => api.call(listDiversions, { participant: me.id, limit: SEARCH_PAGE_MAX })}>
         {({ items }) => (
           <Table
             label="Diversions"
@@ -163,7 +161,7 @@ function Diversions({ me }: { readonly me: Me }) {
             empty={empty}
           />
         )}
-      </Loaded>
+      </Read>
     </Card>
   );
 }

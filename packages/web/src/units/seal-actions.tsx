@@ -6,12 +6,12 @@ import type { SealedUnit } from "@touchmark/tasks/production";
 import { attachSeals, findBlankSeals } from "@touchmark/tasks/units";
 import type { ComponentChildren } from "preact";
 import { chipsInReach } from "../account/chips.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { isDevnet } from "../network/devnet.ts";
 import { useLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
+import { Loaded } from "../ui/states.tsx";
 import { countOf } from "../ui/text.ts";
 import { LoadChips } from "./chip-controls.tsx";
 
@@ -30,10 +30,9 @@ export function AttachSeals({
 }: Pick<ButtonStyle, "variant"> & { readonly units: readonly SealedUnit[] }) {
   const countBlanks = async (client: TaskClient) =>
     (await findBlankSeals(client, await chipsInReach(), units.length)).length;
-  const blanks = useLiveRead(countBlanks, [units.length]);
   const ids = units.map((it) => idToText("unit", it.id));
   return (
-    <Loaded load={blanks} loading={<LoadingText />}>
+    <Read live read={countBlanks} inputs={[units.length]} inline>
       {(count) =>
         count < units.length ? (
           <MissingChips>
@@ -44,7 +43,7 @@ export function AttachSeals({
           <TaskButton variant={variant} task={attachSeals} fixed={{ units: ids, slot: "body" }} />
         )
       }
-    </Loaded>
+    </Read>
   );
 }
 
@@ -59,7 +58,7 @@ export function WithChips({ seals, children }: WithChipsProps) {
   // Verifiers report the responses of an attested chip.
   const scanned = seals.filter(({ record }) => record.profile !== "attested");
   return (
-    <Loaded load={chips} loading={<LoadingText />}>
+    <Loaded load={chips} inline>
       {(found) => {
         const missing = scanned.filter(({ record }) => !found.some((it) => equalBytes(it.uid, record.uid)));
         if (missing.length === 0) return children;

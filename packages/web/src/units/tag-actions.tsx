@@ -7,14 +7,13 @@ import type { TaskClient } from "@touchmark/tasks";
 import { activateByTap, receiveByTap } from "@touchmark/tasks/units";
 import { Nfc } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { openPage } from "../network/address.ts";
 import { reserveNextTap, tapInAddress } from "../network/tap-address.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Loaded } from "../ui/states.tsx";
 
 interface TagProps {
   readonly seal: Id<"seal">;
@@ -59,9 +58,8 @@ async function readArrival(client: TaskClient, unit: Id<"unit">) {
 }
 
 function Receipt({ seal, unit }: TagProps) {
-  const load = useLiveRead((client) => readArrival(client, unit), [idToText("unit", unit)]);
   return (
-    <Loaded load={load}>
+    <Read live read={(client) => readArrival(client, unit)} inputs={[idToText("unit", unit)]}>
       {({ href, isAccepted }) => {
         if (href === undefined) return <Notice>You have no receipt to confirm for this unit.</Notice>;
         if (isAccepted) return <ReceiptTap seal={seal} orderHref={href} />;
@@ -76,7 +74,7 @@ function Receipt({ seal, unit }: TagProps) {
           </Card>
         );
       }}
-    </Loaded>
+    </Read>
   );
 }
 

@@ -13,12 +13,12 @@ import {
 } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/units";
 import { type Me } from "../account/account.ts";
-import { useRead } from "../account/reads.ts";
+import { useRead } from "../account/reads.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
+import { Loaded } from "../ui/states.tsx";
 
 interface UnitActionsProps {
   readonly unit: Found<"unit", Unit>;
@@ -58,7 +58,7 @@ export function UnitActions({ unit, seals, me, isRecalled }: UnitActionsProps) {
   const fixed = { unit: idToText("unit", unit.id) };
   const only = !isMe(me, owner) ? "custody" : isMe(me, custodian) ? "" : "ownership";
   return (
-    <Loaded load={isHandledByOrder} loading={<LoadingText />}>
+    <Loaded load={isHandledByOrder} inline>
       {(isHandled) =>
         // Accepting a delivery can release the payment, so it belongs on the order's page, after the scans.
         isHandled && order !== undefined ? (

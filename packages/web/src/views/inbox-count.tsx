@@ -1,5 +1,5 @@
 import { getInbox } from "@touchmark/api";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Badge } from "../ui/badge.tsx";
 

@@ -1,6 +1,6 @@
 import type { InboxAction, InboxItem } from "@touchmark/api";
-import { idToText } from "@touchmark/core";
-import { advances, fileRequests, receivables, rewardClaims, units } from "@touchmark/state";
+import { type Id, type IdKind, idToText } from "@touchmark/core";
+import { advances, type Entity, fileRequests, receivables, rewardClaims, units } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { cached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
@@ -40,23 +40,17 @@ export async function inboxLink(
   client: TaskClient,
   { action, record }: InboxItem,
 ): Promise<string | undefined> {
-  if (action === "arbiter.reject" && record.startsWith("freq1")) {
-    const read = () => client.require(fileRequests, parseId("freq", record));
-    return `/files/${idToText("file", (await cached(client, `request ${record}`, read)).file)}`;
-  }
+  const read = <Kind extends IdKind, V>(kind: Kind, entity: Entity<Id<Kind>, V>) =>
+    cached(client, `inbox ${record}`, () => client.require(entity, parseId(kind, record)));
+  if (action === "arbiter.reject" && record.startsWith("freq1"))
+    return `/files/${idToText("file", (await read("freq", fileRequests)).file)}`;
   if (action === "arbiter.reject") return CASE_PAGES[record.slice(0, record.indexOf("1"))];
-  if (action === "reward.decide") {
-    const read = () => client.require(rewardClaims, parseId("rwcl", record));
-    return `/rewards/${idToText("rwrd", (await cached(client, `claim ${record}`, read)).reward)}`;
-  }
-  if (action.startsWith("receivable.")) {
-    const read = () => client.require(receivables, parseId("rcv", record));
-    return `/invoices/${idToText("inv", (await cached(client, `receivable ${record}`, read)).invoice)}`;
-  }
-  if (action.startsWith("advance.")) {
-    const read = () => client.require(advances, parseId("advn", record));
-    return `/orders/${idToText("ordr", (await cached(client, `advance ${record}`, read)).order)}`;
-  }
+  if (action === "reward.decide")
+    return `/rewards/${idToText("rwrd", (await read("rwcl", rewardClaims)).reward)}`;
+  if (action.startsWith("receivable."))
+    return `/invoices/${idToText("inv", (await read("rcv", receivables)).invoice)}`;
+  if (action.startsWith("advance."))
+    return `/orders/${idToText("ordr", (await read("advn", advances)).order)}`;
   if (action !== "unit.replace") return PAGES[action]?.replace("ID", record);
   const unit = await cached(client, `unit of order ${record}`, () =>
     client.get(units, parseId("unit", record)),

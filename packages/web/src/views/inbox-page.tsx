@@ -13,7 +13,7 @@ import {
   MessageSquareQuote,
   Package,
 } from "lucide-preact";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";

@@ -9,12 +9,12 @@ import * as trade from "@touchmark/tasks/trade";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { useLiveRead } from "../account/reads.tsx";
 import { OrderExport, OrderFinance } from "../finance/order-finance.tsx";
 import { ProductionPanel } from "../production/production-panel.tsx";
-import { DesignImage } from "../records/design-image.tsx";
+import { DesignLine } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
-import { CopyableId, DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
@@ -107,10 +107,7 @@ function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: O
   });
   return (
     <Card title="Details">
-      <div class="goods">
-        <DesignImage version={terms.version} />
-        <DesignLink version={terms.version} />
-      </div>
+      <DesignLine version={terms.version} />
       <Details
         items={[
           ["Quantity", terms.qty],

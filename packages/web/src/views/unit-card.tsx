@@ -6,7 +6,7 @@ import type { TaskClient } from "@touchmark/tasks";
 import { type Found, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import { type Me } from "../account/account.ts";
-import { useLiveRead } from "../account/reads.ts";
+import { Read } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { UnitWarnings, useAuthenticity } from "../recalls/unit-warnings.tsx";
 import { DesignImage } from "../records/design-image.tsx";
@@ -17,7 +17,6 @@ import { LaterLifeActions } from "../service/later-life-actions.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { HandOverChip } from "../units/chip-controls.tsx";
 import { OfferPrice, QualityBadge, SealBadge } from "../units/labels.tsx";
 import { UnitActions } from "../units/unit-actions.tsx";
@@ -36,12 +35,11 @@ const RIGHTS = {
 /** The list is not verified, so each card proves its unit before it offers an action on it. */
 export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me }) {
   const read = (client: TaskClient) => Promise.all([client.require(units, id), sealsOnUnits(client, [id])]);
-  const load = useLiveRead(read, [idToText("unit", id)]);
   return (
     <li class="card unit-card">
-      <Loaded load={load}>
+      <Read live read={read} inputs={[idToText("unit", id)]}>
         {([record, seals]) => <ProvenUnit unit={{ id, record }} seals={seals} me={me} />}
-      </Loaded>
+      </Read>
     </li>
   );
 }
@@ -55,7 +53,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
     seals.length === 0 ? <Badge>No seal</Badge> : seals.map((it) => <SealBadge status={it.record.status} />);
   return (
     <>
-      <div class="unit-heading">
+      <div class="with-picture">
         <DesignImage version={version} />
         <div>
           <h2>

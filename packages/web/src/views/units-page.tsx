@@ -40,7 +40,7 @@ function UnitGrid({ rows, me }: { readonly rows: readonly Row[]; readonly me: Me
     <>
       <Paged rows={rows}>
         {(shown) => (
-          <ul class="unit-grid">
+          <ul class="tiles">
             {shown.map((unit) => (
               <UnitCard key={idToText("unit", unit.id)} id={unit.id} me={me} />
             ))}

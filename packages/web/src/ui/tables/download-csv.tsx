@@ -16,7 +16,6 @@ const ROWS_MAX = 10_000;
 const BATCH_ROWS = 50;
 /** Without it, Excel does not read the file as UTF-8. */
 const BYTE_ORDER_MARK = "\ufeff";
-const ACTION_HEADER = /^Actions?$/;
 
 /** Every row of a list, or a function that reads its pages from the node. */
 export type AllRows<Row> = readonly Row[] | PageReader<Row>;
@@ -54,7 +53,7 @@ async function saveCsv<Row>({ label, columns, rows: source, keyOf }: DownloadCsv
   const idsOf = (row: Row) => fullIdsIn(`${keyOf?.(row)}`);
   const hasIds = keyOf !== undefined && rows.some((row) => idsOf(row)[0] === keyOf(row));
   const id: Column<Row> = { header: "Id", cell: (row) => idsOf(row)[0] };
-  const exported = [...columns.filter((it) => !ACTION_HEADER.test(it.header)), ...(hasIds ? [id] : [])];
+  const exported = [...columns.filter((it) => it.header !== "Actions"), ...(hasIds ? [id] : [])];
   const cells: (readonly CsvCell[])[] = [];
   for (let at = 0; at < rows.length; at += BATCH_ROWS)
     cells.push(...(await readCsvCells(exported, rows.slice(at, at + BATCH_ROWS), idsOf)));

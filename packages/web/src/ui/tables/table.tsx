@@ -61,3 +61,8 @@ export function TwoLines({ first, second }: Readonly<Record<"first" | "second", 
     </>
   );
 }
+
+/** The column of a row's buttons. The CSV file leaves it out. */
+export function actionsColumn<Row>(buttons: (row: Row) => ComponentChildren): Column<Row> {
+  return { header: "Actions", number: true, cell: (row) => <div class="row">{buttons(row)}</div> };
+}
