@@ -44,7 +44,8 @@ test("the first page loads no task, and another page loads only the tasks that i
       `Promise.all(performance.getEntriesByType("resource").filter((it) => it.name.endsWith(".js"))
         .map(async (it) => (await fetch(it.name)).text())).then((all) => all.join())`,
     );
-    return tasks.filter((it) => scripts.includes(it.summary)).map((it) => it.name);
+    // The minified declaration of a task starts with its name and its title.
+    return tasks.map((it) => it.name).filter((it) => new RegExp(`name:.${it}.,title:`).test(scripts));
   };
   expect(await loadedOn("/")).toEqual([]);
   const loaded = await loadedOn("/balances");

@@ -122,7 +122,7 @@ function TrackRecord({
         <h2>Track record as a {side}</h2>
         <p class="muted small">Each organisation counts once, however many orders it had.</p>
       </div>
-      <div class="columns track-record">
+      <div class="columns columns-narrow">
         <Stat label={side === "maker" ? "Buyers served" : "Makers used"} value={completed} />
         {side === "maker" && <Stat label="Buyers with a late delivery" value={late} />}
         <Stat

@@ -18,7 +18,7 @@ export function ProductionFields(form: ProductionFieldsProps) {
       title="Production"
       description="Optional. Makers must use this material, and inspectors check these tolerances."
     >
-      <div class="columns field-columns">
+      <div class="columns columns-narrow">
         <TextField label="Material" example="PLA" {...form.bind("material")} />
         <DecimalField required={hasMaterial} label="Minimum weight" unit="g" {...form.bind("gramsMin")} />
         <DecimalField required={hasMaterial} label="Maximum weight" unit="g" {...form.bind("gramsMax")} />

@@ -16,6 +16,7 @@ import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { RadioGroup } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
@@ -32,7 +33,6 @@ import { entriesOf, INITIAL_VALUES } from "./publish-values.ts";
 
 type Parent = Found<"vers", Version>;
 
-const LISTING = ["title", "description", "tags"];
 const TERMS = ["currency", "price", "accessFee", "remix", "remixBps", "licence"];
 
 export function PublishPage() {
@@ -115,12 +115,16 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
       {parent && <Original {...parent} />}
       <FileFields files={files} onChoose={choose} />
       <Card title="Listing" description="Everyone can read this part.">
-        {fields.render(...LISTING)}
+        {fields.render("title", "description", "tags")}
       </Card>
       <Card title="Terms">
         <RadioGroup label="Access" options={POLICIES} {...bind("policy")} />
         <div class="columns">{fields.render(...TERMS)}</div>
-        {fields.renderRest(...LISTING, ...TERMS)}
+        <Disclosure summary="More terms" keepsContent>
+          <div class="stack disclosed">
+            {fields.render("licenceFile", "coAuthors", "remixFloor", "steps")}
+          </div>
+        </Disclosure>
       </Card>
       <ProductionFields values={values} bind={bind} isMeasured={isMeasured} />
       <PartFields {...bind("parts")} />

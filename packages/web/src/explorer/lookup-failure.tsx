@@ -6,21 +6,10 @@ import { Notice } from "../ui/notice.tsx";
 import { EmptyCard, LoadFailure, Loading } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 
-interface NotFoundProps {
+interface LookupStatusProps {
   readonly title: string;
   readonly advice: string;
-}
-
-function NotFound({ title, advice }: NotFoundProps) {
-  return (
-    <EmptyCard
-      icon={SearchX}
-      title={title}
-      actions={<ButtonLink href="/explorer">Back to the explorer</ButtonLink>}
-    >
-      {advice}
-    </EmptyCard>
-  );
+  readonly load: Load<unknown>;
 }
 
 /** For a read that may find nothing, which is a result and not an error. */
@@ -44,8 +33,14 @@ function LookupFailure({ error, reload }: { readonly error: unknown; readonly re
 }
 
 /** Renders the states of a lookup that has no result: loading, failed and not found. */
-export function LookupStatus({ load, ...notFound }: NotFoundProps & { readonly load: Load<unknown> }) {
+export function LookupStatus({ load, title, advice }: LookupStatusProps) {
   if (load.status === "loading") return <Loading />;
   if (load.status === "failed") return <LookupFailure {...load} />;
-  return load.value === undefined ? <NotFound {...notFound} /> : null;
+  if (load.value !== undefined) return null;
+  const back = <ButtonLink href="/explorer">Back to the explorer</ButtonLink>;
+  return (
+    <EmptyCard icon={SearchX} title={title} actions={back}>
+      {advice}
+    </EmptyCard>
+  );
 }

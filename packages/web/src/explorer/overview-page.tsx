@@ -47,7 +47,7 @@ function Figures({ status, ledgerVersion, activity, period }: FiguresProps) {
   const latency = totals?.latency === undefined ? "–" : formatNanos(totals.latency);
   const loading = <LoadingText />;
   return (
-    <div class="columns explorer-figures">
+    <div class="columns columns-narrow">
       <Stat
         label="Latest block"
         value={status ? formatCount(status.finalHeight) : loading}

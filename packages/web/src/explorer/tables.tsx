@@ -37,11 +37,9 @@ const BLOCK_COLUMNS: readonly Column<BlockSummary>[] = [
 function TransactionCell({ txid, operations: [first, ...others], participant }: TransactionSummary) {
   return (
     <>
-      <a class="transaction-link" href={transactionPath(txid)}>
-        {first === undefined ? "Private transaction" : kindTitle(first)}
-      </a>
+      <a href={transactionPath(txid)}>{first === undefined ? "Private transaction" : kindTitle(first)}</a>
       {others.length > 0 && <span class="muted"> and {others.length} more</span>}
-      <div class="muted transaction-note">
+      <div class="muted small">
         <code>{shortHex(bytesToHex(txid))}</code>
         {participant && (
           <>

@@ -120,7 +120,7 @@ function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeo
   return (
     <>
       <ActivationNotice versions={versions} />
-      <div class="columns explorer-figures">
+      <div class="columns columns-narrow">
         <Stat label="Validators" value={status.validators} note="In the current set" />
         <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />
         <Stat label="Epoch" value={formatCount(status.epoch)} note="Of the validator set" />

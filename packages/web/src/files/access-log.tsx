@@ -14,7 +14,7 @@ import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 
 const REASONS: Readonly<Record<AccessReason["kind"], string>> = {

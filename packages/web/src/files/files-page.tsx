@@ -16,7 +16,7 @@ import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Tabs, useViews } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 

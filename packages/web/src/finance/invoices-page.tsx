@@ -10,7 +10,7 @@ import {
 } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { ReceiptText } from "lucide-preact";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";

@@ -10,7 +10,7 @@ import { Name, ParticipantLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
 

@@ -11,7 +11,7 @@ import {
 } from "@touchmark/tasks/identity";
 import { Search } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { ParticipantBadge } from "../records/links.tsx";
 import { readListing } from "../records/listing.ts";

@@ -1,5 +1,5 @@
 import { describeLedgerStorage, readLedgerStorage } from "@touchmark/tasks/identity";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";

@@ -5,7 +5,7 @@ import type { TaskClient } from "@touchmark/tasks";
 import { TrendingUp } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { DesignLink } from "../records/links.tsx";
@@ -18,7 +18,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { countOf } from "../ui/text.ts";
 import {
@@ -31,7 +31,6 @@ import {
   sumsByDesign,
   totalsOverTime,
 } from "./earnings-summary.ts";
-import "./payments.css";
 
 const RANGES = { month: "Last 30 days", year: "Last 12 months", all: "All time" } as const;
 type Range = keyof typeof RANGES;
@@ -88,7 +87,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
   const empty = <p class="muted">You earned nothing in this period.</p>;
   return (
     <>
-      <div class="columns earnings-figures">
+      <div class="columns columns-narrow">
         <Stat label="Total" value={money(sums.total)} note={countOf(sums.payments, "payment")} />
         <Stat label="Royalties" value={money(sums.royalty)} note="For units made" />
         <Stat label="Access fees" value={money(sums.accessFee)} note="For opening your files" />

@@ -41,7 +41,9 @@ const COLUMNS: readonly Column<Row>[] = [
   { header: "Units left", number: true, wideOnly: true, cell: ({ record }) => record.qtyLeft },
   moneyColumn("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
   actionsColumn(({ id: offer }) => (
-    <TaskButton small task={cancelOffer} fixed={{ offer: idToText("offr", offer) }} />
+    <TaskButton small task={cancelOffer} fixed={{ offer: idToText("offr", offer) }} label={cancelOffer.title}>
+      Cancel
+    </TaskButton>
   )),
 ];
 

@@ -3,7 +3,7 @@ import { publicSeals, publicUnits, sealUids } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { createSeals } from "@touchmark/tasks/units";
 import { Nfc, Plus } from "lucide-preact";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { chipNamed, deleteChip, storedChips } from "../account/chips.ts";
 import { devnetChips } from "../account/devnet-chips.ts";
 import { useLiveRead } from "../account/reads.tsx";

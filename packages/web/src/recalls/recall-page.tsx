@@ -25,7 +25,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { PassportLink } from "../units/labels.tsx";

@@ -7,7 +7,7 @@ import { ParticipantLink } from "../records/links.tsx";
 import { RecordList } from "../records/record-list.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty } from "../ui/states.tsx";
-import { type Column } from "../ui/tables/table.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { CreateRecall } from "./create-recall.tsx";
 import { RecallStatus } from "./recall-status.tsx";

@@ -2,7 +2,7 @@
 import { equalBytes, type Id, type IdKind } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import { findRelated } from "@touchmark/tasks";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { readListing } from "./listing.ts";
 

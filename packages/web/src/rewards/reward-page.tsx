@@ -1,4 +1,4 @@
-import { type Id } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import { rewards } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { readRewardPage } from "@touchmark/tasks/rewards";

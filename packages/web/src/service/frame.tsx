@@ -4,7 +4,7 @@ import { type Digest, type Id, idToText } from "@touchmark/core";
 import { tasksIn } from "@touchmark/tasks";
 import * as service from "@touchmark/tasks/service";
 import type { ComponentChildren, ComponentProps } from "preact";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { valueOfLoad } from "../network/use-load.ts";

@@ -15,7 +15,7 @@ import {
   remanufactureUnit,
   repairUnit,
 } from "@touchmark/tasks/service";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { isMe } from "../records/own-records.tsx";

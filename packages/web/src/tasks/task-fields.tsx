@@ -26,7 +26,7 @@ interface ControlProps {
 function hintOf({ kind: { control }, options: { hint, isList } }: AnyField, isChosen = false): string {
   const notes = [
     hint,
-    isList && control.kind !== "file" && !isChosen && "Write one on each line",
+    isList && control.kind !== "file" && !isChosen && !hint?.includes("commas") && "Write one on each line",
     control.kind === "duration" && "For example 14d, 12h or 30m",
   ];
   return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");

@@ -4,16 +4,18 @@ import type { Found } from "@touchmark/tasks";
 import { type OrderParty, partyIn } from "@touchmark/tasks/trade";
 import { ClipboardList } from "lucide-preact";
 import { useLocation } from "preact-iso";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { ParticipantName } from "../records/links.tsx";
-import { type Listing } from "../records/listing.ts";
+import type { Listing } from "../records/listing.ts";
+import { readListing } from "../records/listing.ts";
 import { moneyColumn } from "../records/money.tsx";
-import { ListingNote, useLinked } from "../records/own-records.tsx";
+import { ListingNote } from "../records/own-records.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, EmptyCard, Loaded } from "../ui/states.tsx";
+import { Empty, EmptyCard } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
@@ -120,14 +122,16 @@ function FilteredOrders({ me, listing }: { readonly me: Me; readonly listing: Li
   );
 }
 
-function MyOrders({ me }: { readonly me: Me }) {
-  return <Loaded load={useLinked(orders, me)}>{(it) => <FilteredOrders me={me} listing={it} />}</Loaded>;
-}
-
 export function OrdersPage() {
   return (
     <Page title="Orders">
-      <SignedIn to="see your orders">{(me) => <MyOrders me={me} />}</SignedIn>
+      <SignedIn to="see your orders">
+        {(me) => (
+          <Read live read={({ api }) => readListing(api, orders, { of: me.idText })}>
+            {(it) => <FilteredOrders me={me} listing={it} />}
+          </Read>
+        )}
+      </SignedIn>
     </Page>
   );
 }

@@ -11,7 +11,7 @@ import {
   type IssuedCode,
 } from "@touchmark/tasks/units";
 import { useState } from "preact/hooks";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";

@@ -12,7 +12,7 @@ import {
   type UnitSeal,
 } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/units";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";

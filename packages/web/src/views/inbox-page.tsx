@@ -13,14 +13,14 @@ import {
   MessageSquareQuote,
   Package,
 } from "lucide-preact";
-import { useLiveRead } from "../account/reads.tsx";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
@@ -107,9 +107,8 @@ const CSV_COLUMNS: readonly Column<InboxItem>[] = [
 ];
 
 function InboxList() {
-  const inbox = useLiveRead(readLinkedInbox);
   return (
-    <Loaded load={inbox}>
+    <Read live read={readLinkedInbox}>
       {({ items, isComplete }) => (
         <>
           {!isComplete && (
@@ -135,7 +134,7 @@ function InboxList() {
           </Card>
         </>
       )}
-    </Loaded>
+    </Read>
   );
 }
 

@@ -3,6 +3,7 @@
 import { InputError } from "@touchmark/client";
 import type { AnyTask, TaskReport } from "@touchmark/tasks";
 import { DOMAINS, findTask } from "@touchmark/tasks/domains";
+import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { SignedIn } from "../account/signed-in.tsx";
@@ -16,7 +17,7 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { TextField } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { TASK_PAGES } from "./task-pages.ts";
 
@@ -32,34 +33,18 @@ function nounOf({ name }: AnyTask): string {
   return words.findLast((it) => it !== "create") ?? "";
 }
 
-function TaskList({
-  title,
-  tasks,
-  isOpen,
-}: {
-  readonly title: string;
-  readonly tasks: readonly AnyTask[];
-  readonly isOpen: boolean;
-}) {
-  if (tasks.length === 0) return null;
+function TaskItem({ task }: { readonly task: AnyTask }) {
   return (
-    <Card>
-      <Disclosure key={isOpen} summary={`${title} (${tasks.length})`} startsOpen={isOpen} keepsContent>
-        <ul class="items disclosed">
-          {tasks.map((it) => (
-            <li key={it.name}>
-              <a href={TASK_PAGES[it.name] ?? `/tasks/${it.name}`}>{it.title}</a> <Badge>{nounOf(it)}</Badge>
-              <p class="muted small">{it.summary}.</p>
-            </li>
-          ))}
-        </ul>
-      </Disclosure>
-    </Card>
+    <li>
+      <a href={TASK_PAGES[task.name] ?? `/tasks/${task.name}`}>{task.title}</a> <Badge>{nounOf(task)}</Badge>
+      <p class="muted small">{task.summary}.</p>
+    </li>
   );
 }
 
 export function TasksPage() {
   const [[search, setSearch], load] = [useState(""), useLoad(readDomains, [])];
+  const isSearching = search !== "";
   const words = search.toLowerCase().split(" ");
   const matches = (it: AnyTask) =>
     words.every((word) => `${it.name} ${it.title} ${it.summary}`.toLowerCase().includes(word));
@@ -67,16 +52,30 @@ export function TasksPage() {
     <Page title="All tasks" description="Everything that a participant can do on this network." narrow>
       <TextField label="Search tasks" type="search" value={search} onChange={setSearch} />
       <Loaded load={load}>
-        {(domains) =>
-          domains.map((it) => (
-            <TaskList
-              key={it.title}
-              title={it.title}
-              tasks={it.tasks.filter(matches)}
-              isOpen={search !== ""}
-            />
-          ))
-        }
+        {(domains) => {
+          const found = domains
+            .map((it) => ({ ...it, tasks: it.tasks.filter(matches) }))
+            .filter((it) => it.tasks.length > 0);
+          if (found.length === 0) return <EmptyCard icon={SearchX} title="No task matches your search" />;
+          return (
+            <Card>
+              {found.map(({ title, tasks }) => (
+                <Disclosure
+                  key={`${title} ${isSearching}`}
+                  summary={`${title} (${tasks.length})`}
+                  startsOpen={isSearching}
+                  keepsContent
+                >
+                  <ul class="items disclosed">
+                    {tasks.map((it) => (
+                      <TaskItem key={it.name} task={it} />
+                    ))}
+                  </ul>
+                </Disclosure>
+              ))}
+            </Card>
+          );
+        }}
       </Loaded>
     </Page>
   );

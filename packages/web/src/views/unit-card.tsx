@@ -5,7 +5,7 @@ import { type Unit, units } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { type Found, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
-import { type Me } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { UnitWarnings, useAuthenticity } from "../recalls/unit-warnings.tsx";

@@ -31,10 +31,12 @@ export async function checkLayout(
     await page.emulateMedia({ colorScheme: view.colorScheme });
     expect.soft(await seriousViolations(page), label).toEqual([]);
     expect.soft(await overflowOf(page), label).toBe(0);
-    if (SCREENSHOTS !== undefined)
-      await page.screenshot({
-        path: join(SCREENSHOTS, `${label.replaceAll(/\W+/g, "-")}.png`),
-        fullPage: true,
-      });
+    if (SCREENSHOTS === undefined) continue;
+    // The top bar is sticky, and would cover the middle of a scrolled page.
+    await page.evaluate("scrollTo(0, 0)");
+    await page.screenshot({
+      path: join(SCREENSHOTS, `${label.replaceAll(/\W+/g, "-")}.png`),
+      fullPage: true,
+    });
   }
 }

@@ -21,7 +21,7 @@ function classOf<Row>({ number, wideOnly }: Column<Row>): string {
 }
 
 export function Table<Row>({ label, columns, rows, allRows = rows, keyOf, empty }: TableProps<Row>) {
-  if (rows.length === 0) return typeof empty === "string" ? <p class="muted small">{empty}</p> : <>{empty}</>;
+  if (rows.length === 0) return typeof empty === "string" ? <p class="muted small">{empty}</p> : empty;
   return (
     <div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a wide table */}
