@@ -202,7 +202,6 @@ async function runDevnet(
 function demoOutput(out: Output): DemoOutput {
   return {
     note: (...lines) => out.note(...lines),
-    record: (row) => out.record(row),
     list: (columns, rows, emptyMessage) => out.list(columns, rows, emptyMessage),
     thread: async ({ api, options }, unit) =>
       out.note(...(await new ThreadFormatter(api, options.trusted).lines(unit))),

@@ -1,9 +1,9 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Witnesses, witnesses as witnessesSchema } from "@touchmark/client/light";
-import { writeDurably } from "@touchmark/client/native";
-import { closestMatch, fromJson, isRejection, type Json, toJson } from "@touchmark/core";
-import { usageError } from "../terminal/errors.ts";
+import { fromJson, isRejection, toJson } from "@touchmark/core";
+import { didYouMean, usageError } from "../terminal/errors.ts";
+import { readObjectFile, writeJson } from "../terminal/files.ts";
 import { checkName } from "../terminal/flags.ts";
 import { isObject, type JsonObject, objectOf } from "../terminal/output.ts";
 
@@ -57,8 +57,7 @@ export class Networks {
         home: typeof home === "string" ? home : undefined,
       };
     }
-    const suggestion = closestMatch(name, Object.keys(saved));
-    const hint = suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`;
+    const hint = didYouMean(name, Object.keys(saved));
     throw usageError(`unknown network ${name}${hint}`, "See `touchmark network list`.");
   }
 
@@ -70,12 +69,12 @@ export class Networks {
       ...(witnesses === undefined ? {} : { witnesses: toJson(witnessesSchema, witnesses) }),
       ...(home === undefined ? {} : { home }),
     };
-    this.write({ inUse: name, ...this.read(), networks: { ...this.saved, [name]: network } });
+    writeJson(this.path, { inUse: name, ...this.read(), networks: { ...this.saved, [name]: network } });
   }
 
   use(name: string): void {
     this.get(name);
-    this.write({ ...this.read(), inUse: name });
+    writeJson(this.path, { ...this.read(), inUse: name });
   }
 
   remove(name: string): void {
@@ -83,7 +82,7 @@ export class Networks {
     const { inUse } = this;
     const remaining = Object.entries(this.saved).filter(([it]) => it !== name);
     const keepsCurrent = inUse !== undefined && inUse !== name;
-    this.write({ ...(keepsCurrent ? { inUse } : {}), networks: Object.fromEntries(remaining) });
+    writeJson(this.path, { ...(keepsCurrent ? { inUse } : {}), networks: Object.fromEntries(remaining) });
   }
 
   private get saved(): JsonObject {
@@ -91,17 +90,6 @@ export class Networks {
   }
 
   private read(): JsonObject {
-    if (!existsSync(this.path)) return {};
-    try {
-      const found: Json = JSON.parse(readFileSync(this.path, "utf8"));
-      if (isObject(found)) return found;
-    } catch (cause) {
-      throw usageError(`cannot read ${this.path}`, "Repair or delete the file.", cause);
-    }
-    throw usageError(`${this.path} is corrupt`, "Repair or delete the file.");
-  }
-
-  private write(json: JsonObject): void {
-    writeDurably(this.path, `${JSON.stringify(json, undefined, 2)}\n`);
+    return existsSync(this.path) ? readObjectFile(this.path, "Repair or delete the file.") : {};
   }
 }

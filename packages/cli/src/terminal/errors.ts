@@ -1,6 +1,7 @@
 import { getProblem, urlOf } from "@touchmark/api";
 import { ApiError, ClientError, type ClientErrorCode, InputError, TransactionError } from "@touchmark/client";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
+import { closestMatch } from "@touchmark/core";
 import { DevnetError } from "@touchmark/devnet/errors";
 
 /** Exit codes. They are documented in docs/guide/cli.md. */
@@ -50,6 +51,20 @@ export class CliError extends Error {
 
 export function usageError(message: string, advice: string, cause?: unknown): CliError {
   return new CliError("USAGE", EXIT.usage, message, advice, cause);
+}
+
+export function notFoundError(
+  message: string,
+  advice = "Check the id, and that you are using the right network.",
+  code = "RECORD_NOT_FOUND",
+): CliError {
+  return new CliError(code, EXIT.notFound, message, advice);
+}
+
+/** The text to append to "unknown NAME", if one of the known names is similar. */
+export function didYouMean(name: string, known: readonly string[]): string {
+  const similar = closestMatch(name, known);
+  return similar === undefined ? "" : ` (did you mean ${similar}?)`;
 }
 
 const CLIENT_EXITS: Readonly<Record<ClientErrorCode, ExitCode>> = {

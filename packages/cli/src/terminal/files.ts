@@ -3,10 +3,11 @@
 import { accessSync, constants, readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { FileInput } from "@touchmark/client/files";
-import { hasCode, pathSource } from "@touchmark/client/native";
+import { hasCode, pathSource, writeDurably } from "@touchmark/client/native";
 import type { Json } from "@touchmark/core";
 import { usageError } from "./errors.ts";
 import type { Io } from "./io.ts";
+import { isObject, type JsonObject } from "./output.ts";
 
 const FILE_BYTES_MAX = 1_048_576;
 
@@ -45,6 +46,25 @@ export async function readJson(io: Pick<Io, "readInput">, file: string): Promise
   } catch (cause) {
     throw usageError(`${file} is not valid JSON`, "Check that it is the right file.", cause);
   }
+}
+
+/** Reads one of the CLI's own files. */
+export function readObjectFile(path: string, advice: string): JsonObject {
+  try {
+    const json: Json = JSON.parse(readFileSync(path, "utf8"));
+    if (isObject(json)) return json;
+  } catch (cause) {
+    throw usageError(
+      cause instanceof SyntaxError ? `${path} is corrupt` : `cannot read ${path}`,
+      advice,
+      cause,
+    );
+  }
+  throw usageError(`${path} is corrupt`, advice);
+}
+
+export function writeJson(path: string, json: Json): void {
+  writeDurably(path, `${JSON.stringify(json, undefined, 2)}\n`);
 }
 
 /** Writes the file that --out names. Never overwrites one, because it could be a key. */
