@@ -19,14 +19,13 @@ import {
 import { field } from "../fields/field.ts";
 import { unitField, unitFields } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
-import { requireActingAs } from "../records/checks.ts";
-import { readOutermost } from "../records/live-units.ts";
 import { participantName } from "../records/names.ts";
+import { onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { OWN_RECALL, requireOwnRecall } from "./recalls.ts";
+import { OWN_RECALL } from "./recalls.ts";
 
 export const acknowledgeRecallField = field.flag(
   "Acknowledge a recall",
@@ -97,7 +96,6 @@ export const offerRemedy = task({
     if ([repair, replacement, refund].filter(Boolean).length !== 1)
       throw new InputError("name one remedy", "Offer a repair, a replacement or a refund.");
     await run.submitOnly(async () => {
-      await requireOwnRecall(client, recall, "offer a remedy");
       const remedy: Remedy | undefined = repair
         ? { kind: "repair", report: await documentDigest(repair) }
         : replacement
@@ -211,15 +209,13 @@ async function chooseRemedy(
   for (const it of own)
     for (const remedy of await availableRemedies(client, it))
       if (remedy.kind === (kind ?? remedy.kind)) choices.push({ recall: it.id, remedy });
-  const [only, second] = choices;
-  if (only === undefined) throw await noRemedyError(client, serial, own, kind);
-  if (second === undefined) return only;
-  const lines = choices.map((it) => `\n  recall ${shortId("rcll", it.recall)}, remedy ${it.remedy.kind}`);
-  throw new InputError(
-    `${serial} has ${choices.length} remedies`,
-    `Choose one:${lines.join("")}`,
-    "AMBIGUOUS",
+  const only = onlyChoice(
+    choices,
+    { plural: "remedies", by: "its recall or kind" },
+    (it) => `recall ${shortId("rcll", it.recall)}, remedy ${it.remedy.kind}`,
   );
+  if (only === undefined) throw await noRemedyError(client, serial, own, kind);
+  return only;
 }
 
 const CONSEQUENCES: Readonly<Record<Remedy["kind"], string>> = {
@@ -238,13 +234,7 @@ export const acceptRemedy = task({
   inbox: ["unit.recalled"],
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const record = await client.require(units, input.unit);
-      const { serial } = record;
-      await requireActingAs(
-        client,
-        [(await readOutermost(client, record)).owner],
-        `accept a remedy for ${serial}`,
-      );
+      const { serial } = await client.require(units, input.unit);
       const { recall, remedy } = await chooseRemedy(client, input, serial);
       const notes = [CONSEQUENCES[remedy.kind], "A unit gets one remedy per recall."];
       await client.confirm({
