@@ -5,9 +5,11 @@ import { Box, Search, SearchX, Upload, X } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
+import { ListingNote } from "../records/own-records.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Form, Select, TextField } from "../ui/forms/fields.tsx";
+import { DecimalField, Select, TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, type Query, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -82,14 +84,8 @@ export function CataloguePage() {
                 allDesigns={(after) => findDesigns(client, { ...query, after }, SEARCH_PAGE_MAX)}
               />
             )}
-            <div class="row-between">
-              <Pager next={next} />
-              {items.length > 0 && (
-                <p class="muted small">
-                  This list comes from the node's index. Each design's page is verified.
-                </p>
-              )}
-            </div>
+            <Pager next={next} />
+            {items.length > 0 && <ListingNote isComplete />}
           </>
         )}
       </Loaded>
@@ -121,12 +117,7 @@ function Filters() {
             />
           )}
           {currency && (
-            <TextField
-              label="Royalty up to"
-              inputMode="decimal"
-              example={`Any ${currency} amount`}
-              {...text("max")}
-            />
+            <DecimalField label="Royalty up to" example={`Any ${currency} amount`} {...text("max")} />
           )}
           <Select label="Sort by" options={SORTS} {...choice("sort")} />
           <Button submit icon={Search}>

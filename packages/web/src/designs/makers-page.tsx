@@ -7,13 +7,14 @@ import type { ComponentChildren } from "preact";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
+import { ListingNote } from "../records/own-records.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
-import { Card } from "../ui/card.tsx";
-import { Form, TextField } from "../ui/forms/fields.tsx";
+import { TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
-import { Empty, Loaded, SignInNotice } from "../ui/states.tsx";
+import { EmptyCard, Loaded, SignInNotice } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
@@ -62,15 +63,13 @@ export function MakersPage() {
   const found = useLoad(() => search(query["after"], MAKERS_PER_PAGE).catch(ignoreDenial), [client, url]);
   if (found.status === "done" && found.value === undefined) return <MakerNames />;
   const empty = (
-    <Card>
-      <Empty
-        icon={Factory}
-        title="No makers found"
-        actions={url !== "/makers" && <ButtonLink href="/makers">Show all makers</ButtonLink>}
-      >
-        A maker appears here once it has an active machine that meets every filter.
-      </Empty>
-    </Card>
+    <EmptyCard
+      icon={Factory}
+      title="No makers found"
+      actions={url !== "/makers" && <ButtonLink href="/makers">Show all makers</ButtonLink>}
+    >
+      A maker appears here once it has an active machine that meets every filter.
+    </EmptyCard>
   );
   return (
     <Page
@@ -96,21 +95,15 @@ export function MakersPage() {
               {page.items.length === 0 ? (
                 empty
               ) : (
-                <ul class="maker-grid plain-list" aria-label="Makers">
+                <ul class="tiles maker-grid" aria-label="Makers">
                   {page.items.map((it) => (
                     <MakerCard key={idToText("acct", it.maker)} {...it} />
                   ))}
                 </ul>
               )}
               {page.items.length > 0 && <DownloadCsv label="Makers" columns={CSV_COLUMNS} rows={search} />}
-              <div class="row-between">
-                <Pager next={page.next} />
-                {page.items.length > 0 && (
-                  <p class="muted small">
-                    This list comes from the node's index. Each maker's page is verified.
-                  </p>
-                )}
-              </div>
+              <Pager next={page.next} />
+              {page.items.length > 0 && <ListingNote isComplete />}
             </>
           )
         }
@@ -142,7 +135,7 @@ function MakerNames() {
       <Loaded load={found}>
         {({ items: makers, next }) => (
           <>
-            <ul class="maker-grid plain-list" aria-label="Makers">
+            <ul class="tiles maker-grid" aria-label="Makers">
               {makers.map(({ id, record }) => (
                 <MakerTile key={idToText("acct", id)} id={id} name={record.name} places={[record.country]} />
               ))}
@@ -171,7 +164,7 @@ interface MakerTileProps {
 function MakerTile({ id, name, places, children }: MakerTileProps) {
   return (
     <li class="card maker-card">
-      <div class="maker-heading">
+      <div class="with-picture maker-heading">
         <span class="maker-initial" aria-hidden="true">
           {[...(name ?? "?")][0]}
         </span>

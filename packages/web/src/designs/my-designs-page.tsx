@@ -10,9 +10,8 @@ import {
   revokeLicence,
 } from "@touchmark/tasks/designs";
 import { PencilRuler, Upload } from "lucide-preact";
-import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
@@ -22,7 +21,7 @@ import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { actionsColumn, type Column, Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { DesignRow } from "./design-lineage.tsx";
@@ -49,11 +48,9 @@ export function MyDesignsPage() {
 }
 
 function OwnDesigns() {
-  const client = useClient();
-  const versions = useLoad(() => findOwnVersions(client), [client]);
-  const granted = useLoad(
-    () => findMine(client, licences, (it, me) => equalBytes(it.grantor, me) && it.status === "ACTIVE"),
-    [client],
+  const versions = useRead(findOwnVersions);
+  const granted = useRead((client) =>
+    findMine(client, licences, (it, me) => equalBytes(it.grantor, me) && it.status === "ACTIVE"),
   );
   const reload = (): void => {
     versions.reload();
@@ -73,7 +70,7 @@ function OwnDesigns() {
               empty
             ) : (
               <>
-                <ul class="own-designs plain-list" aria-label="Your designs">
+                <ul class="items" aria-label="Your designs">
                   {all.map((it) => (
                     <OwnDesign key={idToText("vers", it.id)} {...it} onDone={reload} />
                   ))}
@@ -135,7 +132,7 @@ function Licences({
       label="Licences"
       rows={rows}
       keyOf={(it) => idToText("licn", it.id)}
-      empty={<p class="muted small">No maker has a licence at the moment.</p>}
+      empty="No maker has a licence at the moment."
       columns={[
         { header: "Design", cell: (it) => <DesignLink version={it.record.version} /> },
         { header: "Maker", cell: (it) => <ParticipantLink id={it.record.grantee} /> },
@@ -146,15 +143,11 @@ function Licences({
           number: true,
           cell: ({ record }) => `${record.used} of ${record.quota}`,
         },
-        {
-          header: "Action",
-          number: true,
-          cell: ({ id }) => (
-            <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }} onDone={onDone}>
-              Revoke
-            </TaskButton>
-          ),
-        },
+        actionsColumn<Found<"licn", Licence>>(({ id }) => (
+          <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }} onDone={onDone}>
+            Revoke
+          </TaskButton>
+        )),
       ]}
     />
   );

@@ -1,6 +1,5 @@
 import { SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Participant, participants } from "@touchmark/state";
 import { participantName, tasksIn } from "@touchmark/tasks";
@@ -9,17 +8,16 @@ import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { CopyableId, ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { Badge } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
-import { Details } from "../ui/details.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchQuery } from "../ui/search-query.tsx";
-import { Empty, Loaded, SignInNotice } from "../ui/states.tsx";
+import { EmptyCard, Loaded, SignInNotice } from "../ui/states.tsx";
 import { Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
@@ -33,24 +31,21 @@ interface ParticipantView {
   readonly record: Participant;
 }
 
-const STATUS_TONES: Readonly<Record<Participant["status"], Tone>> = {
-  UNVERIFIED: "warning",
-  VERIFIED: "success",
-  SUSPENDED: "danger",
-  CLOSED: "neutral",
-  FUND: "info",
-};
-
 export function ParticipantPage() {
-  const client = useClient();
   const { account } = useRoute().params;
-  const load = useLoad(async (): Promise<ParticipantView> => {
-    const id = parseId("acct", account);
-    const [record, name] = await Promise.all([client.require(participants, id), participantName(client, id)]);
-    return { id, record, name };
-  }, [client, account]);
+  const load = useRead(
+    async (client): Promise<ParticipantView> => {
+      const id = parseId("acct", account);
+      const [record, name] = await Promise.all([
+        client.require(participants, id),
+        participantName(client, id),
+      ]);
+      return { id, record, name };
+    },
+    [account],
+  );
   const view = valueOfLoad(load);
-  const badge = view && <Badge tone={STATUS_TONES[view.record.status]}>{humanize(view.record.status)}</Badge>;
+  const badge = view && <ParticipantBadge status={view.record.status} />;
   return (
     <Page
       title={view?.name ?? "Participant"}
@@ -74,17 +69,16 @@ function Sections({ id, record }: ParticipantView) {
     .map((it) => it.role);
   return (
     <>
-      <Card title="Profile">
-        <Details
-          items={[
-            ["Roles", roles.length === 0 ? "Member" : roles.map(humanize).join(", ")],
-            ["Country", regionName(record.country)],
-            ["Member since", record.memberSince ? <Time value={record.memberSince} /> : undefined],
-            ["Verified by", record.registrar && <ParticipantLink id={record.registrar} />],
-            ["Id", <Copyable text={idToText("acct", id)} shown={shortId("acct", id)} />],
-          ]}
-        />
-      </Card>
+      <Card
+        title="Profile"
+        details={[
+          ["Roles", roles.length === 0 ? "Member" : roles.map(humanize).join(", ")],
+          ["Country", regionName(record.country)],
+          ["Member since", record.memberSince ? <Time value={record.memberSince} /> : undefined],
+          ["Verified by", record.registrar && <ParticipantLink id={record.registrar} />],
+          ["Id", <CopyableId kind="acct" id={id} />],
+        ]}
+      />
       <Loaded load={profile}>
         {(it) =>
           it === undefined ? (
@@ -128,7 +122,7 @@ function TrackRecord({
         <h2>Track record as a {side}</h2>
         <p class="muted small">Each organisation counts once, however many orders it had.</p>
       </div>
-      <div class="columns track-record">
+      <div class="columns columns-narrow">
         <Stat label={side === "maker" ? "Buyers served" : "Makers used"} value={completed} />
         {side === "maker" && <Stat label="Buyers with a late delivery" value={late} />}
         <Stat
@@ -179,7 +173,7 @@ function Certificates({ qualifications }: Pick<Profile, "qualifications">) {
         label="List of certificates"
         rows={qualifications}
         keyOf={(it) => it.id}
-        empty={<p class="muted small">This participant has no valid certificates.</p>}
+        empty="This participant has no valid certificates."
         columns={[
           { header: "Standard", cell: (it) => it.standard },
           { header: "Covers", cell: (it) => <a href={`/explorer/records/${it.id}`}>{it.scope}</a> },
@@ -211,9 +205,7 @@ function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesig
                 }
               />
             ) : (
-              <Card>
-                <Empty icon={Box} title="No designs yet" />
-              </Card>
+              <EmptyCard icon={Box} title="No designs yet" />
             )}
             <Pager next={next} />
           </section>

@@ -3,8 +3,7 @@ import { getLedgerVersions, listClocks, listValidators } from "@touchmark/api";
 import type { Api } from "@touchmark/client";
 import { isAccessError } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, idToText, SECOND } from "@touchmark/core";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { useRead } from "../account/reads.tsx";
 import { RecordLink } from "../records/record-link.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
@@ -13,11 +12,11 @@ import { Hex } from "../ui/hex.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
-import { countOf, humanize } from "../ui/text.ts";
+import { countOf, formatCount, humanize } from "../ui/text.ts";
 import { usePolling } from "../ui/use-polling.ts";
 import { ExplorerPage } from "./explorer-page.tsx";
-import { formatCount, formatNanos, formatOffset } from "./format.ts";
-import { ActivationNotice, LedgerVersionStat } from "./ledger-version.tsx";
+import { formatNanos, formatOffset } from "./format.ts";
+import { ActivationNotice } from "./ledger-version.tsx";
 import { ProofBadge } from "./status-badge.tsx";
 
 /** S-7: consensus ignores an older clock measurement too. */
@@ -121,11 +120,15 @@ function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeo
   return (
     <>
       <ActivationNotice versions={versions} />
-      <div class="columns explorer-figures">
+      <div class="columns columns-narrow">
         <Stat label="Validators" value={status.validators} note="In the current set" />
         <Stat label="Faults tolerated" value={tolerated} note="Offline or dishonest" />
         <Stat label="Epoch" value={formatCount(status.epoch)} note="Of the validator set" />
-        <LedgerVersionStat versions={versions} />
+        <Stat
+          label="Ledger version"
+          value={versions.active}
+          note={`This node supports up to ${versions.supported}`}
+        />
         {clocks?.uncertainty !== undefined && (
           <Stat
             label="This node's clock"
@@ -157,8 +160,7 @@ function Validators({ status, versions, rows, clocks }: Awaited<ReturnType<typeo
 }
 
 export function ValidatorsPage() {
-  const { api } = useClient();
-  const load = useLoad(() => readValidators(api), [api]);
+  const load = useRead(({ api }) => readValidators(api));
   usePolling(load.reload);
   return (
     <ExplorerPage title="Validators" description="The nodes that timestamp transactions and sign blocks.">

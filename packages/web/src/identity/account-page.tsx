@@ -6,24 +6,22 @@ import { type Me, useConnection } from "../account/account.ts";
 import type { StoredKey } from "../account/database.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { signInOf, storedKey } from "../account/stored-keys.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
-import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { countryName } from "./countries.ts";
 import { downloadBackup, Fingerprint } from "./key-parts.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
-import { RoleBadges, StatusBadge } from "./roles.tsx";
+import { RoleBadges } from "./roles.tsx";
 import { RotateKeyButton } from "./rotate-key.tsx";
 import { SessionForm } from "./session-form.tsx";
 import { SessionList } from "./session-list.tsx";
 import { StorageCard } from "./storage-card.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
-import "./identity.css";
 
 function KeyCards({ stored }: { readonly stored: StoredKey }) {
   return (
@@ -63,19 +61,19 @@ function Account({ me }: { readonly me: Me }) {
           <a href="/join">join the network</a>.
         </Notice>
       )}
-      <Card title="Profile" actions={<TestMoneyButton me={me} />}>
-        <Details
-          items={[
-            ["Name", <ParticipantLink id={me.id} />],
-            ["Status", <StatusBadge status={record.status} />],
-            ["Country", countryName(record.country)],
-            ["Roles", <RoleBadges roles={me.roles} />],
-            ["Registrar", record.registrar && <ParticipantLink id={record.registrar} />],
-            ["Account id", <Copyable text={me.idText} shown={`${shortIdText(me.idText)}…`} />],
-            ["Key fingerprint", <Fingerprint publicKey={bytesToHex(record.key)} />],
-          ]}
-        />
-      </Card>
+      <Card
+        title="Profile"
+        actions={<TestMoneyButton me={me} />}
+        details={[
+          ["Name", <ParticipantLink id={me.id} />],
+          ["Status", <ParticipantBadge status={record.status} />],
+          ["Country", countryName(record.country)],
+          ["Roles", <RoleBadges roles={me.roles} />],
+          ["Registrar", record.registrar && <ParticipantLink id={record.registrar} />],
+          ["Account id", <Copyable text={me.idText} shown={`${shortIdText(me.idText)}…`} />],
+          ["Key fingerprint", <Fingerprint publicKey={bytesToHex(record.key)} />],
+        ]}
+      />
       <Card
         title="Sessions"
         description="Temporary keys that sign daily work for you. Each one is verified, but the node could leave one out of the list."

@@ -6,17 +6,16 @@ import {
   transferMoney,
 } from "@touchmark/tasks/payments";
 import { Send, ShieldCheck, Wallet } from "lucide-preact";
-import { type Me, useClient, useMe } from "../account/account.ts";
+import { type Me, useMe } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { TestMoneyButton } from "../identity/test-money.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
-import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { EmptyCard } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Holds, HoldsOfOthers } from "./holds.tsx";
@@ -50,24 +49,14 @@ function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
         )}
       </div>
       <dl class="figures">
-        <div>
-          <dt>Available</dt>
-          <dd class="figure-main">
-            <Money amount={free} currency={currency} />
-          </dd>
-        </div>
-        <div>
-          <dt>On hold</dt>
-          <dd>
-            <Money amount={held} currency={currency} />
-          </dd>
-        </div>
-        <div>
-          <dt>Total</dt>
-          <dd>
-            <Money amount={free + held} currency={currency} />
-          </dd>
-        </div>
+        {Object.entries({ Available: free, "On hold": held, Total: free + held }).map(([label, amount]) => (
+          <div>
+            <dt>{label}</dt>
+            <dd>
+              <Money amount={amount} currency={currency} />
+            </dd>
+          </div>
+        ))}
       </dl>
       {frozen !== undefined && (
         <Notice tone="warning" title="The issuer has frozen this balance">
@@ -93,12 +82,9 @@ function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalanc
   const owned = balances.filter((it) => it.free + it.held > 0 || it.frozen !== undefined);
   if (owned.length === 0)
     return (
-      <Card>
-        <Empty icon={Wallet} title="You have no money on the ledger">
-          A currency's issuer credits your account after you pay in. Other participants can also send you
-          money.
-        </Empty>
-      </Card>
+      <EmptyCard icon={Wallet} title="You have no money on the ledger">
+        A currency's issuer credits your account after you pay in. Other participants can also send you money.
+      </EmptyCard>
     );
   return (
     <>
@@ -112,11 +98,11 @@ function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalanc
 }
 
 function Balances({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const balances = useLoad(() => readBalances(client), [client], { live: true });
   return (
     <>
-      <Loaded load={balances}>{(it) => <BalanceCards balances={it} />}</Loaded>
+      <Read live read={readBalances}>
+        {(it) => <BalanceCards balances={it} />}
+      </Read>
       <HoldsOfOthers />
       <Statement me={me} />
     </>

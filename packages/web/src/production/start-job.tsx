@@ -14,13 +14,11 @@ import {
 } from "@touchmark/tasks/production";
 import { ownFabricators } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
 import { hasMachineKey } from "../account/machine-keys.ts";
-import { useLoad } from "../network/use-load.ts";
+import { Read } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Checkbox, Select } from "../ui/forms/fields.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
 import { machineOption, quantityText } from "../units/labels.tsx";
 
 interface StartJobProps {
@@ -54,12 +52,10 @@ function freeIn({ record }: Found<"lot", Lot>): number {
 }
 
 export function StartJob(props: StartJobProps) {
-  const client = useClient();
-  const resources = useLoad(() => readResources(client, props.production), [client], { live: true });
   return (
-    <Loaded load={resources} loading={<LoadingText />}>
+    <Read live read={(client) => readResources(client, props.production)} inline>
       {(it) => <StartJobIfEquipped {...props} {...it} />}
-    </Loaded>
+    </Read>
   );
 }
 

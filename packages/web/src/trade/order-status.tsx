@@ -1,9 +1,9 @@
 import type { Order } from "@touchmark/state";
-import { Check, X } from "lucide-preact";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
+import { type Step, Steps } from "../ui/steps.tsx";
 import "../records/trade.css";
 
-const STATUSES: Readonly<Record<Order["status"], readonly [label: string, tone: Tone]>> = {
+export const OrderBadge = statusBadge<Order["status"]>({
   PLACED: ["Placed", "warning"],
   ACCEPTED: ["Accepted", "info"],
   MAKING: ["In production", "info"],
@@ -14,16 +14,7 @@ const STATUSES: Readonly<Record<Order["status"], readonly [label: string, tone: 
   RULED: ["Ruled", "warning"],
   SETTLED: ["Settled", "success"],
   CANCELLED: ["Cancelled", "neutral"],
-};
-
-export function OrderBadge({ status }: Pick<Order, "status">) {
-  const [label, tone] = STATUSES[status];
-  return <Badge tone={tone}>{label}</Badge>;
-}
-
-const STEP_STATES = { done: "done", problem: "reached", ahead: "not yet" } as const;
-
-type Step = readonly [label: string, state: keyof typeof STEP_STATES];
+});
 
 /** An order that left the usual path shows only the usual steps that it completed. */
 function stepsOf(order: Order): readonly Step[] {
@@ -45,18 +36,5 @@ function stepsOf(order: Order): readonly Step[] {
 }
 
 export function OrderSteps({ order }: { readonly order: Order }) {
-  return (
-    <ol class="order-steps" aria-label="Progress">
-      {stepsOf(order).map(([label, state]) => (
-        <li key={label} data-state={state}>
-          <span class="order-step-mark">
-            {state === "done" && <Check size={13} strokeWidth={3} />}
-            {state === "problem" && <X size={13} strokeWidth={3} />}
-          </span>
-          {label}
-          <span class="visually-hidden">: {STEP_STATES[state]}</span>
-        </li>
-      ))}
-    </ol>
-  );
+  return <Steps label="Progress" steps={stepsOf(order)} />;
 }
