@@ -65,7 +65,7 @@ test("N-406 verify reports a flipped bit in the WAL", async () => {
   await expect(verify(home)).rejects.toMatchObject({ code: "WAL_CORRUPT" });
 });
 
-test("N-405, N-406 a final transaction that the index has lost is never expired, and verify reports it", async () => {
+test("N-406 verify reports a flipped bit in a key of the transaction index", async () => {
   const home = freshHome();
   const db = await attachLevel(homePaths(home).chain);
   const key = locationKey(txidOf(payment.bytes));
@@ -75,10 +75,14 @@ test("N-405, N-406 a final transaction that the index has lost is never expired,
   await db.del(key);
   await db.close();
   await expect(verify(home)).rejects.toMatchObject(CORRUPT);
+});
+
+test("N-405, N-406 a final transaction that the index has lost is never expired, and verify reports it", async () => {
+  const home = freshHome();
   // A flipped bit in the entry's type leaves no trace at all.
-  const again = await attachLevel(homePaths(home).chain);
-  await again.del(flipped);
-  await again.close();
+  const db = await attachLevel(homePaths(home).chain);
+  await db.del(locationKey(txidOf(payment.bytes)));
+  await db.close();
   const node = await openNode(home);
   expect(await problem(post(node.url, "/v1/transactions", payment.bytes))).toBe("503 DATA_DAMAGED");
   await node.close();
