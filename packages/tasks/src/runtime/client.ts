@@ -361,7 +361,7 @@ export class TaskClient {
     });
   }
 
-  /** Like `confirm`, but always returns after the answer. It guards an effect that is not a step, such as an upload. */
+  /** Like `confirm`, but always returns after the answer. Use it before an upload, or a read that must follow the answer. */
   async confirmNow(summary: Summary): Promise<void> {
     await this.confirm(summary);
     await this.questions.flush();

@@ -222,7 +222,7 @@ async function confirmBid(
   const terms = { ...agreement, ...dues, buyer, maker: await client.me(), unitPrice, dueAt, acceptBy: dueAt };
   await checkPrice(client, terms);
   if (isFirst) await requireFunds(client, bond, currency);
-  await client.confirm({
+  await client.confirmNow({
     title: `Bid ${await client.money(unitPrice, currency)} each for ${await describeGoods(client, terms)}`,
     lines: [
       await moneyLine(client, "If you win, the buyer pays", orderTotal(terms), currency),

@@ -261,7 +261,7 @@ async function confirmPlacement(client: TaskClient, terms: Terms, isFirm: boolea
   const escrow = escrowTotal(terms);
   await requireFunds(client, escrow + arbiterFee, currency);
   const maker = await participantName(client, terms.maker);
-  await client.confirm({
+  await client.confirmNow({
     title: `Order ${await describeGoods(client, terms)} from ${maker} at ${await client.money(unitPrice, currency)} each`,
     lines: [
       ...(await buyerLines(client, terms)),

@@ -196,7 +196,7 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
   const total = orderTotal(dearest) + arbiterFee + bond + (bonus ?? 0);
   const isPublic = (contract ?? configuration) !== undefined && invited.length === 0;
   await requireFunds(client, total, currency);
-  await client.confirm({
+  await client.confirmNow({
     title: `Request ${isSealed ? "sealed" : "open"} bids for ${await describeGoods(client, deal)} at up to ${await client.money(maxUnitPrice, currency)} each`,
     lines: [
       await moneyLine(client, "You pay at most", orderTotal(dearest), currency),
