@@ -13,8 +13,8 @@ import {
   saveChannel,
 } from "@touchmark/client/native";
 import { DAY, Duration, type Id } from "@touchmark/core";
-import { chainSpace, channels, type Role, SINGLETON_KEY } from "@touchmark/state";
-import { type ChannelGenesis, channelGenesisOf, joinChannel } from "@touchmark/tasks/channels";
+import { chainSpace, channelJoinDigest, channels, type Role, SINGLETON_KEY } from "@touchmark/state";
+import { type ChannelGenesis, channelGenesisOf } from "@touchmark/tasks/channels";
 import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";
 import {
@@ -179,13 +179,26 @@ export class DevnetChannel {
     const { main, id } = this;
     const record = await (await main.as("mia")).get(channels, id);
     if (record !== undefined && record.status !== "PROPOSED") return;
-    const joinAs = async (name: string, index: number) => {
-      const path = join(this.directory, "validators", `${index}.json`);
-      const validator = signerOf(await readKeyFile(path, () => Promise.resolve("")));
-      await joinChannel(await main.as(name), { genesis: this.genesis(), validator, registers: index === 0 });
-    };
-    for (const [index, name] of Object.keys(MEMBERS).slice(0, validators).entries())
-      await joinAs(name, index);
+    const registrant = await main.once("mia", CHANNEL_NAME);
+    await registrant.submit("channel.register", id, () => ({
+      kind: "channel.register",
+      registration: this.genesis().registration,
+    }));
+    const joins = Object.keys(MEMBERS)
+      .slice(0, validators)
+      .map(async (name, index) => {
+        const path = join(this.directory, "validators", `${index}.json`);
+        const key = signerOf(await readKeyFile(path, () => Promise.resolve("")));
+        const client = await main.once(name, `channel-join-${name}`);
+        const proof = key.sign(channelJoinDigest(client.light.chain, id, main.account(name)));
+        await client.submit("channel.join", id, () => ({
+          kind: "channel.join",
+          channel: id,
+          validator: key.publicKey,
+          proof,
+        }));
+      });
+    await Promise.all(joins);
   }
 
   private genesis(): ChannelGenesis {
