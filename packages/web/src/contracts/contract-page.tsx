@@ -1,4 +1,3 @@
-import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { contracts } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
@@ -11,24 +10,20 @@ import {
 } from "@touchmark/tasks/contracts";
 import { Download } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useClient, useMe } from "../account/account.ts";
-import { useAction } from "../account/action.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { useMe } from "../account/account.ts";
+import { ActionButton } from "../account/action-button.tsx";
+import { useLiveRead } from "../account/reads.tsx";
 import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
-import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { CopyableId, DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { AmountRow, Notes } from "../records/payouts.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { Copyable } from "../ui/copyable.tsx";
-import { Details } from "../ui/details.tsx";
 import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
-import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Page, PendingPage } from "../ui/page.tsx";
 import { Time } from "../ui/time.tsx";
 import { ContractBadge } from "./contract-badge.tsx";
 import { Statements } from "./statements.tsx";
@@ -61,18 +56,16 @@ const PRIMARY = [
 ];
 
 function DownloadRight({ page: { id: contract, serial } }: PageProps) {
-  const start = useAction();
-  const save = () =>
-    start({
-      title: "Download the right of use",
-      success: "You downloaded the file. Anyone who has a copy can present it to a lock.",
-      run: (client) => tasks.exportRightOfUse(client, { contract }),
-      onDone: ({ file }) => download(`${serial.replaceAll(/[^\w-]/g, "_")}.right`, JSON.stringify(file)),
-    });
   return (
-    <Button icon={Download} onClick={save}>
+    <ActionButton
+      icon={Download}
+      title="Download the right of use"
+      success="You downloaded the file. Anyone who has a copy can present it to a lock."
+      run={(client) => tasks.exportRightOfUse(client, { contract })}
+      onDone={({ file }) => download(`${serial.replaceAll(/[^\w-]/g, "_")}.right`, JSON.stringify(file))}
+    >
       Right-of-use file
-    </Button>
+    </ActionButton>
   );
 }
 
@@ -148,23 +141,22 @@ function Escrow({ page: { contract, reserved } }: PageProps) {
 function ContractDetails({ page: { id, contract, serial, version, reading } }: PageProps) {
   const { terms, account } = contract;
   return (
-    <Card title="Details">
-      <Details
-        items={[
-          ["Unit", <a href={`/p/${idToText("unit", terms.unit)}`}>{serial}</a>],
-          ["Design", version && <DesignLink version={version} />],
-          ["Provider", <ParticipantLink id={terms.provider} />],
-          ["Customer", <ParticipantLink id={terms.customer} />],
-          ["Arbiter", <ParticipantLink id={terms.arbiter} />],
-          ["Started", account && <Time value={account.start} />],
-          ["Periods settled", account && `${account.settled} of ${account.periods}`],
-          ["Meter", reading && `${reading.total.toLocaleString("en-GB")} ${terms.meter}`],
-          ["Last reading", reading && <Time value={reading.at} />],
-          ["Cap per period", terms.meter && <Money amount={terms.cap} currency={terms.currency} />],
-          ["Id", <Copyable text={idToText("ctrt", id)} shown={shortId("ctrt", id)} />],
-        ]}
-      />
-    </Card>
+    <Card
+      title="Details"
+      details={[
+        ["Unit", <a href={`/p/${idToText("unit", terms.unit)}`}>{serial}</a>],
+        ["Design", version && <DesignLink version={version} />],
+        ["Provider", <ParticipantLink id={terms.provider} />],
+        ["Customer", <ParticipantLink id={terms.customer} />],
+        ["Arbiter", <ParticipantLink id={terms.arbiter} />],
+        ["Started", account && <Time value={account.start} />],
+        ["Periods settled", account && `${account.settled} of ${account.periods}`],
+        ["Meter", reading && `${reading.total.toLocaleString("en-GB")} ${terms.meter}`],
+        ["Last reading", reading && <Time value={reading.at} />],
+        ["Cap per period", terms.meter && <Money amount={terms.cap} currency={terms.currency} />],
+        ["Id", <CopyableId kind="ctrt" id={id} />],
+      ]}
+    />
   );
 }
 
@@ -213,14 +205,7 @@ function LoadedContract({ page }: PageProps) {
 
 export function ContractPage() {
   const { params } = useRoute();
-  const client = useClient();
-  const page = useLoad(() => readContractPage(client, parseId("ctrt", params["contract"])), [client], {
-    live: true,
-  });
+  const page = useLiveRead((client) => readContractPage(client, parseId("ctrt", params["contract"])));
   if (page.status === "done") return <LoadedContract page={page.value} />;
-  return (
-    <Page title="Contract" back={BACK}>
-      <Loaded load={page}>{() => null}</Loaded>
-    </Page>
-  );
+  return <PendingPage title="Contract" back={BACK} load={page} />;
 }

@@ -8,7 +8,7 @@ import { mayReadFile } from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
-import { useLoad } from "../network/use-load.ts";
+import { Read } from "../account/reads.tsx";
 import { Money } from "../records/money.tsx";
 import { saveFile } from "../records/save-file.ts";
 import { Button } from "../ui/button.tsx";
@@ -18,7 +18,7 @@ import { download } from "../ui/download.ts";
 import { useSubmit } from "../ui/forms/use-submit.ts";
 import { Notice } from "../ui/notice.tsx";
 import { signInLink } from "../ui/sign-in-link.ts";
-import { ErrorNotice, Loaded, LoadingText } from "../ui/states.tsx";
+import { ErrorNotice } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
 import { policyOf } from "./policies.tsx";
@@ -73,12 +73,10 @@ export function DesignFile({ page: { version, metadata, files, content } }: Desi
 }
 
 function Restriction({ standard }: NonNullable<FileRecord["restriction"]>) {
-  const client = useClient();
-  const record = useLoad(() => client.require(standards, standard), [client, standard]);
   return (
-    <Loaded load={record} loading={<LoadingText />}>
+    <Read read={(client) => client.require(standards, standard)} inputs={[standard]} inline>
       {(it) => `Machines certified to ${it.code}`}
-    </Loaded>
+    </Read>
   );
 }
 
@@ -118,10 +116,8 @@ function ProtectedDownload({
   readonly record: FileRecord;
   readonly name: string;
 }) {
-  const client = useClient();
-  const access = useLoad(() => mayReadFile(client, { id, record }), [client, record]);
   return (
-    <Loaded load={access} loading={<LoadingText />}>
+    <Read read={(client) => mayReadFile(client, { id, record })} inputs={[record]} inline>
       {(mayRead) =>
         mayRead ? (
           <ActionButton
@@ -136,6 +132,6 @@ function ProtectedDownload({
           <p class="muted small">Only makers with a licence can get the file. You do not need it to order.</p>
         )
       }
-    </Loaded>
+    </Read>
   );
 }

@@ -15,10 +15,12 @@ import { RecordLink } from "../records/record-link.tsx";
 import { shortHex } from "../ui/hex.tsx";
 import { Empty } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
+import { formatCount } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { BlockLink, transactionPath } from "./chain-links.tsx";
-import { formatCount } from "./format.ts";
 import { StatusBadge } from "./status-badge.tsx";
+
+export const PAGE_ROWS = 25;
 
 const BLOCK_COLUMNS: readonly Column<BlockSummary>[] = [
   { header: "Block", cell: (it) => <BlockLink height={it.height} /> },
@@ -35,11 +37,9 @@ const BLOCK_COLUMNS: readonly Column<BlockSummary>[] = [
 function TransactionCell({ txid, operations: [first, ...others], participant }: TransactionSummary) {
   return (
     <>
-      <a class="transaction-link" href={transactionPath(txid)}>
-        {first === undefined ? "Private transaction" : kindTitle(first)}
-      </a>
+      <a href={transactionPath(txid)}>{first === undefined ? "Private transaction" : kindTitle(first)}</a>
       {others.length > 0 && <span class="muted"> and {others.length} more</span>}
-      <div class="muted transaction-note">
+      <div class="muted small">
         <code>{shortHex(bytesToHex(txid))}</code>
         {participant && (
           <>
@@ -64,18 +64,22 @@ interface TableProps<Row> {
   readonly allRows?: PageReader<Row>;
 }
 
-export function allBlocks(api: Api): PageReader<BlockSummary> {
+export function allBlocks(api: Api, limit = PAGE_MAX): PageReader<BlockSummary> {
   return (cursor) => {
     const before = Number(cursor);
-    return api.call(listBlocks, { limit: PAGE_MAX, ...(Height.is(before) && { before }) });
+    return api.call(listBlocks, { limit, ...(Height.is(before) && { before }) });
   };
 }
 
 /** The transactions of one block, or of the chain. */
-export function allTransactions(api: Api, height?: Height): PageReader<TransactionSummary> {
+export function allTransactions(
+  api: Api,
+  height?: Height,
+  limit = SEARCH_PAGE_MAX,
+): PageReader<TransactionSummary> {
   return (after) =>
     api.call(listTransactions, {
-      limit: SEARCH_PAGE_MAX,
+      limit,
       ...(height !== undefined && { height }),
       ...(after && { after }),
     });

@@ -4,14 +4,13 @@ import { type Proposal, proposals } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { isPendingProposal, listProposals } from "@touchmark/tasks/governance";
 import { Landmark } from "lucide-preact";
-import { useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import { Read } from "../account/reads.tsx";
 import { useCached } from "../records/cache.ts";
-import { ParticipantLink } from "../records/links.tsx";
+import { Name, ParticipantLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
-import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
-import { PagedRows } from "../ui/tables/paged-rows.tsx";
-import { type Column, Table } from "../ui/tables/table.tsx";
+import { Empty } from "../ui/states.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
 
@@ -23,10 +22,10 @@ function ProposalLink({ id }: Pick<Row, "id">) {
   const title = useCached(`proposal ${text}`, async (client) =>
     proposalTitle(client, (await client.require(proposals, id)).action),
   );
-  if (title.status === "loading") return <LoadingText />;
+
   return (
     <a href={`/governance/${text}`}>
-      <bdi>{title.status === "done" ? title.value : shortId("prop", id)}</bdi>
+      <Name load={title} fallback={shortId("prop", id)} />
     </a>
   );
 }
@@ -57,26 +56,19 @@ const EMPTY = (
 
 /** Pending proposals come first. */
 export function ProposalList() {
-  const client = useClient();
-  const load = useLoad(() => listProposals(client), [client], { live: true });
   const rank = (it: Row) => Number(!isPendingProposal(it.record));
   return (
     <Card>
-      <Loaded load={load}>
+      <Read live read={listProposals}>
         {(all) => (
           <>
-            <PagedRows items={all.toSorted((a, b) => rank(a) - rank(b))}>
-              {(rows, every) => (
-                <Table
-                  label="Proposals"
-                  columns={COLUMNS}
-                  rows={rows}
-                  allRows={every}
-                  keyOf={(it) => idToText("prop", it.id)}
-                  empty={EMPTY}
-                />
-              )}
-            </PagedRows>
+            <PagedTable
+              label="Proposals"
+              columns={COLUMNS}
+              rows={all.toSorted((a, b) => rank(a) - rank(b))}
+              keyOf={(it) => idToText("prop", it.id)}
+              empty={EMPTY}
+            />
             {all.length > 0 && (
               <p class="muted small">
                 This node lists the proposals. Each proposal's page verifies its status and votes.
@@ -84,7 +76,7 @@ export function ProposalList() {
             )}
           </>
         )}
-      </Loaded>
+      </Read>
     </Card>
   );
 }

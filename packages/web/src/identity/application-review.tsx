@@ -9,18 +9,16 @@ import {
   verifyKeyRequest,
 } from "@touchmark/tasks/identity";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
 import { findHolder } from "../account/connection.ts";
 import type { Application } from "../account/database.ts";
+import { Read } from "../account/reads.tsx";
 import { storedKey } from "../account/stored-keys.ts";
-import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
-import { Button, ButtonLink } from "../ui/button.tsx";
+import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
-import { Form } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { requestOf } from "./application-link.ts";
 import { countryName } from "./countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
@@ -72,7 +70,10 @@ function ApprovalForm({
   const { name, country, legalId, key } = request;
   const start = useStartTask();
   return (
-    <Form onSubmit={() => start(approveRegistration, {}, { provide: () => ({ request, roles }) })}>
+    <Form
+      submitLabel="Approve"
+      onSubmit={() => start(approveRegistration, {}, { provide: () => ({ request, roles }) })}
+    >
       <Details
         items={[
           ["Name", <bdi>{name}</bdi>],
@@ -91,20 +92,13 @@ function ApprovalForm({
         value={roles}
         onChange={setRoles}
       />
-      <div>
-        <Button submit variant="primary">
-          Approve
-        </Button>
-      </div>
     </Form>
   );
 }
 
 export function ApplicationReview({ application }: { readonly application: Application }) {
-  const client = useClient();
-  const load = useLoad(() => check(client, application), [client, application], { live: true });
   return (
-    <Loaded load={load}>
+    <Read live read={(client) => check(client, application)} inputs={[application]}>
       {({ request, approvedAs }) =>
         approvedAs === undefined ? (
           <ApprovalForm request={request} application={application} />
@@ -112,6 +106,6 @@ export function ApplicationReview({ application }: { readonly application: Appli
           <Approved request={request} participant={approvedAs} />
         )
       }
-    </Loaded>
+    </Read>
   );
 }

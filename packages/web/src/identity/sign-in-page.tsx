@@ -16,7 +16,6 @@ import { SecureContext } from "./key-parts.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
 import { RestoreForm } from "./restore-form.tsx";
 import { SessionForm } from "./session-form.tsx";
-import "./identity.css";
 
 const KEY_NOTES = {
   Old: "Keep it until you have renewed the key shares of your files, and replaced it in your channels.",

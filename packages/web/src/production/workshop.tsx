@@ -1,10 +1,8 @@
 import type { ComponentChildren } from "preact";
-import { useLocation } from "preact-iso";
 import type { Me } from "../account/account.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { Page } from "../ui/page.tsx";
 import { Tabs } from "../ui/tabs.tsx";
-import "./production.css";
 
 const TABS = [
   { href: "/workshop", label: "Machines" },
@@ -16,10 +14,9 @@ const TABS = [
 
 /** The frame of the workshop's pages. */
 export function Workshop({ children }: { readonly children: (me: Me) => ComponentChildren }) {
-  const { path } = useLocation();
   return (
     <Page title="Workshop" description="Your equipment, stock, prices and jobs.">
-      <Tabs label="Workshop" tabs={TABS.map((it) => ({ ...it, isCurrent: it.href === path }))} />
+      <Tabs label="Workshop" tabs={TABS} />
       <SignedIn to="see your workshop">{children}</SignedIn>
     </Page>
   );

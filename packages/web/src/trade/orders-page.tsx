@@ -4,52 +4,54 @@ import type { Found } from "@touchmark/tasks";
 import { type OrderParty, partyIn } from "@touchmark/tasks/trade";
 import { ClipboardList } from "lucide-preact";
 import { useLocation } from "preact-iso";
-import { type Me, useClient } from "../account/account.ts";
+import type { Me } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { useLoad } from "../network/use-load.ts";
 import { ParticipantName } from "../records/links.tsx";
-import { type Listing, readListing } from "../records/listing.ts";
-import { Money } from "../records/money.tsx";
+import type { Listing } from "../records/listing.ts";
+import { readListing } from "../records/listing.ts";
+import { moneyColumn } from "../records/money.tsx";
+import { ListingNote } from "../records/own-records.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty, EmptyCard } from "../ui/states.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
+import { GoodsLink } from "./goods-link.tsx";
 import { OrderBadge } from "./order-status.tsx";
-import { GoodsLink, RecordList } from "./record-list.tsx";
 
 type Row = Found<"ordr", Order>;
 
-const ROLE_FILTERS: readonly {
+/** A filter without values matches every order. */
+interface Filter<T> {
   readonly name: string;
   readonly label: string;
-  readonly parties?: readonly OrderParty[];
-}[] = [
+  readonly values?: readonly T[];
+}
+
+const ROLE_FILTERS: readonly Filter<OrderParty>[] = [
   { name: "all", label: "All" },
-  { name: "buying", label: "Buying", parties: ["buyer"] },
-  { name: "making", label: "Making", parties: ["maker"] },
-  { name: "inspecting", label: "Inspecting", parties: ["inspector"] },
-  { name: "carrying", label: "Carrying", parties: ["carrier"] },
-  { name: "arbitrating", label: "Arbitrating", parties: ["arbiter", "backupArbiter"] },
+  { name: "buying", label: "Buying", values: ["buyer"] },
+  { name: "making", label: "Making", values: ["maker"] },
+  { name: "inspecting", label: "Inspecting", values: ["inspector"] },
+  { name: "carrying", label: "Carrying", values: ["carrier"] },
+  { name: "arbitrating", label: "Arbitrating", values: ["arbiter", "backupArbiter"] },
 ];
 
-const STATUS_FILTERS: readonly {
-  readonly name: string;
-  readonly label: string;
-  readonly statuses?: readonly Order["status"][];
-}[] = [
+const STATUS_FILTERS: readonly Filter<Order["status"]>[] = [
   { name: "all", label: "All" },
-  { name: "placed", label: "Placed", statuses: ["PLACED"] },
+  { name: "placed", label: "Placed", values: ["PLACED"] },
   {
     name: "running",
     label: "In progress",
-    statuses: ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED"],
+    values: ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED"],
   },
-  { name: "disputed", label: "Disputed", statuses: ["DISPUTED", "RULED"] },
-  { name: "settled", label: "Settled", statuses: ["SETTLED"] },
-  { name: "cancelled", label: "Cancelled", statuses: ["CANCELLED"] },
+  { name: "disputed", label: "Disputed", values: ["DISPUTED", "RULED"] },
+  { name: "settled", label: "Settled", values: ["SETTLED"] },
+  { name: "cancelled", label: "Cancelled", values: ["CANCELLED"] },
 ];
 
 const COLUMNS: readonly Column<Row>[] = [
@@ -61,28 +63,22 @@ const COLUMNS: readonly Column<Row>[] = [
   { header: "Buyer", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.terms.buyer} /> },
   { header: "Maker", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.terms.maker} /> },
   { header: "Placed", wideOnly: true, cell: ({ record }) => <Time value={record.placedAt} /> },
-  {
-    header: "Price",
-    number: true,
-    cell: ({ record: { terms } }) => <Money amount={orderTotal(terms)} currency={terms.currency} />,
-  },
+  moneyColumn("Price", ({ record: { terms } }) => [orderTotal(terms), terms.currency]),
 ];
 
 function NoOrders() {
   return (
-    <Card>
-      <Empty
-        icon={ClipboardList}
-        title="You have no orders yet"
-        actions={
-          <ButtonLink variant="primary" href="/">
-            Browse designs
-          </ButtonLink>
-        }
-      >
-        The orders that you place, make, inspect or deliver appear here.
-      </Empty>
-    </Card>
+    <EmptyCard
+      icon={ClipboardList}
+      title="You have no orders yet"
+      actions={
+        <ButtonLink variant="primary" href="/">
+          Browse designs
+        </ButtonLink>
+      }
+    >
+      The orders that you place, make, inspect or deliver appear here.
+    </EmptyCard>
   );
 }
 
@@ -95,47 +91,47 @@ function FilteredOrders({ me, listing }: { readonly me: Me; readonly listing: Li
       return party !== undefined && (parties?.includes(party) ?? true);
     });
   if (withRole(undefined).length === 0) return <NoOrders />;
-  const inRole = withRole(ROLE_FILTERS.find((it) => it.name === role)?.parties);
+  const inRole = withRole(ROLE_FILTERS.find((it) => it.name === role)?.values);
   const withStatus = (statuses: readonly Order["status"][] | undefined) =>
     inRole.filter(({ record }) => statuses?.includes(record.status) ?? true);
-  const rows = withStatus(STATUS_FILTERS.find((it) => it.name === status)?.statuses);
-  const tabs = ROLE_FILTERS.filter((it) => it.name === role || withRole(it.parties).length > 0).map(
+  const rows = withStatus(STATUS_FILTERS.find((it) => it.name === status)?.values);
+  const tabs = ROLE_FILTERS.filter((it) => it.name === role || withRole(it.values).length > 0).map(
     ({ name, label }) => ({ href: hrefOf({ role: name }), label, isCurrent: name === role }),
   );
   return (
     <>
       <Tabs label="Your role" tabs={tabs} />
       <nav class="status-filters" aria-label="Status">
-        {STATUS_FILTERS.map(({ name, label, statuses }) => (
+        {STATUS_FILTERS.map(({ name, label, values }) => (
           <a href={hrefOf({ status: name })} aria-current={name === status ? "page" : undefined}>
-            {label} <strong>{withStatus(statuses).length}</strong>
+            {label} <strong>{withStatus(values).length}</strong>
           </a>
         ))}
       </nav>
       <Card>
-        <RecordList
+        <PagedTable
           label="Orders"
           columns={COLUMNS}
           rows={rows.toSorted((a, b) => Number(b.record.placedAt - a.record.placedAt))}
-          isComplete={listing.isComplete}
           keyOf={(it) => idToText("ordr", it.id)}
           empty={<Empty icon={ClipboardList} title="No orders match these filters" />}
         />
+        <ListingNote isComplete={listing.isComplete} />
       </Card>
     </>
   );
 }
 
-function MyOrders({ me }: { readonly me: Me }) {
-  const client = useClient();
-  const listing = useLoad(() => readListing(client.api, orders, { of: me.idText }), [client], { live: true });
-  return <Loaded load={listing}>{(it) => <FilteredOrders me={me} listing={it} />}</Loaded>;
-}
-
 export function OrdersPage() {
   return (
     <Page title="Orders">
-      <SignedIn to="see your orders">{(me) => <MyOrders me={me} />}</SignedIn>
+      <SignedIn to="see your orders">
+        {(me) => (
+          <Read live read={({ api }) => readListing(api, orders, { of: me.idText })}>
+            {(it) => <FilteredOrders me={me} listing={it} />}
+          </Read>
+        )}
+      </SignedIn>
     </Page>
   );
 }

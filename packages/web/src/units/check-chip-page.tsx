@@ -6,15 +6,14 @@ import { publicSeals, publicUnits } from "@touchmark/state";
 import { checkSeal, type TaskClient } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";
 import { chipsInReach } from "../account/chips.ts";
+import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { openPage } from "../network/address.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { saveOwnScan } from "../network/own-scan.ts";
 import { tapInAddress } from "../network/tap-address.ts";
-import { useLoad } from "../network/use-load.ts";
 import { DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
@@ -23,11 +22,9 @@ import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { LoadChips } from "./chip-controls.tsx";
 import { PassportLink, SealBadge } from "./labels.tsx";
 import { TagActions } from "./tag-actions.tsx";
-import "./units.css";
 
 async function readSubject(client: TaskClient, id: Id<"seal">) {
   const seal = await client.get(publicSeals, id);
@@ -42,15 +39,13 @@ type Subject = Awaited<ReturnType<typeof readSubject>>;
 
 export function CheckChipPage() {
   const text = useRoute().params["seal"];
-  const client = useClient();
-  const load = useLoad(() => readSubject(client, parseId("seal", text)), [client, text], { live: true });
   return (
     <Page
       narrow
       title="Check the chip"
       description="Anyone can copy a QR code. Only the seal's chip can show that the item is present."
     >
-      <Loaded load={load}>
+      <Read live read={(client) => readSubject(client, parseId("seal", text))} inputs={[text]}>
         {(subject) => (
           <>
             <Product {...subject} />
@@ -70,7 +65,7 @@ export function CheckChipPage() {
             </SignedIn>
           </>
         )}
-      </Loaded>
+      </Read>
     </Page>
   );
 }
@@ -78,7 +73,7 @@ export function CheckChipPage() {
 function Product({ seal, unitId, unit }: Subject) {
   return (
     <Card>
-      <div class="unit-heading">
+      <div class="with-picture">
         <DesignImage version={unit.version} />
         <div>
           <h2>

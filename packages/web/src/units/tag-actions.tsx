@@ -7,15 +7,13 @@ import type { TaskClient } from "@touchmark/tasks";
 import { activateByTap, receiveByTap } from "@touchmark/tasks/units";
 import { Nfc } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { useClient } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
 import { openPage } from "../network/address.ts";
 import { reserveNextTap, tapInAddress } from "../network/tap-address.ts";
-import { useLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { Loaded } from "../ui/states.tsx";
 
 interface TagProps {
   readonly seal: Id<"seal">;
@@ -60,10 +58,8 @@ async function readArrival(client: TaskClient, unit: Id<"unit">) {
 }
 
 function Receipt({ seal, unit }: TagProps) {
-  const client = useClient();
-  const load = useLoad(() => readArrival(client, unit), [client, idToText("unit", unit)], { live: true });
   return (
-    <Loaded load={load}>
+    <Read live read={(client) => readArrival(client, unit)} inputs={[idToText("unit", unit)]}>
       {({ href, isAccepted }) => {
         if (href === undefined) return <Notice>You have no receipt to confirm for this unit.</Notice>;
         if (isAccepted) return <ReceiptTap seal={seal} orderHref={href} />;
@@ -78,7 +74,7 @@ function Receipt({ seal, unit }: TagProps) {
           </Card>
         );
       }}
-    </Loaded>
+    </Read>
   );
 }
 

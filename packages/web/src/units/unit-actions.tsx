@@ -12,13 +12,13 @@ import {
   type UnitSeal,
 } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/units";
-import { type Me, useClient } from "../account/account.ts";
-import { useLoad } from "../network/use-load.ts";
+import type { Me } from "../account/account.ts";
+import { useRead } from "../account/reads.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { Loaded, LoadingText } from "../ui/states.tsx";
+import { Loaded } from "../ui/states.tsx";
 
 interface UnitActionsProps {
   readonly unit: Found<"unit", Unit>;
@@ -44,19 +44,21 @@ const DESIGNED_TASKS: readonly AnyTask[] = [
 const OTHER_TASKS = tasksIn(tasks).filter((it) => !MAIN_TASKS.includes(it) && !DESIGNED_TASKS.includes(it));
 
 export function UnitActions({ unit, seals, me, isRecalled }: UnitActionsProps) {
-  const client = useClient();
   const { status, order, offer, owner, custodian, flag } = unit.record;
   const isInOrder = status === "MADE" && order !== undefined;
-  const isHandledByOrder = useLoad(async () => {
-    if (!isInOrder) return false;
-    const record = await getIfReadable(client, orders, order);
-    if (record === undefined || record.status === "SETTLED" || record.status === "CANCELLED") return false;
-    return record.shippedAt !== undefined || (offer === undefined && isMe(me, record.terms.maker));
-  }, [client, unit.record.seq]);
+  const isHandledByOrder = useRead(
+    async (client) => {
+      if (!isInOrder) return false;
+      const record = await getIfReadable(client, orders, order);
+      if (record === undefined || record.status === "SETTLED" || record.status === "CANCELLED") return false;
+      return record.shippedAt !== undefined || (offer === undefined && isMe(me, record.terms.maker));
+    },
+    [unit.record.seq],
+  );
   const fixed = { unit: idToText("unit", unit.id) };
   const only = !isMe(me, owner) ? "custody" : isMe(me, custodian) ? "" : "ownership";
   return (
-    <Loaded load={isHandledByOrder} loading={<LoadingText />}>
+    <Loaded load={isHandledByOrder} inline>
       {(isHandled) =>
         // Accepting a delivery can release the payment, so it belongs on the order's page, after the scans.
         isHandled && order !== undefined ? (

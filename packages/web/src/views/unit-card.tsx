@@ -2,10 +2,12 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
 import { type Found, sealsOnUnits, type UnitSeal } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
-import { type Me, useClient } from "../account/account.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import type { Me } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
 import { UnitWarnings, useAuthenticity } from "../recalls/unit-warnings.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
@@ -15,7 +17,6 @@ import { LaterLifeActions } from "../service/later-life-actions.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
-import { Loaded } from "../ui/states.tsx";
 import { HandOverChip } from "../units/chip-controls.tsx";
 import { OfferPrice, QualityBadge, SealBadge } from "../units/labels.tsx";
 import { UnitActions } from "../units/unit-actions.tsx";
@@ -33,14 +34,12 @@ const RIGHTS = {
 
 /** The list is not verified, so each card proves its unit before it offers an action on it. */
 export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me }) {
-  const client = useClient();
-  const read = () => Promise.all([client.require(units, id), sealsOnUnits(client, [id])]);
-  const load = useLoad(read, [client, idToText("unit", id)], { live: true });
+  const read = (client: TaskClient) => Promise.all([client.require(units, id), sealsOnUnits(client, [id])]);
   return (
     <li class="card unit-card">
-      <Loaded load={load}>
+      <Read live read={read} inputs={[idToText("unit", id)]}>
         {([record, seals]) => <ProvenUnit unit={{ id, record }} seals={seals} me={me} />}
-      </Loaded>
+      </Read>
     </li>
   );
 }
@@ -54,7 +53,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
     seals.length === 0 ? <Badge>No seal</Badge> : seals.map((it) => <SealBadge status={it.record.status} />);
   return (
     <>
-      <div class="unit-heading">
+      <div class="with-picture">
         <DesignImage version={version} />
         <div>
           <h2>
