@@ -87,6 +87,18 @@ test("a refusal has its details, and the next signature needs a new confirmation
   expect(node.balance).toBe(before + 1);
 });
 
+test("a summary outside a step waits for its own answer, and does not cancel another task's step", async () => {
+  const { node, connect } = await start();
+  const before = node.balance;
+  const client = connect({ confirm: ({ title }) => Promise.resolve(title === "pay") });
+  await client.submit("pay during another task", {}, async () => {
+    await client.confirm({ title: "pay", lines: [] });
+    await expect(client.confirmNow({ title: "tap", lines: [] })).rejects.toMatchObject({ code: "CANCELLED" });
+    return node.transfer(1);
+  });
+  expect(node.balance).toBe(before + 1);
+});
+
 test("under every attack, a task pays the named participant once and returns the true id", async () => {
   const { node, connect } = await start();
   const proxy = await ByzantineProxy.start(node.api.url);

@@ -153,6 +153,10 @@ taskStories("units", {
     await story.example(units.revokeCompanyPrefix);
     await story.example(units.authorizeGtin);
     await story.example(units.deauthorizeGtin);
+    expect(await story.runUntilExecuted("unit gtin deauthorize 9521234000013 max --as mia")).toMatchObject({
+      executed: [],
+      err: expect.stringContaining("There is no such authorisation."),
+    });
     expect(await story.example(units.assignUnitGtins)).toMatchObject({ serials: ["WHEEL-HUB-1"] });
     await story.example(units.unassignUnitGtin);
     await story.run("production lot create PETG 1kg --as sue");

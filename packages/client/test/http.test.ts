@@ -15,17 +15,35 @@ afterEach(async () => {
   );
 });
 
+async function listen(handler: (response: ServerResponse) => void): Promise<string> {
+  const server = createServer((_, response) => handler(response));
+  servers.push(server);
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const address = server.address();
+  return `http://127.0.0.1:${typeof address === "object" ? address?.port : 0}`;
+}
+
+test("nodeFetch repeats a read, but no other request, if the server has closed a reused connection", async () => {
+  const used = new Set<unknown>();
+  const url = await listen((it) => {
+    if (used.has(it.socket)) it.destroy();
+    else used.add(it.socket);
+    it.end("ok");
+  });
+  const send = async (method: string) => {
+    const { body } = await nodeFetch(url, { method, headers: {}, signal: new AbortController().signal });
+    return await new Response(body).text();
+  };
+  expect([await send("GET"), await send("GET"), used.size]).toEqual(["ok", "ok", 2]);
+  await expect(send("POST")).rejects.toThrow("fetch failed");
+});
+
 describe.each([
   ["the standard fetch", {}],
   ["nodeFetch", { fetch: nodeFetch }],
 ])("with %s", (_name, transport) => {
   async function serve(handler: (response: ServerResponse) => void): Promise<Api> {
-    const server = createServer((_, response) => handler(response));
-    servers.push(server);
-    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-    const address = server.address();
-    const url = `http://127.0.0.1:${typeof address === "object" ? address?.port : 0}`;
-    return new Api({ url, timeoutMs: 300, ...transport });
+    return new Api({ url: await listen(handler), timeoutMs: 300, ...transport });
   }
 
   const VALID = JSON.stringify(statusJson(5n));
@@ -67,6 +85,16 @@ describe.each([
       "NODE_UNREACHABLE",
       (it) => it.writeHead(200, { ...JSON_HEAD, "content-length": 9_999 }).write(VALID, () => it.destroy()),
     ],
+    [
+      "a switch of protocols",
+      "NODE_UNREACHABLE",
+      (it) => it.socket?.write("HTTP/1.1 101 Switching\r\nconnection: upgrade\r\nupgrade: x\r\n\r\n"),
+    ],
+    [
+      "a stalled body without a length",
+      "NODE_TIMEOUT",
+      (it) => it.socket?.write(`HTTP/1.1 200 OK\r\ncontent-type: application/json\r\n\r\n${VALID}`),
+    ],
     ["silence", "NODE_TIMEOUT", () => undefined],
     [
       "an endless body",
@@ -96,6 +124,14 @@ describe.each([
       isRetryable: true,
     };
     await expect(api.status()).rejects.toMatchObject(expected);
+  });
+
+  test("N-81 silence on a reused connection fails with NODE_TIMEOUT", async () => {
+    let requests = 0;
+    const api = await serve((it) => void (requests++ === 0 && it.writeHead(200, JSON_HEAD).end(VALID)));
+    await api.status();
+    await expect(api.status()).rejects.toMatchObject({ code: "NODE_TIMEOUT" });
+    expect(requests).toBe(2);
   });
 
   test("N-81 aborting a call fails with ABORTED", async () => {

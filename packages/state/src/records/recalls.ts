@@ -225,17 +225,17 @@ export const recallsManifest = {
     RECALL_UNACKNOWLEDGED: [
       1300,
       "Unit is recalled or contains a recalled part",
-      "Read the recall with `touchmark unit verify`, then repeat the request with `--acknowledge-recall`.",
+      "Read the recall in the unit's passport, then repeat the request and acknowledge the recall.",
     ],
     RECALL_LINK_INVALID: [
       1301,
       "The link does not lead from a recalled record to one made from it",
-      "Use `touchmark service recall extend`, which finds the links and submits them in order.",
+      "Submit the links in order, starting from the recall's source.",
     ],
     NOT_RECALLED: [
       1302,
       "The recall has not reached this unit",
-      "Check the unit's id, or extend the recall with `touchmark service recall extend`.",
+      "Check the unit's id, or extend the recall to the unit first.",
     ],
     RECALL_FUNDED: [
       1303,
@@ -246,6 +246,6 @@ export const recallsManifest = {
     REMEDY_NOT_OFFERED: [1305, "This remedy is not on offer", "Ask the recall's issuer to offer it."],
     REPLACEMENT_RECALLED: [1306, "Replacement is recalled too", "Offer a unit that no recall affects."],
     CODE_INVALID: [1310, "Code does not belong to this unit", "Check the code for typing errors."],
-    CODE_USED: [1311, "Code has already been used", "See when with `touchmark unit code check`."],
+    CODE_USED: [1311, "Code has already been used", "Check the code to see when it was first used."],
   },
 } as const satisfies Manifest;

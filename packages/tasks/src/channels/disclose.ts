@@ -231,6 +231,6 @@ export async function exportDisclosure(
   request: DisclosureRequest,
 ): Promise<Json> {
   const prepared = await prepareDisclosure(main, channel, request, main.options.crypto);
-  await main.confirm(disclosureSummary(prepared, "anyone who gets the file"));
+  await main.confirmNow(disclosureSummary(prepared, "anyone who gets the file"));
   return await disclosureProofOf(main, prepared);
 }

@@ -65,7 +65,7 @@ export async function joinChannel(main: TaskClient, input: JoinChannelInput): Pr
   await requireOwnEntry(main, founders, validator?.publicKey, isOpen);
   const confirm = async () => {
     if (!isOpen) warnOfSmallSet(main, genesis);
-    await main.confirm(await summaryOf(main, input, founders, record));
+    await main.confirmNow(await summaryOf(main, input, founders, record));
   };
   if (validator === undefined) await confirm();
   else

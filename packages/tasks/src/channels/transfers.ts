@@ -192,7 +192,7 @@ async function prepare(
       { fix: suggest("channel.show", idToText("chan", id)) },
     );
   const risk = "A quorum of the channel's validators controls all money in the channel.";
-  await source.confirm({
+  await source.confirmNow({
     title: from === "main" ? `Deposit to channel ${record.name}` : `Withdraw from channel ${record.name}`,
     lines: [await moneyLine(source, from === "main" ? "You deposit" : "You withdraw", amount, currency)],
     notes: [

@@ -85,7 +85,7 @@ export const createDesign = task({
 /** Publishing takes several transactions, and a review of the first one shows only a digest. This covers all of them. */
 async function confirmTerms(client: TaskClient, { metadata, fields }: Draft, accessFee: Amount | undefined) {
   const { policy, price, currency, remix, remixBps } = fields;
-  await client.confirm({
+  await client.confirmNow({
     title: `Publish ${metadata.title}`,
     lines: [
       { label: "Access", value: policy },

@@ -355,16 +355,21 @@ export class TaskClient {
    */
   async confirm(summary: Summary): Promise<void> {
     this.confirmations++;
-    await this.questions.ask(async () => {
-      if ((await this.options.confirm?.(summary)) === false)
-        throw new InputError("cancelled", "", "CANCELLED");
-    });
+    await this.questions.ask(() => this.show(summary));
   }
 
-  /** Like `confirm`, but always returns after the answer. Use it before an upload, or a read that must follow the answer. */
+  /**
+   * Like `confirm`, but always returns after the answer. Use it outside a step, before an upload, and before a read
+   * or a short deadline that must follow the answer.
+   */
   async confirmNow(summary: Summary): Promise<void> {
-    await this.confirm(summary);
+    this.confirmations++;
     await this.questions.flush();
+    await this.show(summary);
+  }
+
+  private async show(summary: Summary): Promise<void> {
+    if ((await this.options.confirm?.(summary)) === false) throw new InputError("cancelled", "", "CANCELLED");
   }
 
   /** Call it in a step's `build` before an upload. It previews the step, and then shows the waiting summaries. */

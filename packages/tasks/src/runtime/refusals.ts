@@ -28,6 +28,10 @@ const FIXES: ReadonlyMap<string, string> = new Map([
   ["DAILY_BUDGET", "participant.storage"],
   ["IN_DEFAULT", "finance.invoice.pay"],
   ["MACHINE_STORAGE_QUOTA", "file.list"],
+  ["RECALL_UNACKNOWLEDGED", "unit.verify"],
+  ["RECALL_LINK_INVALID", "service.recall.extend"],
+  ["NOT_RECALLED", "service.recall.extend"],
+  ["CODE_USED", "unit.code.check"],
 ]);
 
 /** Rewrites the error's message, advice and fix, and returns the error. Its code and details stay as they are. */
@@ -72,7 +76,7 @@ async function readableDetails(client: TaskClient, { currency, ...rest }: Detail
 async function explanationOf(
   client: TaskClient,
   { code, operation, details: { currency } }: TransactionError,
-  { participant, role, parameter, latest, until, amount, free }: Details,
+  { participant, role, parameter, latest, until, amount, free, record }: Details,
 ): Promise<Explanation> {
   switch (code) {
     case "NOT_YOURS": {
@@ -80,6 +84,8 @@ async function explanationOf(
       const acting = `You are acting as ${await nameOf(client, await client.me())}.`;
       return { advice: who === undefined ? acting : `Who may do this: ${who}. ${acting}` };
     }
+    case "NOT_FOUND":
+      return record === undefined ? {} : { advice: `There is no such ${record}. Check what you entered.` };
     case "ROLE_MISSING":
       return participant === undefined || role === undefined ? {} : missingRole(participant, role);
     case "INSUFFICIENT_FUNDS":

@@ -278,7 +278,7 @@ export async function confirmRelease(
   const delivered = { ...order, deliveredAt: order.deliveredAt ?? client.now() };
   const due = isDelivered ? [] : order.terms.lines.filter((it) => it.when === "delivered").map(linePayout);
   const { lines } = await describeSettlement(client, delivered, PAY_IN_FULL, due);
-  await client.confirm({
+  await client.confirmNow({
     title: `Release the payment for ${await describeGoods(client, order.terms)}`,
     lines,
     notes: [

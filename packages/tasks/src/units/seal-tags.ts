@@ -159,7 +159,7 @@ export const activateByTap = task({
     const tap = await tapOf(input);
     const { serial } = await client.require(namedUnits, await unitOfSeal(client, tap.seal, "BOUND"));
     const notes = ["You confirm that the tag that you tapped is on this unit."];
-    await client.confirm({ title: `Activate the seal of ${serial}`, lines: [], notes });
+    await client.confirmNow({ title: `Activate the seal of ${serial}`, lines: [], notes });
     await submitSignedTap(client, tap, { kind: "activate" });
     return tap.seal;
   },
