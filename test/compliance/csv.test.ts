@@ -113,7 +113,7 @@ test("every command that lists or prints a table accepts --csv", () => {
   expect(commandsThatList().length).toBeGreaterThan(40);
   const accepted = csvCommandPaths();
   expect(commandsThatList().filter((it) => !accepted.includes(it))).toEqual([]);
-  const undeclared = filesWith("cli/src", /\bout\.list\(/, /\bcsv: (?:true|\[)/).filter(
+  const undeclared = filesWith("cli/src", /\bout\.list\(/, /\bwithCsv\(|\bcsv: (?:true|\[)/).filter(
     (it) => !it.startsWith("devnet/"),
   );
   // These print for commands that are declared in other files.
