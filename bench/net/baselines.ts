@@ -8,7 +8,7 @@ import type { Context } from "../figure.ts";
 import { median } from "../harness.ts";
 import type { BaselineRequest, BaselineResponse } from "./baseline-process.ts";
 import { Load } from "./load.ts";
-import { FULL_SIZES, Method, TINY_SIZES } from "./method.ts";
+import { FULL_SIZES, Method, type Sizes, TINY_SIZES } from "./method.ts";
 import { RECORD, SyncedFile } from "./synced-file.ts";
 
 /** Finality takes six consecutive messages, each written to disk before it is sent. */
@@ -30,6 +30,7 @@ export interface Setup {
 
 export interface MethodSetup extends Setup {
   readonly method: Method<SignedTransaction>;
+  readonly sizes: Sizes;
 }
 
 /** Starts four validators with default settings, measures them and stops them. */
@@ -40,8 +41,8 @@ export async function withNetwork<T>(
   const load = await Load.start();
   const baselines = new Baselines(load.network.directory, context);
   try {
-    const method = new Method(load, context.isTiny ? TINY_SIZES : FULL_SIZES);
-    return await measure({ load, baselines, method });
+    const sizes = context.isTiny ? TINY_SIZES : FULL_SIZES;
+    return await measure({ load, baselines, method: new Method(load, sizes), sizes });
   } finally {
     baselines.close();
     await load.stop();

@@ -4,6 +4,7 @@ import type { Bench, FigureKind, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
+import { breakdown, scrape } from "./breakdown.ts";
 import { delayBench } from "./delay.ts";
 import { NODES } from "./load.ts";
 import { quantile, readNodes, threadSecondsOf, WORKERS } from "./node-figures.ts";
@@ -11,6 +12,8 @@ import { saturationBenches } from "./saturation.ts";
 import { singleNodeBench } from "./single-node.ts";
 
 const NS_PER_SECOND = 1e9;
+/** The time allowed for one scrape of all nodes. */
+const SCRAPE_MS = 500;
 const [IDLE_MS, IDLE_MS_TINY] = [8_000, 100];
 
 async function measurePeak({ load, baselines, method }: MethodSetup): Promise<readonly Measured[]> {
@@ -45,8 +48,23 @@ async function measurePeak({ load, baselines, method }: MethodSetup): Promise<re
   ];
 }
 
-async function measureLatency({ baselines, method }: MethodSetup): Promise<readonly Measured[]> {
-  const samples = [await method.latenciesAt100(), await method.latenciesAtRest()];
+/** Prints the breakdown of the phase. No scrape overlaps a measured transfer. */
+async function latenciesAt100({ load, method, sizes }: MethodSetup): Promise<readonly number[]> {
+  const first = await scrape(load);
+  // The method pauses first. A scrape near the end of the pause excludes the work left over from the peak.
+  const scrapeAfterPause = async () => {
+    if (sizes.settleMs < SCRAPE_MS) return first;
+    await until(performance.now() + sizes.settleMs - SCRAPE_MS);
+    return await scrape(load);
+  };
+  const [latencies, before] = await Promise.all([method.latenciesAt100(), scrapeAfterPause()]);
+  process.stderr.write(`\n${breakdown(before, await scrape(load))}\n\n`);
+  return latencies;
+}
+
+async function measureLatency(setup: MethodSetup): Promise<readonly Measured[]> {
+  const { baselines, method } = setup;
+  const samples = [await latenciesAt100(setup), await method.latenciesAtRest()];
   const baseline = await baselines.medianFinality();
   return samples.flatMap((it) => [0.5, 0.99].map((share) => ({ value: quantile(it, share), baseline })));
 }

@@ -1,7 +1,6 @@
 /** Connects the consensus loop and the mempool to each other, to the WAL and to the network. */
 import type { PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
 import { decode, equalBytes, isRejection } from "@touchmark/core";
-import { nativeVerifier } from "@touchmark/core/native";
 import type { Clock } from "../clock/clock.ts";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../consensus/loop.ts";
@@ -12,9 +11,11 @@ import { NodeMempool } from "../mempool/node-mempool.ts";
 import type { HashedTransaction, StageTracker } from "../mempool/ports.ts";
 import { PeerRateLimiter } from "../p2p/peer-rate-limit.ts";
 import type { TransportHandlers } from "../p2p/transport.ts";
+import { countingSigner, countingVerifier } from "../runtime/work-counters.ts";
 import { unlessDamaged } from "../storage/damage-reports.ts";
 import type { Wal } from "../storage/wal/wal.ts";
 import { STATE_REQUEST, snapshotRequest } from "../sync/snapshot-protocol.ts";
+import type { NodeMetrics } from "../telemetry/node-metrics.ts";
 import type { VerifierPool } from "../verify/verifier-pool.ts";
 import { Follower, type FollowerOptions } from "./follower.ts";
 
@@ -25,8 +26,8 @@ const BODIES_TIMEOUT_MS = 2_000;
 /** The request names that a node serves, apart from the requests that `Membership` handles. */
 export const REQUESTS = [BODIES_REQUEST, STATE_REQUEST, SUBMIT_REQUEST];
 
-export interface ProtocolOptions
-  extends Pick<FollowerOptions, "transport" | "outboxPath" | "log" | "metrics"> {
+export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "outboxPath" | "log"> {
+  readonly metrics: NodeMetrics;
   readonly replica: ReplicaConfig;
   readonly createReplica: ReplicaFactory | undefined;
   readonly key: PeerKey;
@@ -64,7 +65,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   });
   const route = (peer: PeerKey): PeerKey => (loop.committees.hasLane ? peer : fallback.choose(peer));
   const mempool: NodeMempool = createMempool(options, () => loop, route);
-  const loop: ConsensusLoop = new ConsensusLoop(replica, key, {
+  const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
     createReplica: options.createReplica,
     clock,
     wal: guardedWal,
@@ -82,7 +83,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
       dropped: (refs) => mempool.core.dropped(refs),
     },
     peers: { send: (to, bytes) => void transport.send(route(to), "consensus", bytes) },
-    verifier: nativeVerifier,
+    verifier: countingVerifier,
     verifierPool: pool,
     listener: {
       ...listener,
@@ -103,6 +104,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
         notifyFollowers(followers, height, finality);
         listener.final(height, finality);
       },
+      sent: (kind, recipients) => options.metrics.messagesSent(kind, recipients),
       archived: (block) => follower.final(block),
       certified: (height) => follower.networkHeight.recordCertificate(height),
       pong(from, pong) {
@@ -158,7 +160,10 @@ function createMempool(
       get others(): readonly PeerKey[] {
         return loop().committees.others;
       },
-      send: (to, frame) => void transport.send(to, "content", frame),
+      send(to, frame) {
+        options.metrics.messagesSent("bodies", 1);
+        transport.send(to, "content", frame);
+      },
       request: (to, body) => transport.request(route(to), BODIES_REQUEST, body, BODIES_TIMEOUT_MS),
       pause: (peer) => transport.pause(peer, "content"),
       resume: (peer) => transport.resume(peer, "content"),

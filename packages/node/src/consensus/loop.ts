@@ -355,6 +355,7 @@ export class ConsensusLoop {
   private send(to: readonly PeerKey[], message: Message): void {
     if (!this.running || to.length === 0) return;
     const bytes = encode(messageSchema, message);
+    this.options.listener.sent?.(message.kind, to.length);
     for (const key of to) this.options.peers.send(key, bytes);
   }
 }

@@ -7,6 +7,7 @@ import type {
   ExecutionResult,
   FinalityCertificate,
   LaneBatch,
+  Message,
   MessageOf,
   PeerKey,
   ReplicaEvent,
@@ -87,6 +88,7 @@ export interface LoopListener {
   pong(from: PeerKey, pong: MessageOf<"pong">): void;
   /** S-4: a batch of this node's lane is durable and has been broadcast. */
   sighted(batch: LaneBatch): void;
+  sent?(kind: Message["kind"], recipients: number): void;
   delivered(block: Block): void;
   executed(report: ExecutedReport): void;
   final(height: Height, finality: FinalityCertificate): void;

@@ -8,6 +8,7 @@ import { parentPort, setEnvironmentData, type Transferable, Worker } from "node:
 import { loadedModules, type ModulePackage } from "@touchmark/client/native";
 import { assert, decode, isRejection, must, type Schema } from "@touchmark/core";
 import { NodeError, type NodeErrorCode } from "./errors.ts";
+import { countWork } from "./work-counters.ts";
 
 /** A `Worker` or a `MessagePort`. */
 export interface RpcPort<Local> {
@@ -133,6 +134,7 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     if (this.abortReason !== undefined) return Promise.reject(this.abortReason);
     const { timeout } = this.options;
     const id = ++this.lastId;
+    countWork("thread_round_trip");
     return new Promise<Result<Remote, Name>>((resolve, reject) => {
       this.post({ kind: "request", id, method, args }, transfer);
       const timer =
@@ -147,6 +149,7 @@ export class WorkerRpc<Remote extends Methods<Remote>, Local extends Methods<Loc
     args: Parameters<Remote[Name]>,
     transfer?: readonly Transferable[],
   ): void {
+    countWork("thread_notification");
     this.post({ kind: "request", id: undefined, method, args }, transfer);
   }
 

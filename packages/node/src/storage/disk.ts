@@ -17,6 +17,7 @@ import {
 } from "node:fs";
 import { open, unlink } from "node:fs/promises";
 import { syncPath } from "../runtime/durable-file.ts";
+import { countWork } from "../runtime/work-counters.ts";
 
 /** A disk writes a sector completely or not at all. A power loss can keep any subset of a write's sectors. */
 export const SECTOR_BYTES = 512;
@@ -104,12 +105,14 @@ class LocalFile implements DiskFile {
   }
 
   sync(): Promise<void> {
+    countWork("synced_write");
     return new Promise((resolve, reject) => {
       fdatasync(this.descriptor, (error) => (error === null ? resolve() : reject(error)));
     });
   }
 
   syncBlocking(): void {
+    countWork("synced_write");
     fdatasyncSync(this.descriptor);
   }
 

@@ -3,6 +3,7 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort, type Worker } f
 import { must } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
 import { waitForChange } from "../runtime/wait-for-change.ts";
+import { countWork } from "../runtime/work-counters.ts";
 import { startWorker } from "../runtime/worker-rpc.ts";
 import {
   type LevelClientOptions,
@@ -66,6 +67,7 @@ export class BlockingLevelClient {
     this.waitForPending();
     this.checkFailure();
     const before = Atomics.load(this.signal, 0);
+    countWork("thread_round_trip");
     this.port.postMessage(request);
     this.pendingSignal = before;
   }

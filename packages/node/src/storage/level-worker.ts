@@ -2,6 +2,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { assert, concatBytes, equalBytes } from "@touchmark/core";
 import type { Write } from "@touchmark/state";
+import { countWork } from "../runtime/work-counters.ts";
 import { isDamage } from "./damage-reports.ts";
 import {
   type LevelReply,
@@ -50,6 +51,7 @@ async function writeAll(db: Database, writes: readonly Write[], sync: boolean): 
     if (value === undefined) batch.del(key);
     else batch.put(key, value);
   }
+  if (sync) countWork("synced_write");
   await batch.write({ sync });
 }
 

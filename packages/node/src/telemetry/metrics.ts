@@ -33,6 +33,17 @@ export class Metrics {
     const gauge: Gauge = new Gauge({ ...this.configOf(name, help, []), collect: () => gauge.set(sample()) });
   }
 
+  /** A counter whose totals by kind are read on each scrape, so that counting costs only an addition. */
+  sampledCounter(name: string, help: string, sample: () => Iterable<readonly [string, number]>): void {
+    const counter: Counter<"kind"> = new Counter({
+      ...this.configOf(name, help, ["kind"]),
+      collect() {
+        counter.reset();
+        for (const [kind, total] of sample()) counter.inc({ kind }, total);
+      },
+    });
+  }
+
   histogram<Label extends string = never>(
     name: string,
     help: string,

@@ -3,6 +3,7 @@ import type { ReplicaEvent } from "@touchmark/consensus";
 import type { Height } from "@touchmark/core";
 import { SUPPORTED_VERSION, type VersionSchedule } from "@touchmark/state";
 import type { Gauge } from "prom-client";
+import { workTotals } from "../runtime/work-counters.ts";
 import { Metrics } from "./metrics.ts";
 import { type DeliveredBlock, StageTimes } from "./stages.ts";
 
@@ -84,6 +85,7 @@ export class NodeMetrics {
     "First height of the scheduled ledger version",
   );
   private readonly cpu = this.metrics.counter("cpu_seconds_total", "CPU time of all threads");
+  private readonly sent = new Map<string, number>();
 
   constructor() {
     for (const gauge of [this.uncertainty, this.stateFetched, this.upgradeHeight, this.activationHeight])
@@ -101,6 +103,12 @@ export class NodeMetrics {
       },
     );
     this.metrics.sampledGauge("resident_memory_bytes", "Resident memory", () => process.memoryUsage.rss());
+    this.metrics.sampledCounter("messages_sent_total", "Messages sent, one per recipient", () => this.sent);
+    this.metrics.sampledCounter("work_total", "Signatures, synced writes and thread messages", workTotals);
+  }
+
+  messagesSent(kind: string, count: number): void {
+    this.sent.set(kind, (this.sent.get(kind) ?? 0) + count);
   }
 
   stateFetchProgress(ratio: number): void {

@@ -18,8 +18,8 @@ import {
   type SignedItem,
   tuple,
 } from "@touchmark/core";
-import { nativeVerifier } from "@touchmark/core/native";
 import { choice } from "@touchmark/state";
+import { countingVerifier } from "../runtime/work-counters.ts";
 import { decodeTrusted } from "../runtime/worker-rpc.ts";
 
 /** The most signatures that the engine can announce at once, one per upcoming operation. */
@@ -65,7 +65,7 @@ class SharedChecks {
     const index = Atomics.add(this.results, CLAIMED_INDEX, 1);
     const item = this.items[index];
     if (item === undefined) return false;
-    Atomics.store(this.results, RESULTS_START + index, nativeVerifier.verify(item) ? VALID : INVALID);
+    Atomics.store(this.results, RESULTS_START + index, countingVerifier.verify(item) ? VALID : INVALID);
     return true;
   }
 }
@@ -135,10 +135,10 @@ export class SharedVerifier implements SignatureVerifier {
       const result = checks.result(index);
       if (result !== UNKNOWN) return result === VALID;
     }
-    return nativeVerifier.verify(item);
+    return countingVerifier.verify(item);
   }
 
   verifyBatch(items: readonly SignedItem[]): Uint8Array {
-    return nativeVerifier.verifyBatch(items);
+    return countingVerifier.verifyBatch(items);
   }
 }

@@ -7,7 +7,8 @@ import {
   type ValidatorKey,
 } from "@touchmark/consensus";
 import { Epoch, isRejection, must, unpackList } from "@touchmark/core";
-import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { nativeHasher } from "@touchmark/core/native";
+import { countingVerifier } from "../runtime/work-counters.ts";
 import { decodeTrusted, type NoMethods, WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
 import { serveSharedChecks } from "./shared-checks.ts";
 import { packVerified, type VerifiedBatch } from "./verified-batch.ts";
@@ -39,7 +40,7 @@ function verifyMessage(
 ): string | undefined {
   const byEpoch = new Map(committees.map(({ epoch, keys }) => [epoch, new Committee(Epoch.of(epoch), keys)]));
   const chain = { chainId, forks, hasher: nativeHasher };
-  const verifier = new MessageVerifier(chain, (epoch) => byEpoch.get(epoch), nativeVerifier);
+  const verifier = new MessageVerifier(chain, (epoch) => byEpoch.get(epoch), countingVerifier);
   const verified = verifier.verify(decodeTrusted(messageSchema, bytes));
   return isRejection(verified) ? verified.code : undefined;
 }

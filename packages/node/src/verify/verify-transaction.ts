@@ -1,5 +1,5 @@
 import { isRejection } from "@touchmark/core";
-import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { nativeHasher } from "@touchmark/core/native";
 import {
   decodeTransaction,
   envelopeSchema,
@@ -8,6 +8,7 @@ import {
   signedItemOf,
   type Transaction,
 } from "@touchmark/state";
+import { countingVerifier } from "../runtime/work-counters.ts";
 
 const envelope = envelopeSchema(registry);
 
@@ -26,5 +27,7 @@ export function verifyTransaction(
   if (isRejection(transaction)) return transaction.code;
   if (transaction.chainId !== chainId) return "WRONG_CHAIN";
   if (!isActive(transaction, activeVersion)) return "VERSION_NOT_ACTIVE";
-  return nativeVerifier.verify(signedItemOf(nativeHasher, transaction, body)) ? transaction : "BAD_SIGNATURE";
+  return countingVerifier.verify(signedItemOf(nativeHasher, transaction, body))
+    ? transaction
+    : "BAD_SIGNATURE";
 }

@@ -3,6 +3,7 @@
  * A commit is then one system call on the thread pool, and flushes no file system metadata.
  */
 import { dirname } from "node:path";
+import { countWork } from "../../runtime/work-counters.ts";
 import { type DiskFile, SECTOR_BYTES } from "../disk.ts";
 import type { WalLocation } from "./segment-reader.ts";
 import { changeFile, createFile } from "./wal-files.ts";
@@ -87,6 +88,7 @@ export class SegmentWriter {
 
   /** If the commit ends its segment, the caller must call `createSpare` afterwards. */
   async write({ sectors, nextSegmentAt }: PreparedCommit): Promise<void> {
+    countWork("synced_write");
     await this.file.writeAsync(sectors, this.offset);
     this.offset += sectors.length;
     if (nextSegmentAt === undefined) return;
