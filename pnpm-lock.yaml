@@ -77,6 +77,9 @@ importers:
       '@touchmark/api':
         specifier: workspace:*
         version: link:../packages/api
+      '@touchmark/cli':
+        specifier: workspace:*
+        version: link:../packages/cli
       '@touchmark/client':
         specifier: workspace:*
         version: link:../packages/client

@@ -1,24 +1,13 @@
 import { writeFileSync } from "node:fs";
+import { escapeHtml, formatNumber, htmlPage, htmlTable, linePlot } from "@touchmark/cli/load";
 import { type Figure, isMet } from "./figure.ts";
-import { latencyPlot } from "./latency-plot.ts";
 import { type Report, type RunInfo, runsToText } from "./report.ts";
 
 const [WIDTH, ROW, NAMES, RIGHT] = [900, 22, 300, 150] as const;
 
 const STYLE = `
-body { font: 14px system-ui, sans-serif; margin: 24px auto; max-width: 960px; color: #222 }
-h1 { font-size: 20px } h2 { font-size: 16px; margin: 28px 0 4px } p { color: #555 } svg { width: 100% } text { font-size: 12px; fill: #222 }
 .bar { fill: #90a4ae } .met { fill: #66bb6a } .missed { fill: #ef5350 } .baseline { stroke: #222; stroke-dasharray: 3 3 } .target { stroke: #1565c0; stroke-width: 3 }
-table { border-collapse: collapse; width: 100% } td, th { padding: 3px 8px; border-bottom: 1px solid #ddd; text-align: right } td:first-child, th:first-child { text-align: left }
 `;
-
-export function escapeHtml(text: string): string {
-  return text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");
-}
-
-function formatNumber(value: number): string {
-  return value.toLocaleString("en", { maximumSignificantDigits: 4 });
-}
 
 /** The target, expressed as a ratio to the baseline. */
 function targetRatio({ target, baseline }: Figure): number | undefined {
@@ -56,19 +45,31 @@ function plotOf(figures: readonly Figure[], hasTargets: boolean): string {
 <text x="${WIDTH - RIGHT + 12}" y="${y + 15}">${formatNumber(figure.value)} ${escapeHtml(figure.unit)}</text>`;
   });
   const height = figures.length * ROW;
-  return `<svg viewBox="0 0 ${WIDTH} ${height}"><path class="baseline" d="M${x(1)} 0v${height}"><title>the baseline</title></path>${rows.join("\n")}</svg>`;
+  return `<svg viewBox="0 0 ${WIDTH} ${height}" font-size="12"><path class="baseline" d="M${x(1)} 0v${height}"><title>the baseline</title></path>${rows.join("\n")}</svg>`;
 }
 
-function rowOf(figure: Figure): string {
-  const { bench, value, baseline, ratio, unit, baselineLabel } = figure;
-  const cells = [
-    bench,
-    `${formatNumber(value)} ${unit}`,
-    `${formatNumber(baseline)} ${unit}`,
-    ratio.toFixed(2),
-    baselineLabel,
-  ];
-  return `<tr>${cells.map((it) => `<td>${escapeHtml(it)}</td>`).join("")}</tr>`;
+/** Plots the figures `NAME.at-N-percent.p50` and `.p99` against that share of `NAME.peak`. */
+function latencyPlot(figures: readonly Figure[]): string {
+  const series = figures
+    .filter((it) => it.bench.endsWith(".peak"))
+    .flatMap(({ bench, value: peak }, colour) => {
+      const name = bench.replace(/\.peak$/, "");
+      return ["p50", "p99"].map((part) => {
+        const pattern = new RegExp(`^${name}\\.at-(\\d+)-percent\\.${part}$`);
+        const points = figures.map((it) => ({
+          x: (peak * Number(pattern.exec(it.bench)?.[1])) / 100,
+          y: it.value,
+        }));
+        return { name: `${name} ${part}`, colour, isDashed: part === "p99", points };
+      });
+    });
+  const [x, y] = [{ label: "Transactions per second" }, { label: "Latency (ms)", isLog: true }];
+  return linePlot({ title: "Latency by load", x, y, series });
+}
+
+function rowOf({ bench, value, baseline, ratio, unit, baselineLabel }: Figure): readonly string[] {
+  const values = [value, baseline].map((it) => `${formatNumber(it)} ${unit}`);
+  return [bench, ...values, ratio.toFixed(2), baselineLabel];
 }
 
 function pageOf(info: RunInfo, figures: readonly Figure[]): string {
@@ -81,13 +82,15 @@ function pageOf(info: RunInfo, figures: readonly Figure[]): string {
     )}`;
   });
   const about = [cpu, `Node ${node}`, commit, `seed ${seed}`, runsToText(info)].map(escapeHtml).join(", ");
-  return `<!doctype html><html lang="en"><meta charset="utf-8"><title>Touchmark bench</title><style>${STYLE}</style>
-<h1>Touchmark bench</h1><p>${about}</p>
-<p>Each bar runs from the baseline (dashed) to the measured value. Blue marks the target. Left is better for times, and right for rates.</p>
-${plots.join("\n")}
-${latencyPlot(figures)}
-<h2>All figures</h2><table><tr><th>figure</th><th>value</th><th>baseline</th><th>ratio</th><th>baseline description</th></tr>${figures.map(rowOf).join("\n")}</table></html>
-`;
+  const parts = [
+    `<p>${about}</p>`,
+    "<p>Each bar runs from the baseline (dashed) to the measured value. Blue marks the target. Left is better for times, and right for rates.</p>",
+    ...plots,
+    latencyPlot(figures),
+    "<h2>All figures</h2>",
+    htmlTable(["figure", "value", "baseline", "ratio", "baseline description"], figures.map(rowOf)),
+  ];
+  return htmlPage("Touchmark bench", parts, STYLE);
 }
 
 /** Writes all figures to a self-contained HTML page. */

@@ -24,7 +24,7 @@ const SHAPES: readonly Shape[] = [
   { name: "large-op", ops: 1, make: (load) => (number) => load.largeUpdate(number) },
 ];
 /** Load levels, as shares of peak throughput. */
-export const SHARES = [0.25, 0.5, 0.75, 0.9, 1] as const;
+const SHARES = [0.25, 0.5, 0.75, 0.9, 1] as const;
 const OVERLOAD_FACTOR = 3;
 /**
  * Overload runs last this many times longer. Short runs defer database compaction and overstate throughput.
