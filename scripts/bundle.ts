@@ -9,7 +9,8 @@ import { build, type Plugin } from "rolldown";
 import { licencesOf } from "./licences.ts";
 
 const ROOT = join(import.meta.dirname, "..");
-const WORKERS = "packages/node/src/**/*-worker.ts";
+const CLI_WORKERS = "packages/cli/src/**/*-worker.ts";
+const NODE_WORKERS = "packages/node/src/**/*-worker.ts";
 /** These packages load native code or data files from their own directories. */
 export const NATIVE_PACKAGES = [
   "classic-level",
@@ -27,7 +28,7 @@ const CLI_CHUNKS = [
 ];
 
 export interface BundleOptions {
-  /** Source files relative to the repository, by the name of their bundle. The node's workers are added, except to the CLI alone. */
+  /** Source files relative to the repository, by the name of their bundle. Their workers are added. */
   readonly programs: Readonly<Record<string, string>>;
   readonly directory: string;
   /** For a published package: the directory that `directory` corresponds to in the repository. */
@@ -71,7 +72,8 @@ function rewriteSourceUrls(location: string): Plugin {
 
 export async function bundle({ programs, directory, publishedAs }: BundleOptions): Promise<void> {
   const isCliOnly = Object.keys(programs).join() === "touchmark";
-  const workers = globSync(isCliOnly ? [] : WORKERS, { cwd: ROOT }).map((it) => [basename(it, ".ts"), it]);
+  const patterns = [...("touchmark" in programs ? [CLI_WORKERS] : []), ...(isCliOnly ? [] : [NODE_WORKERS])];
+  const workers = globSync(patterns, { cwd: ROOT }).map((it) => [basename(it, ".ts"), it]);
   const isPublished = publishedAs !== undefined;
   const { output } = await build({
     cwd: ROOT,

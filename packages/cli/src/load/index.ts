@@ -1,2 +1,8 @@
 /** The parts of `touchmark load` that the benchmarks share. */
+export { type Request, runLoad, type Sample, sendOnSchedule } from "./load-run.ts";
+export { Manufacturing } from "./manufacturing.ts";
+export { DEFAULT_ORDER, PART_ROLES, type Part, setUpManufacturing } from "./manufacturing-setup.ts";
+export { Measurements } from "./measurements.ts";
 export { escapeHtml, formatNumber, htmlPage, htmlTable, linePlot } from "./plot.ts";
+export { type Stage, steadyStage } from "./schedule.ts";
+export type { Party } from "./workload.ts";

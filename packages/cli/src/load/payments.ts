@@ -1,85 +1,47 @@
-/**
- * The requests of a load test. An *action* is a kind of request, and the *mix* says how often each is sent.
- * The *preflight* is a trial of every action before the test.
- */
-import { type Api, ApiError, op, TransactionBuilder } from "@touchmark/client";
-import { nativeSigner } from "@touchmark/client/native";
-import { Amount, type Id, Nanos, type SecretKey } from "@touchmark/core";
+/** The payments workload. The *mix* says how often each action is sent. */
+import { type Api, ApiError, op, type TransactionBuilder } from "@touchmark/client";
+import { Amount, MINUTE } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import type { RequestResult } from "./load-run.ts";
+import type { Request, RequestResult } from "./load-run.ts";
+import { apisOf, builderOf, chooseIndex, fromNow, itemAt, type Nodes, type Party, submit, type Workload } from "./workload.ts";
 
 const ACTIONS = ["pay", "hold", "read"] as const;
 type Action = (typeof ACTIONS)[number];
 
 const WEIGHT_MAX = 1_000;
 /** How long a `pay.hold` lasts. It is long enough that the hold cannot end before it is executed. */
-const HOLD_NANOS = 60_000_000_000n;
-const NANOS_IN_A_MILLISECOND = 1_000_000n;
+const HOLD_DURATION = MINUTE;
 const ONE = Amount.of(1);
 /** Small enough that the preflight is not rate limited. */
 const PREFLIGHT_CONCURRENCY = 64;
 
-/**
- * Request number `seq` picks its key and node by the fractional part of `seq * step`. The steps are
- * irrational, so that no key or node always gets the same action.
- */
-const [KEY_STEP, NODE_STEP] = [(Math.sqrt(5) - 1) / 2, Math.SQRT2 - 1];
-
 /** Expands a mix such as `pay=8,read=2` into an evenly interleaved cycle of actions. */
-export function parseMix(text: string): readonly Action[] {
+export function parseMix(text: string, source = "--mix"): readonly Action[] {
   const turns = text.split(",").flatMap((part) => {
     const [, name, weight = "1"] = /^([a-z]+)(?:=(\d{1,4}))?$/.exec(part.trim()) ?? [];
     const action = ACTIONS.find((it) => it === name);
     const count = Number(weight);
     if (action === undefined || count > WEIGHT_MAX)
       throw usageError(
-        `invalid --mix entry ${part}`,
+        `${source}: invalid entry ${part}`,
         `Use ${ACTIONS.join(", ")} with weights up to ${WEIGHT_MAX}, such as pay=8,read=2.`,
       );
     return Array.from({ length: count }, (_, i) => ({ action, at: (i + 0.5) / count }));
   });
   if (turns.length === 0)
-    throw usageError("--mix has no action with a positive weight", "For example: --mix pay=8,read=2");
+    throw usageError(`${source}: no action has a positive weight`, "For example: pay=8,read=2");
   return turns.toSorted((a, b) => a.at - b.at).map((it) => it.action);
 }
 
-function itemAt<T>(items: readonly T[], at: number): T {
-  const item = items[at % items.length];
-  if (item === undefined) throw new TypeError("the list is empty");
-  return item;
-}
-
-function strideIndex(seq: number, step: number, count: number): number {
-  return Math.floor(((seq * step) % 1) * count);
-}
-
-/** Chooses the key and the node for a request. */
-export function chooseKeyAndNode(
-  seq: number,
-  keys: number,
-  nodes: number,
-): readonly [keyIndex: number, nodeIndex: number] {
-  return [strideIndex(seq, KEY_STEP, keys), strideIndex(seq, NODE_STEP, nodes)];
-}
-
-export interface Party {
-  /** The key's name. */
-  readonly name: string;
-  readonly id: Id<"acct">;
-  readonly key: SecretKey;
-}
-
-export interface LoadMixOptions {
-  readonly apis: readonly Api[];
-  readonly chainId: string;
+export interface PaymentsPlan {
+  readonly kind: "payments";
+  readonly nodes: Nodes;
   readonly parties: readonly Party[];
   readonly currency: string;
   readonly mix: readonly Action[];
   /** Operations per transaction. */
   readonly ops: number;
-  /** Aborts requests in flight. */
-  readonly signal: AbortSignal;
 }
 
 /** A retryable error does not fail the preflight: the network may already be under load. */
@@ -89,31 +51,36 @@ function preflightResult(error: unknown): RequestResult {
 }
 
 /** Generates requests in which the parties pay each other one minor unit, spread over all nodes. */
-export class LoadMix {
-  private readonly options: LoadMixOptions;
+export class Payments implements Workload {
+  private readonly plan: PaymentsPlan;
+  private readonly signal: AbortSignal;
+  private readonly apis: readonly Api[];
   private readonly builders: readonly TransactionBuilder[];
 
-  constructor(options: LoadMixOptions) {
-    this.options = options;
-    const { chainId, parties } = options;
-    this.builders = parties.map(({ key }) => new TransactionBuilder({ chainId, signer: nativeSigner(key) }));
+  /** `signal` aborts the requests in flight. */
+  constructor(plan: PaymentsPlan, signal: AbortSignal) {
+    this.plan = plan;
+    this.signal = signal;
+    this.apis = apisOf(plan.nodes, itemAt(plan.parties, 0));
+    this.builders = plan.parties.map(({ key }) => builderOf(plan.nodes, key));
   }
 
-  actionOf(seq: number): Action {
-    return itemAt(this.options.mix, seq);
+  request(seq: number): Request {
+    const { apis, plan } = this;
+    const action = itemAt(plan.mix, seq);
+    const api = itemAt(apis, chooseIndex(seq, 1, apis.length));
+    const result = this.send(api, action, chooseIndex(seq, 0, plan.parties.length));
+    return { action, isRead: action === "read", result };
   }
 
-  request(seq: number): Promise<RequestResult> {
-    const { apis, parties } = this.options;
-    const [keyIndex, nodeIndex] = chooseKeyAndNode(seq, parties.length, apis.length);
-    return this.send(itemAt(apis, nodeIndex), this.actionOf(seq), keyIndex);
+  /** Holds end by themselves. */
+  finish(): Promise<undefined> {
+    return Promise.resolve(undefined);
   }
 
-  /**
-   * Tries each action once per key, using every node, so that a setup error is found before the test starts.
-   */
   async preflight(): Promise<void> {
-    const { apis, mix, parties } = this.options;
+    const { apis } = this;
+    const { mix, parties } = this.plan;
     const indexes = Array.from({ length: Math.max(apis.length, parties.length) }, (_, index) => index);
     const all = indexes.flatMap((index) => [...new Set(mix)].map((action) => ({ index, action })));
     for (let from = 0; from < all.length; from += PREFLIGHT_CONCURRENCY) {
@@ -138,23 +105,22 @@ export class LoadMix {
   }
 
   private async send(api: Api, action: Action, keyIndex: number): Promise<RequestResult> {
-    const { parties, signal } = this.options;
+    const { plan, signal } = this;
     if (action === "read") {
-      await api.participant(itemAt(parties, keyIndex).id, { signal });
+      await api.participant(itemAt(plan.parties, keyIndex).id, { signal });
       return "ok";
     }
     const transaction = itemAt(this.builders, keyIndex).build(...this.operations(action, keyIndex));
-    const { status, failure } = await api.submit(transaction, { wait: "final", signal });
-    return status === "ok" ? "ok" : (failure?.code ?? status.toUpperCase());
+    return (await submit(api, transaction, signal)).code;
   }
 
   private operations(action: Exclude<Action, "read">, keyIndex: number): readonly Op[] {
-    const { parties, currency, ops } = this.options;
+    const { parties, currency, ops } = this.plan;
     const from = itemAt(parties, keyIndex).id;
     const to = itemAt(parties, keyIndex + 1).id;
     const money = { currency, amount: ONE };
     // The hold is never paid out, so the money returns to the payer at `until`.
-    const until = Nanos.of(BigInt(Date.now()) * NANOS_IN_A_MILLISECOND + HOLD_NANOS);
+    const until = fromNow(HOLD_DURATION);
     const operation =
       action === "pay"
         ? op("pay.transfer", { to, ...money })

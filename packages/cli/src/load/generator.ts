@@ -1,0 +1,106 @@
+/** Runs a workload in this process or in several child processes, and collects the samples in one place. */
+import { fork } from "node:child_process";
+import { type LoadPlan, type RunSummary, runLoad, type Sample } from "./load-run.ts";
+import { Manufacturing } from "./manufacturing.ts";
+import type { ManufacturingPlan } from "./manufacturing-setup.ts";
+import type { Measurements } from "./measurements.ts";
+import { Payments, type PaymentsPlan } from "./payments.ts";
+import type { Workload } from "./workload.ts";
+
+export type WorkloadPlan = PaymentsPlan | ManufacturingPlan;
+
+/** The messages to a child process. It starts only when all of them have loaded their code. */
+export type ParentMessage =
+  | { readonly kind: "start"; readonly workload: WorkloadPlan; readonly plan: LoadPlan }
+  | { readonly kind: "stop" };
+
+export type ChildMessage =
+  | { readonly kind: "ready" }
+  | { readonly kind: "samples"; readonly samples: readonly Sample[] }
+  | { readonly kind: "done"; readonly result: GeneratorResult };
+
+interface GeneratorResult {
+  readonly summary: RunSummary;
+  readonly warning: string | undefined;
+}
+
+export function workloadOf(plan: WorkloadPlan, stopped: AbortSignal): Workload {
+  return plan.kind === "payments" ? new Payments(plan, stopped) : new Manufacturing(plan, stopped);
+}
+
+export async function runWorkload(
+  workloadPlan: WorkloadPlan,
+  plan: LoadPlan,
+  record: (sample: Sample) => void,
+  stopped: AbortSignal,
+): Promise<GeneratorResult> {
+  const workload = workloadOf(workloadPlan, stopped);
+  const summary = await runLoad(plan, (seq) => workload.request(seq), record, stopped);
+  return { summary, warning: await workload.finish() };
+}
+
+function startChild(record: (sample: Sample) => void) {
+  // The secret keys travel over the IPC channel, so they appear in no argument list and no file.
+  const child = fork(new URL("./load-worker.ts", import.meta.url), { serialization: "advanced", execArgv: [] });
+  const ended = new Promise<never>((_, reject) => {
+    child.on("error", reject);
+    child.on("close", (code, signal) => reject(new Error(`a generator process exited with ${code ?? signal}`)));
+  });
+  const ready = new Promise((resolve) => child.once("message", resolve));
+  const done = new Promise<GeneratorResult>((resolve) => {
+    child.on("message", (message: ChildMessage) => {
+      if (message.kind === "samples") for (const sample of message.samples) record(sample);
+      else if (message.kind === "done") resolve(message.result);
+    });
+  });
+  return {
+    ready: Promise.race([ready, ended]),
+    run(message: ParentMessage): Promise<GeneratorResult> {
+      child.send(message);
+      return Promise.race([done, ended]);
+    },
+    stop: () => child.connected && child.send({ kind: "stop" } satisfies ParentMessage),
+    kill: () => child.kill("SIGKILL"),
+  };
+}
+
+export interface Generation extends Pick<LoadPlan, "concurrency"> {
+  readonly workload: WorkloadPlan;
+  readonly processes: number;
+  readonly stopped: AbortSignal;
+  /** Called when the first request is due. */
+  readonly onStart: () => void;
+}
+
+/** Runs the stages of `measurements`. Returns the warnings of the workload. */
+export async function generate(
+  { workload, concurrency, processes: count, stopped, onStart }: Generation,
+  measurements: Measurements,
+): Promise<readonly string[]> {
+  const { stages, record } = measurements;
+  const children = Array.from({ length: count === 1 ? 0 : count }, () => startChild(record));
+  const ended = new AbortController();
+  try {
+    await Promise.all(children.map((it) => it.ready));
+    onStart();
+    const startedAt = performance.now();
+    const running = children.map((child, index) => {
+      const plan = { stages, concurrency: Math.floor((concurrency + index) / count), share: { index, count } };
+      return child.run({ kind: "start", workload, plan });
+    });
+    const stop = () => {
+      measurements.interrupt(performance.now() - startedAt);
+      for (const child of children) child.stop();
+    };
+    if (stopped.aborted) stop();
+    else stopped.addEventListener("abort", stop, { signal: ended.signal });
+    const results = await Promise.all(
+      count === 1 ? [runWorkload(workload, { stages, concurrency }, record, stopped)] : running,
+    );
+    for (const { summary } of results) measurements.addSummary(summary);
+    return results.flatMap((it) => it.warning ?? []);
+  } finally {
+    ended.abort();
+    for (const child of children) child.kill();
+  }
+}

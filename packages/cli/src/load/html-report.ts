@@ -1,0 +1,96 @@
+/** The HTML report of a load test. */
+import { refusalTitle } from "@touchmark/client";
+import type { Measurements, Period } from "./measurements.ts";
+import { escapeHtml, htmlPage, htmlTable, linePlot, type Series } from "./plot.ts";
+import { actionRows, stageRows, summarise, totalsOf } from "./report.ts";
+
+export interface ReportContext {
+  /** Pairs of a label and a value that describe the test. */
+  readonly about: readonly (readonly [string, string | number])[];
+  readonly missed: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+const MS_PER_SECOND = 1_000;
+const PERCENTILES = [50, 90, 99] as const;
+const [TIME, LATENCY] = [{ label: "Time (s)" }, { label: "Latency (ms)", isLog: true }];
+const STYLE = `
+.met, .missed, .warning { padding: 8px 12px; border-left: 4px solid; color: #222 }
+.met { background: #e8f5e9; border-color: #2e7d32 } .missed { background: #ffebee; border-color: #c62828 }
+.warning { background: #fff8e1; border-color: #e69f00 } .text td, .text th { text-align: left }
+`;
+
+/** `x` gives each period's position. Reads are plotted beside the transactions, if the run has both. */
+function latencySeries(run: Measurements, periods: readonly Period[], x: (period: Period) => number) {
+  const series = (name: string, kind: "transactions" | "reads", percentile: number): Series => ({
+    name,
+    points: periods.map((it) => ({ x: x(it), y: it[kind].quantile(percentile / 100) })),
+  });
+  const kind = run.total.transactions.count > 0 ? "transactions" : "reads";
+  const main = PERCENTILES.map((it) => series(`${kind} p${it}`, kind, it));
+  return kind === "reads" ? main : [...main, { ...series("reads p99", "reads", 99), isDashed: true }];
+}
+
+function plotsOf(run: Measurements): readonly string[] {
+  const { timeline, stagePeriods } = run;
+  const middle = ({ from, to }: Period) => (from + to) / 2 / MS_PER_SECOND;
+  // The requests that end after the last stage would look like a drop in throughput.
+  const rates = (of: (period: Period) => number) =>
+    timeline.filter((it) => it.to <= run.ms).map((it) => ({ x: middle(it), y: of(it) }));
+  const throughput = [
+    { name: "target", colour: 6, isDashed: true, points: rates((it) => it.target ?? Number.NaN) },
+    { name: "succeeded", colour: 3, points: rates((it) => run.perSecond(it, it.succeeded)) },
+    { name: "failed", colour: 2, points: run.total.failed > 0 ? rates((it) => run.perSecond(it, it.failed)) : [] },
+  ];
+  const byTarget = stagePeriods.toSorted((a, b) => (a.target ?? 0) - (b.target ?? 0));
+  const curve = latencySeries(run, byTarget, (it) => run.perSecond(it, it.succeeded));
+  return [
+    linePlot({ title: "Throughput over time", x: TIME, y: { label: "Requests per second" }, series: throughput }),
+    linePlot({ title: "Latency over time", x: TIME, y: LATENCY, series: latencySeries(run, timeline, middle) }),
+    stagePeriods.length > 1
+      ? linePlot({
+          title: "Latency by throughput",
+          x: { label: "Successful requests per second" },
+          y: LATENCY,
+          series: curve,
+        })
+      : "<p>To plot latency by throughput, run several stages or a ramp, such as <code>--rate 10..200</code>.</p>",
+  ];
+}
+
+function summaryOf(run: Measurements): string {
+  const { seconds, completed, rate } = totalsOf(run);
+  const { p50, p99 } = summarise(run.total.latencies);
+  const failed = `${run.failedPercent.toFixed(2)}%`;
+  return htmlTable(
+    ["duration (s)", "requests", "successes per second", "failed", "p50 (ms)", "p99 (ms)", "generator CPU"],
+    [[seconds, completed, rate ?? "-", failed, p50, p99, `${run.clientCpuPercent}%`]],
+  );
+}
+
+export function htmlReport(run: Measurements, { about, missed, warnings }: ReportContext): string {
+  const notice = (style: string) => (text: string) => `<p class="${style}">${escapeHtml(text)}</p>`;
+  const section = (title: string, table: string, style = "") =>
+    table === "" ? "" : `<h2>${title}</h2><div class="${style}">${table}</div>`;
+  const latencyHead = ["p50 (ms)", "p90 (ms)", "p99 (ms)"];
+  const stages = stageRows(run).map((it) => [it.seconds, it.target ?? "-", it.rate, it.failed, it.p50, it.p90, it.p99]);
+  const actions = actionRows(run).map(({ action, count, failed, p50, p90, p99, max }) => [
+    ...[action, count, failed],
+    ...[p50, p90, p99, max].map((it) => it ?? "-"),
+  ]);
+  const failures = [...run.failures].flatMap(([action, codes]) =>
+    [...codes].map(([code, count]) => [action, code, count, refusalTitle(code) ?? ""]),
+  );
+  const parts = [
+    missed.length === 0 ? notice("met")("All targets were met.") : notice("missed")(`Missed: ${missed.join("; ")}.`),
+    ...warnings.map(notice("warning")),
+    summaryOf(run),
+    "<p>A transaction's latency runs from the time at which it was due until it was final. Rejected requests have no latency.</p>",
+    ...plotsOf(run),
+    section("Stages", htmlTable(["seconds", "target per second", "successes per second", "failed", ...latencyHead], stages)),
+    section("Actions", htmlTable(["action", "count", "failed", ...latencyHead, "max (ms)"], actions)),
+    section("Failures", htmlTable(["action", "result", "count", "meaning"], failures), "text"),
+    section("Test", htmlTable(["setting", "value"], about), "text"),
+  ];
+  return htmlPage("Touchmark load test", parts, STYLE);
+}

@@ -1,0 +1,195 @@
+/** Creates the records that the manufacturing workload needs: a design, machines and calibrated instruments. */
+import { randomBytes } from "node:crypto";
+import { type ChipType, op, Submitter, systemTimer } from "@touchmark/client";
+import { ProofBuilder } from "@touchmark/client/light";
+import { NATIVE_CRYPTO, nativeSigner } from "@touchmark/client/native";
+import {
+  Amount,
+  DAY,
+  type Digest,
+  Duration,
+  deriveId,
+  type Id,
+  type SecretKey,
+  secretKeyFromSeed,
+  type Txid,
+  toDigest,
+} from "@touchmark/core";
+import type { Op } from "@touchmark/state";
+import { CliError, EXIT } from "../terminal/errors.ts";
+import { apisOf, builderOf, fromNow, itemAt, type Nodes, type Party } from "./workload.ts";
+
+/** The parts that keys play in the workload, each with the role that it needs. */
+export const PART_ROLES = {
+  buyer: undefined,
+  maker: "maker",
+  inspector: undefined,
+  carrier: "carrier",
+  "seal-issuer": "sealIssuer",
+  designer: "designer",
+  "standards-body": "standards",
+  auditor: "auditor",
+} as const;
+export type Part = keyof typeof PART_ROLES;
+
+export interface OrderShape {
+  readonly units: number;
+  /** Telemetry reports per order. */
+  readonly telemetry: number;
+  readonly seals: ChipType["algorithm"] | "none";
+  readonly passportReads: number;
+}
+
+export const DEFAULT_ORDER: OrderShape = { units: 2, telemetry: 4, seals: "p256", passportReads: 2 };
+
+export interface ManufacturingOptions {
+  readonly nodes: Nodes;
+  readonly currency: string;
+  readonly parties: Readonly<Record<Part, readonly Party[]>>;
+  readonly arbiter: Id<"acct">;
+  readonly backupArbiter: Id<"acct">;
+  readonly order: OrderShape;
+}
+
+export interface Machine {
+  readonly owner: Party;
+  readonly id: Id<"mach">;
+  readonly key: SecretKey;
+}
+
+export interface ManufacturingPlan extends ManufacturingOptions {
+  readonly kind: "manufacturing";
+  readonly version: Id<"vers">;
+  readonly contentDigest: Digest;
+  readonly fabricators: readonly Machine[];
+  readonly instruments: readonly Machine[];
+}
+
+export const CHARACTERISTICS = ["length", "width", "bore"].map((code) => ({
+  code,
+  nominal: 10_000,
+  lower: 9_950,
+  upper: 10_050,
+  unit: "um",
+}));
+
+/** L-9: one machine can use only half of its owner's quota. */
+const MACHINES_PER_MAKER = 2;
+/** Longer than the longest test. */
+const CALIBRATION = Duration.of(8n * DAY);
+/** A design's claim must be more than a second old. */
+const CLAIM_AGE_MS = 1_200;
+const [SEED_BYTES, NAME_BYTES] = [32, 8];
+
+export function randomDigest(): Digest {
+  return toDigest(crypto.getRandomValues(new Uint8Array(SEED_BYTES)));
+}
+
+/** A serial number or code that no other run or process uses. */
+export function randomName(): string {
+  return `LOAD-${randomBytes(NAME_BYTES).toString("hex")}`;
+}
+
+/** W-10: the id of a record that an operation creates. Computing it saves reading the transaction's events. */
+export function idOf<Kind extends string>(kind: Kind, txid: Txid, opIndex = 0, item = 0): Id<Kind> {
+  return deriveId(NATIVE_CRYPTO.hasher, kind, txid, opIndex, item);
+}
+
+class Setup {
+  private readonly options: ManufacturingOptions;
+  private readonly signal: AbortSignal;
+  private readonly submitter: Submitter;
+  private readonly proofs: ProofBuilder;
+
+  constructor(options: ManufacturingOptions, signal: AbortSignal) {
+    this.options = options;
+    this.signal = signal;
+    this.submitter = new Submitter({ apis: apisOf(options.nodes, this.first("buyer")) });
+    this.proofs = new ProofBuilder(options.nodes.chainId);
+  }
+
+  async addDesign(): Promise<Pick<ManufacturingPlan, "version" | "contentDigest">> {
+    const designer = this.first("designer");
+    const content = { contentDigest: randomDigest(), salt: randomDigest() };
+    await this.send(designer, op("design.claim", { claim: this.proofs.claim(designer.id, content) }));
+    await systemTimer.sleep(CLAIM_AGE_MS, this.signal);
+    const free = Amount.of(0);
+    const registration = op("design.register", {
+      ...content,
+      ...{ mediaType: "model/stl", metaDigest: randomDigest(), processDigest: undefined, requiredSteps: [] },
+      ...{ policy: "open", termsCode: "CC0-1.0", termsDigest: randomDigest() },
+      ...{ parents: [], remix: "none", remixBps: 0, remixFloor: free },
+      ...{ currency: this.options.currency, price: free, materials: [], characteristics: CHARACTERISTICS },
+      authors: [{ payee: designer.id, bps: 10_000 }],
+    });
+    // The operation creates the design first, and then its version.
+    const version = idOf("vers", await this.send(designer, registration), 0, 1);
+    return { version, contentDigest: content.contentDigest };
+  }
+
+  addFabricators(): Promise<readonly Machine[]> {
+    const owners = Array.from({ length: MACHINES_PER_MAKER }, () => this.options.parties.maker).flat();
+    return Promise.all(owners.map((owner) => this.addMachine(owner, "fabricator")));
+  }
+
+  async addInstruments(): Promise<readonly Machine[]> {
+    const [body, auditor, until] = [this.first("standards-body"), this.first("auditor"), fromNow(CALIBRATION)];
+    const edition = { code: randomName(), version: 1, digest: randomDigest(), auditMaxAge: CALIBRATION };
+    const standard = idOf("stnd", await this.send(body, op("standard.publish", edition)));
+    await this.send(body, op("accreditation.grant", { standard, holder: auditor.id, office: "auditor", until }));
+    return await Promise.all(
+      this.options.parties.inspector.map(async (owner) => {
+        const instrument = await this.addMachine(owner, "instrument");
+        const calibration = { machine: instrument.id, standard, until, digest: randomDigest() };
+        await this.send(auditor, op("machine.calibrate", calibration));
+        return instrument;
+      }),
+    );
+  }
+
+  private async addMachine(owner: Party, type: "fabricator" | "instrument"): Promise<Machine> {
+    const key = secretKeyFromSeed("ed25519", randomDigest());
+    const signer = nativeSigner(key);
+    const registration = op("machine.register", {
+      ...{ type, model: "Load test", serial: randomName(), site: "", region: "", tags: [] },
+      ...{ key: signer.publicKey, proof: this.proofs.machineKey(signer, owner.id), parent: undefined },
+    });
+    return { owner, key, id: idOf("mach", await this.send(owner, registration)) };
+  }
+
+  private first(part: Part): Party {
+    return itemAt(this.options.parties[part], 0);
+  }
+
+  private async send(by: Party, operation: Op): Promise<Txid> {
+    const transaction = builderOf(this.options.nodes, by.key).build(operation);
+    const { kind, code = kind.toUpperCase(), title } = await this.submitter.submit(transaction, {
+      signal: this.signal,
+    });
+    if (kind === "ok") return transaction.txid;
+    throw setupError(`setup ${operation.kind} by ${by.name}`, code, title);
+  }
+}
+
+export function setupError(step: string, code: string, title: string | undefined): CliError {
+  return new CliError(
+    code,
+    EXIT.refused,
+    `${step} failed with ${code}${title === undefined ? "" : `: ${title}`}`,
+    'See "Keys and roles" in docs/guide/load-testing.md for what each key needs.',
+  );
+}
+
+/** Every call creates new records, so that several tests can run at once with the same keys. */
+export async function setUpManufacturing(
+  options: ManufacturingOptions,
+  signal: AbortSignal,
+): Promise<ManufacturingPlan> {
+  const setup = new Setup(options, signal);
+  const [design, fabricators, instruments] = await Promise.all([
+    setup.addDesign(),
+    setup.addFabricators(),
+    setup.addInstruments(),
+  ]);
+  return { kind: "manufacturing", ...options, ...design, fabricators, instruments };
+}

@@ -1,0 +1,163 @@
+/**
+ * The manufacturing workload. The steps of an order depend on each other, so many orders are open at once.
+ * Each request is the next step of an order that is not waiting for a response, or starts a new order.
+ */
+import {
+  type Api,
+  refusalTitle,
+  type SignedTransaction,
+  systemTimer,
+  type TransactionBuilder,
+} from "@touchmark/client";
+import { type Height, must, type SecretKey } from "@touchmark/core";
+import { type Request, type RequestResult, resultOfError } from "./load-run.ts";
+import { type ManufacturingPlan, setupError } from "./manufacturing-setup.ts";
+import { orderSteps, type RecentBlock, type Step, type Steps } from "./order-steps.ts";
+import { apisOf, builderOf, chooseIndex, itemAt, submit, type Workload } from "./workload.ts";
+
+/** A chip's challenge must cite a block that is at most `proofAge` old, which is at least a minute. */
+const BLOCK_AGE_MAX_MS = 15_000;
+/** How long the preflight and the completion of open orders repeat requests that a node did not serve. */
+const RETRY_MS_MAX = 60_000;
+
+interface OpenOrder {
+  /** All steps use one node, which therefore has the records that a passport read needs. */
+  readonly api: Api;
+  readonly steps: Steps;
+  /** Undefined once the order is complete. */
+  step: Step | undefined;
+  /** The step's transaction while its outcome is unknown. Signing again could execute the step twice. */
+  pending?: SignedTransaction | undefined;
+  /** The order's latest final transaction. */
+  latest?: { readonly transaction: SignedTransaction; readonly height: Height | undefined };
+}
+
+interface Attempt {
+  readonly code: RequestResult;
+  /** Whether the step has failed for good. */
+  readonly isRefused: boolean;
+  readonly retryMs: number;
+}
+
+export class Manufacturing implements Workload {
+  private readonly plan: ManufacturingPlan;
+  private readonly signal: AbortSignal;
+  private readonly apis: readonly Api[];
+  private readonly builders = new Map<SecretKey, TransactionBuilder>();
+  /** The orders that can take their next step, oldest first. */
+  private readonly ready: OpenOrder[] = [];
+  private refused = 0;
+  private block: { readonly readAt: number; readonly value: RecentBlock } | undefined;
+
+  /** `signal` aborts the requests in flight. */
+  constructor(plan: ManufacturingPlan, signal: AbortSignal) {
+    this.plan = plan;
+    this.signal = signal;
+    this.apis = apisOf(plan.nodes, itemAt(plan.parties.buyer, 0));
+  }
+
+  async preflight(): Promise<void> {
+    const lists = [this.apis, ...Object.values(this.plan.parties)];
+    const trials = Array.from({ length: Math.max(...lists.map((it) => it.length)) }, async (_, index) => {
+      const order = this.newOrder(() => index);
+      const code = await this.complete(order);
+      if (order.step === undefined) return;
+      const by = "by" in order.step ? ` by ${order.step.by.name}` : "";
+      throw setupError(`preflight ${order.step.action}${by}`, code, refusalTitle(code));
+    });
+    await Promise.all(trials);
+  }
+
+  request(seq: number): Request {
+    const order = this.ready.shift() ?? this.newOrder((dimension, count) => chooseIndex(seq, dimension, count));
+    const step = must(order.step, "the next step of an open order");
+    const result = this.attempt(order, step).then(({ code, isRefused }) => {
+      if (isRefused && "by" in step) this.refused++;
+      if (!isRefused && order.step !== undefined) this.ready.push(order);
+      return code;
+    });
+    return { action: step.action, isRead: !("by" in step), result };
+  }
+
+  async finish(): Promise<string | undefined> {
+    const unsettled = this.ready.splice(0).filter((it) => it.step?.action !== "passport");
+    await Promise.all(unsettled.map((order) => this.complete(order, "passport")));
+    const open = this.refused + unsettled.filter(({ step }) => step !== undefined && "by" in step).length;
+    return open === 0 ? undefined : `${open} orders were not completed. Their escrow is held until they expire.`;
+  }
+
+  private newOrder(choose: (dimension: 0 | 1 | 2, count: number) => number): OpenOrder {
+    const { parties, fabricators, instruments } = this.plan;
+    const pick = <T>(dimension: 0 | 1 | 2, items: readonly T[]) => itemAt(items, choose(dimension, items.length));
+    const issuers = parties["seal-issuer"];
+    const steps = orderSteps(this.plan, {
+      buyer: pick(0, parties.buyer),
+      carrier: pick(0, parties.carrier),
+      sealIssuer: issuers.length === 0 ? undefined : pick(0, issuers),
+      fabricator: pick(2, fabricators),
+      instrument: pick(2, instruments),
+    });
+    return { api: pick(1, this.apis), steps, step: steps.next().value ?? undefined };
+  }
+
+  /** Takes the order's steps in sequence, up to the first with the action `until`. Returns the last result. */
+  private async complete(order: OpenOrder, until?: string): Promise<RequestResult> {
+    let [code, progressAt] = ["ok", performance.now()];
+    while (order.step !== undefined && order.step.action !== until) {
+      const attempt = await this.attempt(order, order.step);
+      code = attempt.code;
+      if (code === "ok") progressAt = performance.now();
+      if (attempt.isRefused || this.signal.aborted || performance.now() - progressAt > RETRY_MS_MAX) break;
+      if (attempt.retryMs > 0) await systemTimer.sleep(Math.min(attempt.retryMs, RETRY_MS_MAX), this.signal);
+    }
+    return code;
+  }
+
+  /** Sends the step once, and advances the order if the step succeeds. */
+  private async attempt(order: OpenOrder, step: Step): Promise<Attempt> {
+    try {
+      const code = await this.send(order, step);
+      if (code === "ok") {
+        const { transaction } = must(order.latest, "the order's first transaction");
+        order.step = order.steps.next(transaction.txid).value ?? undefined;
+      }
+      return { code, isRefused: code !== "ok" && code !== "RECEIVED", retryMs: 0 };
+    } catch (error) {
+      const { code, retryMs } = resultOfError(error);
+      return { code, isRefused: retryMs === 0, retryMs };
+    }
+  }
+
+  private async send(order: OpenOrder, step: Step): Promise<RequestResult> {
+    const [{ api }, { signal }] = [order, this];
+    if (!("by" in step)) {
+      await Promise.all([api.thread(step.unit, { signal }), api.proofs(step.keys, { signal })]);
+      return "ok";
+    }
+    const transaction =
+      order.pending ?? this.builderOf(step.by.key).build(...(await step.ops(() => this.recentBlock(order))));
+    order.pending = transaction;
+    const { code, height } = await submit(api, transaction, signal);
+    if (code === "ok") {
+      order.pending = undefined;
+      order.latest = { transaction, height };
+    }
+    return code;
+  }
+
+  private async recentBlock({ api, latest }: OpenOrder): Promise<RecentBlock> {
+    const readAt = performance.now();
+    if (this.block === undefined || readAt - this.block.readAt > BLOCK_AGE_MAX_MS) {
+      const height = must(latest?.height, "the height of the order's latest transaction");
+      const { blockHash } = await api.block(height, { limit: 1, signal: this.signal });
+      this.block = { readAt, value: { height, block: blockHash } };
+    }
+    return this.block.value;
+  }
+
+  private builderOf(key: SecretKey): TransactionBuilder {
+    const builder = this.builders.get(key) ?? builderOf(this.plan.nodes, key);
+    this.builders.set(key, builder);
+    return builder;
+  }
+}

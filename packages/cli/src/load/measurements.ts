@@ -1,0 +1,197 @@
+/** Aggregates the samples of a load test. Memory does not grow with the length of the run. */
+import { Latencies } from "./latencies.ts";
+import type { RequestResult, RunSummary, Sample } from "./load-run.ts";
+import { durationOf, rateAt, rateOf, type Stage } from "./schedule.ts";
+
+/** The result of a request that was never sent. */
+const NOT_SENT = "NOT_SENT";
+/** Results that mean a timeout. Omitting their latency would hide the slowest requests. */
+const TIMEOUTS: ReadonlySet<RequestResult> = new Set(["RECEIVED", "NODE_TIMEOUT"]);
+/** The initial fraction of the run that is excluded from the throughput figure. */
+const WARM_UP = 0.1;
+const MS_PER_SECOND = 1_000;
+/** The timeline has about this many periods, unless they would be shorter than a second. */
+const TIMELINE_PERIODS = 120;
+const RAMP_PARTS_MAX = 10;
+const RAMP_PART_MIN_MS = 2_000;
+
+/** Rejections have no latency, because they are misleadingly fast. */
+function latencyOf({ code, dueAt, endedAt }: Sample): number | undefined {
+  return code === "ok" || TIMEOUTS.has(code) ? endedAt - dueAt : undefined;
+}
+
+/** The requests of a part of the run. Reads have their own latencies, because they do not wait for finality. */
+export class Period {
+  readonly from: number;
+  readonly to: number;
+  /** The planned requests per second. */
+  readonly target: number | undefined;
+  readonly transactions = new Latencies();
+  readonly reads = new Latencies();
+  succeeded = 0;
+  failed = 0;
+
+  constructor(from: number, to: number, target?: number) {
+    this.from = from;
+    this.to = to;
+    this.target = target;
+  }
+
+  /** The latencies of the transactions, or of the reads if there are no transactions. */
+  get latencies(): Latencies {
+    return this.transactions.count > 0 ? this.transactions : this.reads;
+  }
+
+  count({ code }: Sample): void {
+    if (code === "ok") this.succeeded++;
+    else this.failed++;
+  }
+
+  time(sample: Sample): void {
+    const ms = latencyOf(sample);
+    if (ms !== undefined) (sample.isRead ? this.reads : this.transactions).add(ms);
+  }
+}
+
+/** One period per stage. A ramp has several, so that each has nearly one rate. */
+function periodsOf(stages: readonly Stage[]): readonly Period[] {
+  return stages.flatMap((stage, index) => {
+    const start = durationOf(stages.slice(0, index));
+    if (stage.rates?.from === stage.rates?.to) return [new Period(start, start + stage.ms, rateOf(stage))];
+    const parts = Math.max(1, Math.min(RAMP_PARTS_MAX, Math.floor(stage.ms / RAMP_PART_MIN_MS)));
+    const timeOf = (part: number) => start + (part * stage.ms) / parts;
+    return Array.from(
+      { length: parts },
+      (_, part) => new Period(timeOf(part), timeOf(part + 1), rateAt(stages, timeOf(part + 0.5))),
+    );
+  });
+}
+
+function added<Key, Value>(map: Map<Key, Value>, key: Key, value: Value): Value {
+  map.set(key, value);
+  return value;
+}
+
+function increment<Key>(counts: Map<Key, number>, key: Key, by = 1): void {
+  counts.set(key, (counts.get(key) ?? 0) + by);
+}
+
+export class Measurements {
+  readonly stages: readonly Stage[];
+  readonly results = new Map<RequestResult, number>();
+  /** The number of failures, by action and result. */
+  readonly failures = new Map<string, Map<RequestResult, number>>();
+  /** By action, in the order of their first results. */
+  readonly latencies = new Map<string, Latencies>();
+  readonly total: Period;
+  delayed = 0;
+  /** The CPU usage of the busiest generator process. */
+  clientCpuPercent = 0;
+  private readonly limits: readonly number[];
+  private readonly periods: readonly Period[];
+  private readonly intervals = new Map<number, Period>();
+  private readonly intervalMs: number;
+  private recent = new Period(0, 0);
+  private steadySuccesses = 0;
+  private stoppedAt = Number.POSITIVE_INFINITY;
+
+  /** `limits` are latency targets in milliseconds. */
+  constructor(stages: readonly Stage[], limits: readonly number[] = []) {
+    this.stages = stages;
+    this.limits = limits;
+    this.total = new Period(0, durationOf(stages));
+    this.periods = periodsOf(stages);
+    this.intervalMs = MS_PER_SECOND * Math.ceil(this.total.to / MS_PER_SECOND / TIMELINE_PERIODS);
+  }
+
+  readonly record = (sample: Sample): void => {
+    const { action, code, dueAt, endedAt } = sample;
+    increment(this.results, code);
+    if (code !== "ok")
+      increment(
+        this.failures.get(action) ?? added(this.failures, action, new Map<RequestResult, number>()),
+        code,
+      );
+    else if (endedAt >= WARM_UP * this.total.to && endedAt <= this.total.to) this.steadySuccesses++;
+    const ms = latencyOf(sample);
+    if (ms !== undefined)
+      (this.latencies.get(action) ?? added(this.latencies, action, new Latencies(this.limits))).add(ms);
+    for (const period of [this.total, this.recent, this.intervalAt(endedAt)]) {
+      period.count(sample);
+      period.time(sample);
+    }
+    // A stage causes the latency of the requests that it sends, even if they end during the next stage.
+    this.periods.find((it) => dueAt < it.to)?.time(sample);
+    this.periods.find((it) => endedAt < it.to)?.count(sample);
+  };
+
+  /** Adds the summary of one process. */
+  addSummary({ delayed, unsent, cpuPercent }: RunSummary): void {
+    this.delayed += delayed;
+    this.clientCpuPercent = Math.max(this.clientCpuPercent, cpuPercent);
+    if (unsent > 0) increment(this.results, NOT_SENT, unsent);
+  }
+
+  /** Marks the run as interrupted at this time. */
+  interrupt(at: number): void {
+    this.stoppedAt = at;
+  }
+
+  get isInterrupted(): boolean {
+    return Number.isFinite(this.stoppedAt);
+  }
+
+  /** How long requests were sent. */
+  get ms(): number {
+    return Math.min(this.total.to, this.stoppedAt);
+  }
+
+  get completed(): number {
+    return this.total.succeeded + this.total.failed;
+  }
+
+  /** Successes per second between the end of the warm-up and the end of the run. */
+  get rate(): number | undefined {
+    const ms = this.ms - WARM_UP * this.total.to;
+    return ms > 0 ? (MS_PER_SECOND * this.steadySuccesses) / ms : undefined;
+  }
+
+  /** Unsent requests count as failures. */
+  get failedPercent(): number {
+    const all = this.completed + (this.results.get(NOT_SENT) ?? 0);
+    return (100 * (all - this.total.succeeded)) / Math.max(1, all);
+  }
+
+  /** The stages and the parts of ramps that started. */
+  get stagePeriods(): readonly Period[] {
+    return this.periods.filter((it) => it.from < this.ms);
+  }
+
+  /** Periods of equal length, by the time at which their requests ended. An outage has empty periods. */
+  get timeline(): readonly Period[] {
+    const count = Math.max(Math.ceil(this.ms / this.intervalMs), Math.max(-1, ...this.intervals.keys()) + 1);
+    return Array.from({ length: count }, (_, at) => this.intervalAt(at * this.intervalMs));
+  }
+
+  /** Converts a count within a period to a count per second. */
+  perSecond({ from, to }: Period, count: number): number {
+    return (MS_PER_SECOND * count) / ((from < this.stoppedAt ? Math.min(to, this.stoppedAt) : to) - from);
+  }
+
+  /** The requests that ended since the previous call. */
+  takeRecent(): Period {
+    const { recent } = this;
+    this.recent = new Period(0, 0);
+    return recent;
+  }
+
+  private intervalAt(time: number): Period {
+    const { intervals, intervalMs, stages } = this;
+    const index = Math.floor(time / intervalMs);
+    const from = index * intervalMs;
+    return (
+      intervals.get(index) ??
+      added(intervals, index, new Period(from, from + intervalMs, rateAt(stages, from + intervalMs / 2)))
+    );
+  }
+}

@@ -1,0 +1,119 @@
+/** The progress lines and the summary of a load test. */
+import type { Session } from "../session/session.ts";
+import type { Latencies } from "./latencies.ts";
+import type { Measurements, Period } from "./measurements.ts";
+import { rateAt } from "./schedule.ts";
+import type { Targets } from "./settings.ts";
+
+const MS_PER_SECOND = 1_000;
+/** Above this CPU usage, a generator process probably sends late. */
+const BUSY_CPU_PERCENT = 90;
+
+function rounded(value: number): number {
+  return Number(value.toFixed(1));
+}
+
+export function missedTargets(run: Measurements, { p50, p99, failedPercent }: Targets): readonly string[] {
+  const slow = [...run.latencies].flatMap(([action, latencies]) => [
+    ...(latencies.fractionAbove(p50) > 0.5 ? [`${action}: p50 latency exceeded ${p50} ms`] : []),
+    ...(latencies.fractionAbove(p99) > 0.01 ? [`${action}: p99 latency exceeded ${p99} ms`] : []),
+  ]);
+  return [
+    ...slow,
+    ...(run.failedPercent > failedPercent
+      ? [`${run.failedPercent.toFixed(2)}% of requests failed (limit ${failedPercent}%)`]
+      : []),
+    ...(run.total.succeeded === 0 ? ["no request succeeded"] : []),
+    // A partial run does not show that the targets are met.
+    ...(run.isInterrupted ? [`interrupted after ${(run.ms / MS_PER_SECOND).toFixed(0)} s`] : []),
+  ];
+}
+
+/** Reasons why the figures may describe the generator rather than the network. */
+export function generatorWarnings({ clientCpuPercent, delayed }: Measurements): readonly string[] {
+  return [
+    ...(clientCpuPercent > BUSY_CPU_PERCENT
+      ? [`A generator process used ${clientCpuPercent}% of a core. Raise --processes.`]
+      : []),
+    ...(delayed > 0 ? [`${delayed} requests waited because of the concurrency limit.`] : []),
+  ];
+}
+
+export function summarise(latencies: Latencies) {
+  const ms = (fraction: number) => rounded(latencies.quantile(fraction));
+  return { count: latencies.count, p50: ms(0.5), p90: ms(0.9), p99: ms(0.99), max: ms(1) };
+}
+
+export function stageRows(run: Measurements) {
+  return run.stagePeriods.map((period) => {
+    const { from, to, target, succeeded, failed, latencies } = period;
+    const { p50, p90, p99 } = summarise(latencies);
+    const seconds = [from, Math.min(to, run.ms)].map((it) => rounded(it / MS_PER_SECOND)).join("-");
+    const rate = rounded(run.perSecond(period, succeeded));
+    return { seconds, target: target && rounded(target), rate, failed, p50, p90, p99 };
+  });
+}
+
+export function actionRows(run: Measurements) {
+  return [...new Set([...run.latencies.keys(), ...run.failures.keys()])].map((action) => {
+    const failed = [...(run.failures.get(action)?.values() ?? [])].reduce((sum, it) => sum + it, 0);
+    const latencies = run.latencies.get(action);
+    return { action, count: 0, failed, ...(latencies && summarise(latencies)) };
+  });
+}
+
+export function totalsOf(run: Measurements) {
+  const { completed, total, rate, delayed, clientCpuPercent } = run;
+  return {
+    seconds: rounded(run.ms / MS_PER_SECOND),
+    completed,
+    succeeded: total.succeeded,
+    rate: rate && rounded(rate),
+    delayed: delayed === 0 ? undefined : delayed,
+    clientCpuPercent,
+  };
+}
+
+export function printReport(
+  { out, isJson }: Session,
+  run: Measurements,
+  { missed, warnings }: { readonly missed: readonly string[]; readonly warnings: readonly string[] },
+): void {
+  const [results, stages] = [[...run.results].sort(([, a], [, b]) => b - a), stageRows(run)];
+  if (isJson) {
+    const latencies = Object.fromEntries(
+      [...run.latencies].map(([action, it]) => [action, { ...summarise(it), buckets: it.buckets }]),
+    );
+    out.record({ ...totalsOf(run), results: Object.fromEntries(results), missed, warnings, stages, latencies });
+    return;
+  }
+  out.record(totalsOf(run));
+  if (stages.length > 1) {
+    out.note("");
+    out.list(["seconds", "target", "rate", "failed", "p50", "p90", "p99"], stages, "", { table: "stages" });
+  }
+  out.note("");
+  out.list(["action", "count", "failed", "p50", "p90", "p99", "max"], actionRows(run), "No requests.");
+  out.note("Latencies are in milliseconds.", "", ...results.map(([code, count]) => `${code}: ${count}`));
+  for (const kind of ["transactions", "reads"] as const)
+    if (run.total[kind].count > 0) out.note(`Latency of ${kind}:`, ...run.total[kind].render());
+  out.unproven();
+  out.note(...warnings.map((it) => `Warning: ${it}`), ...missed.map((it) => `MISSED: ${it}`));
+}
+
+/** `recent` covers the last `recentMs`, so that a slowdown is visible. The failure count is cumulative. */
+export function progressOf(run: Measurements, at: number, recent: Period, recentMs: number): string {
+  const seconds = (ms: number) => (ms / MS_PER_SECOND).toFixed(0);
+  const target = rateAt(run.stages, at - recentMs / 2);
+  const { latencies, succeeded } = recent;
+  const ms = (fraction: number) => (latencies.count === 0 ? "-" : latencies.quantile(fraction).toFixed(0));
+  const cells = [
+    `${seconds(at).padStart(seconds(run.total.to).length)}/${seconds(run.total.to)} s`,
+    ...(target === undefined ? [] : [`target ${target.toFixed(0).padStart(4)}/s`]),
+    `ok ${((MS_PER_SECOND * succeeded) / recentMs).toFixed(0).padStart(4)}/s`,
+    `p50 ${ms(0.5).padStart(4)} ms`,
+    `p99 ${ms(0.99).padStart(4)} ms`,
+    `${run.total.failed} failed`,
+  ];
+  return `${cells.join("   ")}\n`;
+}
