@@ -7,9 +7,10 @@ import { join } from "node:path";
 import { EXIT } from "@touchmark/cli";
 import { op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
-import { Amount, Duration, HOUR, idToText, Nanos, SECOND, ZERO_DIGEST } from "@touchmark/core";
+import { Amount, Duration, HOUR, idToText, MINUTE, Nanos, SECOND, ZERO_DIGEST } from "@touchmark/core";
 import { nodeHome } from "@touchmark/devnet";
 import { balances, channelIdOf, channelJoinDigest } from "@touchmark/state";
+import { performTask, TaskClient } from "@touchmark/tasks";
 import {
   closeChannel,
   depositToChannel,
@@ -88,6 +89,27 @@ test("transfers that cannot succeed are rejected before any money moves", async 
   await fails("channel deposit suply 5 EUR --as mia -y", "did you mean supply");
   await fails("channel withdraw supply 5 EUR --as mia -y", "Deposit more to the channel");
   expect(await balance("main", "mia")).toBe(START);
+});
+
+test("the deadline of a deposit starts after the user has answered", async () => {
+  const [main, channel] = [await network.main.as("mia"), await (await network.channel()).as("mia")];
+  let answeredAt = 0n;
+  const client: TaskClient = new TaskClient({
+    ...main.options,
+    preview: true,
+    clientOn: (id) => Promise.resolve(id === undefined ? client : channel),
+    async confirm() {
+      await main.sleep(20);
+      answeredAt = main.now();
+      return true;
+    },
+    review({ ops: [first] }) {
+      const start = first?.kind === "channel.deposit" ? first.deadline - 30n * MINUTE : 0n;
+      throw new Error(start >= answeredAt ? "after the answer" : "before the answer");
+    },
+  });
+  const entries = { channel: ["supply"], amount: ["5"], currency: ["EUR"], deadline: ["30m"] };
+  await expect(performTask(client, depositToChannel, entries)).rejects.toThrow("after the answer");
 });
 
 test("a deposit and a withdrawal arrive without a relayer", async () => {
