@@ -1,7 +1,19 @@
 import { must, type Prng } from "@touchmark/core";
 import { measureTogether, median, type Plan, Subject, type Work } from "./harness.ts";
 
-type Unit = "ns" | "B" | "verify/s" | "sign/s" | "ms" | "tx/s" | "ops/s" | "MB" | "%" | "handles" | "views";
+type Unit =
+  | "ns"
+  | "B"
+  | "verify/s"
+  | "sign/s"
+  | "ms"
+  | "tx/s"
+  | "req/s"
+  | "ops/s"
+  | "MB"
+  | "%"
+  | "handles"
+  | "views";
 
 /** A bound on a figure's value, or on its ratio to the baseline. */
 export type Target =
@@ -38,6 +50,10 @@ export interface Figure extends FigureKind, Measured {
   readonly ratio: number;
 }
 
+/** The loads of a soak test. */
+export const WORKLOADS = ["transfers", "manufacturing"] as const;
+export type Workload = (typeof WORKLOADS)[number];
+
 export interface Context {
   /**
    * Derived from the seed and the benchmark's name, so that skipping one benchmark does not change the
@@ -53,8 +69,9 @@ export interface Context {
   readonly repeats: number;
   /** The duration of a soak test. */
   readonly minutes: number;
-  /** The transfers per second of a soak test. */
+  /** The transfers or requests per second of a soak test. */
   readonly rate: number;
+  readonly workload: Workload;
 }
 
 /** Creates its inputs, then measures all of its figures together. */

@@ -63,7 +63,7 @@ function latencyPlot(figures: readonly Figure[]): string {
         return { name: `${name} ${part}`, colour, isDashed: part === "p99", points };
       });
     });
-  const [x, y] = [{ label: "Transactions per second" }, { label: "Latency (ms)", isLog: true }];
+  const [x, y] = [{ label: "Transactions or requests per second" }, { label: "Latency (ms)", isLog: true }];
   return linePlot({ title: "Latency by load", x, y, series });
 }
 

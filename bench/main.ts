@@ -50,7 +50,7 @@ async function runBench(bench: Bench, options: Options): Promise<readonly Figure
 }
 
 async function runAll(options: Options): Promise<number> {
-  const { benches, isWanted, isTiny, seed, plan, repeats: runsOfOnce, minutes, rate } = options;
+  const { benches, isWanted, isTiny, seed, plan, repeats: runsOfOnce, minutes, rate, workload } = options;
   // Every node that a benchmark starts inherits this variable.
   if (options.protocol !== undefined) process.env["TOUCHMARK_CONSENSUS_PROTOCOL"] = resolve(options.protocol);
   const kinds = benches.flatMap((bench) => bench.kinds).filter((kind) => isWanted(kind.bench));
@@ -61,6 +61,7 @@ async function runAll(options: Options): Promise<number> {
     repeats: runsOfOnce,
     minutes,
     rate,
+    workload,
     hasTargets: !isTiny,
   };
   const writeLine = (line: string): void => console.log(line);

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
-import type { Bench } from "./figure.ts";
+import { type Bench, WORKLOADS, type Workload } from "./figure.ts";
 import type { Plan } from "./harness.ts";
 
 export const HELP = `Usage: pnpm bench [suite ...] [flags]
@@ -13,6 +13,7 @@ Suites:
   block           whole blocks, without a network
   scale           cost per transaction as the state, the validator set and the chain grow
   net             four validator processes: idle, at peak throughput, overloaded and with delay
+  manufacturing   peak rate and latency of orders, jobs, seals and passport reads on four validators
   fairness        how often transactions are reordered, also with a Byzantine leader
   soak            memory, handles and disk under steady load
   search          latency of design search over 100,000 designs
@@ -31,9 +32,10 @@ Flags:
   --protocol FILE run the nodes of net, fairness and soak with this consensus fork
   --json          print one JSON line per figure instead of a table
   --seed N        seed for the inputs (default: 1)
-  --runs N        runs per median (default: 5; 1 for net, fairness, soak and search)
+  --runs N        runs per median (default: 5; 1 for search and for suites that start validators)
   --minutes N     duration of a soak test (default: 2)
-  --rate N        transfers per second in a soak test (default: 50)
+  --rate N        transfers or requests per second in a soak test (default: 50)
+  --workload NAME load of a soak test: transfers (default) or manufacturing
   --tiny          smoke run with a few milliseconds per figure
   --help          show this help
 
@@ -55,6 +57,7 @@ export interface Options {
   readonly isTiny: boolean;
   readonly minutes: number;
   readonly rate: number;
+  readonly workload: Workload;
   readonly benches: readonly Bench[];
   readonly isWanted: (name: string) => boolean;
 }
@@ -74,6 +77,7 @@ const FLAGS = [
   "runs",
   "minutes",
   "rate",
+  "workload",
   "tiny",
   "help",
 ] as const;
@@ -102,6 +106,12 @@ function toInteger(flag: string, text: string | boolean | undefined, fallback: n
   const value = typeof text === "string" && /^\d+$/.test(text) ? Number(text) : Number.NaN;
   if (value >= min && value <= max) return value;
   throw new UsageError(`--${flag} must be an integer from ${min} to ${max}.`);
+}
+
+function toWorkload(text: string | boolean = "transfers"): Workload {
+  const workload = WORKLOADS.find((it) => it === text);
+  if (workload !== undefined) return workload;
+  throw new UsageError(`--workload must be ${WORKLOADS.join(" or ")}.`);
 }
 
 function pickBenches(suites: Suites, positionals: readonly string[]): readonly Bench[] {
@@ -157,6 +167,7 @@ function parse(args: readonly string[], suites: Suites): Options {
       runs: { type: "string" },
       minutes: { type: "string" },
       rate: { type: "string" },
+      workload: { type: "string" },
       tiny: { type: "boolean" },
       help: { type: "boolean" },
     },
@@ -192,6 +203,7 @@ function parse(args: readonly string[], suites: Suites): Options {
     isTiny,
     minutes: toInteger("minutes", values.minutes, isTiny ? MINUTES_TINY : MINUTES, MINUTES_MAX),
     rate: toInteger("rate", values.rate, RATE, RATE_MAX),
+    workload: toWorkload(values.workload),
     benches,
     isWanted: only === undefined ? () => true : toFilter(only, benches),
   };

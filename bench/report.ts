@@ -1,4 +1,4 @@
-import { type Figure, type FigureKind, isMet, type Target } from "./figure.ts";
+import { type Figure, type FigureKind, isMet, type Target, type Workload } from "./figure.ts";
 import type { HostInfo } from "./host.ts";
 
 /** Receives each figure as soon as it is measured. */
@@ -14,6 +14,7 @@ export interface RunInfo extends HostInfo {
   readonly repeats: number;
   readonly minutes: number;
   readonly rate: number;
+  readonly workload: Workload;
   /** False for a smoke run, which is too short to compare with targets. */
   readonly hasTargets: boolean;
 }
@@ -21,13 +22,13 @@ export interface RunInfo extends HostInfo {
 export function runsToText({ runs, repeats }: RunInfo): string {
   return runs === repeats
     ? `medians of ${runs} runs`
-    : `medians of ${runs} runs (${repeats} for net, fairness and soak)`;
+    : `medians of ${runs} runs (${repeats} for suites that start validators)`;
 }
 
 /** Figures are comparable only if they were measured with the same settings. */
-function settingsOf({ hasTargets, minutes, rate }: RunInfo, { bench }: Figure): string {
+function settingsOf({ hasTargets, minutes, rate, workload }: RunInfo, { bench }: Figure): string {
   if (!hasTargets) return "tiny";
-  return bench.startsWith("soak.") ? `${minutes} min at ${rate}/s` : "full";
+  return bench.startsWith("soak.") ? `${minutes} min of ${workload} at ${rate}/s` : "full";
 }
 
 type WriteLine = (line: string) => void;

@@ -19,6 +19,7 @@ import { treeBenches } from "./micro/tree.ts";
 import { verifyBenches } from "./micro/verify.ts";
 import { walBenches } from "./micro/wal.ts";
 import { fairnessBenches } from "./net/fairness.ts";
+import { manufacturingBench } from "./net/manufacturing.ts";
 import { netBenches } from "./net/network.ts";
 import { soakBenches } from "./net/soak.ts";
 import { searchBench } from "./search.ts";
@@ -49,6 +50,7 @@ export const SUITES: ReadonlyMap<string, readonly Bench[]> = new Map([
   ["block", blockBenches],
   ["scale", scaleBenches],
   ["net", netBenches],
+  ["manufacturing", [manufacturingBench]],
   ["fairness", fairnessBenches],
   ["soak", soakBenches],
   ["cli", [cliStartBench]],

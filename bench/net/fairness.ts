@@ -1,10 +1,11 @@
+import { sendOnSchedule } from "@touchmark/cli/load";
 import type { Api, SignedTransaction } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { measureProtocol, PROTOCOLS } from "@touchmark/simulator";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { until } from "../until.ts";
 import { Load, NODES } from "./load.ts";
-import { SteadyLoad } from "./steady.ts";
+import { steadyTransfers } from "./offer.ts";
 
 /**
  * Measures how often a later payment is ordered before an earlier one. Pairs of payments are sent to two of
@@ -15,6 +16,8 @@ const HALF_LOAD_GAP_MS = 25;
 const PERCENT = 100;
 /** Short enough that the load is steady instead of bursty. */
 const STEADY_EVERY_MS = 20;
+/** A day, which is longer than the pairs take. */
+const STEADY_MS_MAX = 86_400_000;
 const PAIRS_TINY = 4;
 /** Pairs per input, which gives about 3,000 pairs across all runs. */
 const PAIRS_SHARE = 0.75;
@@ -67,6 +70,21 @@ async function measureGap(load: Load, gapMs: number, pairs: number): Promise<Mea
   return { value: (PERCENT * reordered) / pairs, baseline: PERCENT / pairs };
 }
 
+/** Also returns the transfers per second that were actually sent. */
+async function measureUnderLoad(load: Load, rate: number, pairs: number) {
+  const { stage, itemsPerRequest, request } = steadyTransfers(load, rate, STEADY_EVERY_MS, STEADY_MS_MAX);
+  const [stop, startedAt] = [new AbortController(), performance.now()];
+  let batches = 0;
+  // Cap the backlog at one second. If the host slows down, the pairs would otherwise measure only the queue.
+  const plan = { stages: [stage], concurrency: Math.ceil(rate / itemsPerRequest) };
+  const measure = async () => {
+    const loaded = await measureGap(load, HALF_LOAD_GAP_MS, pairs).finally(() => stop.abort());
+    return { loaded, sent: (1_000 * batches * itemsPerRequest) / (performance.now() - startedAt) };
+  };
+  const sending = sendOnSchedule(plan, () => request(batches++).result, stop.signal);
+  return (await Promise.all([measure(), sending]))[0];
+}
+
 async function measureReal({ inputs, isTiny, repeats: runsOfOnce }: Context): Promise<readonly Measured[]> {
   const pairs = isTiny ? PAIRS_TINY : Math.ceil((PAIRS_SHARE * inputs) / runsOfOnce);
   const load = await Load.start();
@@ -74,11 +92,7 @@ async function measureReal({ inputs, isTiny, repeats: runsOfOnce }: Context): Pr
     const unloaded: Measured[] = [];
     for (const gap of GAPS_MS) unloaded.push(await measureGap(load, gap, pairs));
     const { rate: peak } = await load.findPeak(PEAK_TRANSFERS_PER_INPUT * inputs);
-    // Cap the backlog. If the host slows down, the pairs would otherwise measure only the queue.
-    const steady = new SteadyLoad(load, peak / 2, STEADY_EVERY_MS, peak / 2);
-    const loaded = await measureGap(load, HALF_LOAD_GAP_MS, pairs);
-    const sent = steady.sentRate;
-    await steady.stop();
+    const { loaded, sent } = await measureUnderLoad(load, peak / 2, pairs);
     return [...unloaded, loaded, { value: sent, baseline: peak }];
   } finally {
     await load.stop();

@@ -17,6 +17,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { TestNetwork } from "../../test/support/network.ts";
 import { claimPorts } from "../../test/support/ports.ts";
 import { drawSigner } from "../micro/signed.ts";
+import { FACTORY_PARTICIPANTS } from "./factory-participants.ts";
 
 export const NODES = 4;
 /** Enough accounts that none reaches its quota (L-9). */
@@ -81,7 +82,10 @@ export class Load {
   }
 
   static async start({ proxy, nodes = NODES }: { proxy?: NetworkProxy; nodes?: number } = {}): Promise<Load> {
-    const load = new Load(new TestNetwork(nodes, PARTIES, await claimPorts()), nodes);
+    const load = new Load(
+      new TestNetwork(nodes, PARTIES, await claimPorts(), { others: FACTORY_PARTICIPANTS }),
+      nodes,
+    );
     try {
       await load.launch(proxy);
       return load;

@@ -1,6 +1,6 @@
 import type { BatchResponse } from "@touchmark/api";
+import { type Request, type Stage, sendOnSchedule, steadyStage } from "@touchmark/cli/load";
 import { ApiError, type SignedTransaction } from "@touchmark/client";
-import { until } from "../until.ts";
 import type { Load, MakeTransaction } from "./load.ts";
 
 /** The interval between batches. Batches rotate through the nodes. */
@@ -52,17 +52,47 @@ export function ignoreBusy(error: unknown): undefined {
   throw error;
 }
 
+/** Divides a rate of transactions into batches. `batchOf` returns the numbers of a batch's transactions. */
+function inBatches(rate: number, everyMs: number, ms: number) {
+  // Fractions of a transaction carry over to the next batch.
+  const firstOf = (turn: number) => Math.round((turn * rate * everyMs) / MS_PER_SECOND);
+  return {
+    stage: steadyStage(MS_PER_SECOND / everyMs, ms),
+    batchOf: (turn: number) =>
+      Array.from({ length: firstOf(turn + 1) - firstOf(turn) }, (_, at) => firstOf(turn) + at),
+  };
+}
+
+/** A load for `runLoad`, whose requests can each hold several items. */
+export interface SteadyLoad {
+  readonly stage: Stage;
+  readonly itemsPerRequest: number;
+  request(seq: number): Request;
+}
+
+/** Transfers at a fixed rate, in batches that are signed when they are due and resent until they are final. */
+export function steadyTransfers(load: Load, rate: number, minIntervalMs: number, ms: number): SteadyLoad {
+  const everyMs = Math.max(minIntervalMs, MS_PER_SECOND / rate);
+  const { stage, batchOf } = inBatches(rate, everyMs, ms);
+  return {
+    stage,
+    itemsPerRequest: (rate * everyMs) / MS_PER_SECOND,
+    request(turn) {
+      const transfers = batchOf(turn).map((number) => load.transfer(number));
+      return { action: "pay", isRead: false, result: load.submitAll(transfers, turn).then(() => "ok") };
+    },
+  };
+}
+
 /**
  * Sends an open-loop load: each batch goes out on schedule, whether or not earlier ones have finished. A slow
  * network therefore cannot slow down the generator.
  */
 export async function offer(load: Load, { rate, ms, make, retries }: Offer): Promise<OfferResult> {
-  const perBatch = (rate * EVERY_MS) / MS_PER_SECOND;
-  // Fractions of a transaction carry over to the next batch.
-  const batches = Array.from({ length: Math.ceil(ms / EVERY_MS) }, (_, batch) => {
-    const [from, to] = [Math.ceil(batch * perBatch), Math.ceil((batch + 1) * perBatch)];
-    return Array.from({ length: to - from }, (_unused, i) => make(from + i));
-  });
+  const { stage, batchOf } = inBatches(rate, EVERY_MS, ms);
+  const batches = Array.from({ length: Math.ceil(ms / EVERY_MS) }, (_, turn) =>
+    batchOf(turn).map((it) => make(it)),
+  );
   const [latencies, rejectionLatencies]: [number[], number[]] = [[], []];
   const finals: { readonly at: number; readonly count: number }[] = [];
   let shed = 0;
@@ -91,23 +121,16 @@ export async function offer(load: Load, { rate, ms, make, retries }: Offer): Pro
     (count > 0 ? latencies : rejectionLatencies).push(at - dueAt);
   };
   const startedAt = performance.now();
-  const sent: Promise<void>[] = [];
   const total = batches.reduce((sum, it) => sum + it.length, 0);
-  for (const [at, batch] of batches.entries()) {
-    if (batch.length === 0) continue;
-    const dueAt = startedAt + at * EVERY_MS;
-    await until(dueAt);
-    const [first, ...others] = batch;
-    const sendsSingle = !retries && first !== undefined && others.length > 0;
-    const requests = sendsSingle
-      ? [sendAlone(first, at, dueAt), send(others, at, dueAt)]
-      : [send(batch, at, dueAt)];
-    // Errors are thrown by Promise.all below, not while later batches are being sent.
-    for (const request of requests) request.catch(() => undefined);
-    sent.push(...requests);
-  }
-  const sentRate = (total * MS_PER_SECOND) / Math.max(ms, performance.now() - startedAt);
-  await Promise.all(sent);
+  let lastSentAt = startedAt;
+  await sendOnSchedule({ stages: [stage], concurrency: Number.POSITIVE_INFINITY }, async (turn, dueAt) => {
+    lastSentAt = performance.now();
+    const [first, ...others] = batches[turn] ?? [];
+    if (first === undefined) return;
+    if (retries || others.length === 0) await send([first, ...others], turn, dueAt);
+    else await Promise.all([sendAlone(first, turn, dueAt), send(others, turn, dueAt)]);
+  });
+  const sentRate = (total * MS_PER_SECOND) / Math.max(ms, lastSentAt - startedAt);
   const [from, to] = [startedAt + ms / 4, startedAt + ms];
   const within = finals.filter(({ at }) => from < at && at <= to);
   const final = within.reduce((sum, { count }) => sum + count, 0);

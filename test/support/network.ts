@@ -2,7 +2,12 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type BuiltGenesis, buildGenesis, genesisParameter } from "@touchmark/client";
+import {
+  type BuiltGenesis,
+  buildGenesis,
+  genesisParameter,
+  type PlannedParticipant,
+} from "@touchmark/client";
 import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { addEncryptionKey, encryptionKeyPathOf, readKeyFile, writeKeyFile } from "@touchmark/client/native";
@@ -57,6 +62,8 @@ interface GenesisOptions {
   /** L-39: a validator joins in seconds instead of minutes. */
   readonly hasFastPeriods?: boolean;
   readonly parameters?: Readonly<Record<string, string>>;
+  /** Further participants. Those with the role `arbiter` form the roster. */
+  readonly others?: readonly PlannedParticipant[];
 }
 
 interface PeerOptions {
@@ -102,7 +109,7 @@ export class TestNetwork {
     validators: number,
     parties: number,
     portBase: number,
-    { hasFastPeriods = false, parameters = {} }: GenesisOptions = {},
+    { hasFastPeriods = false, parameters = {}, others = [] }: GenesisOptions = {},
   ) {
     const signers = Array.from({ length: parties }, (_, i) => nativeSigner(keyOf(100 + i)));
     this.parties = signers;
@@ -125,7 +132,9 @@ export class TestNetwork {
           name: `Party ${i}`,
           roles: i === 0 ? (["issuer"] as const) : [],
         })),
+        ...others,
       ],
+      arbiters: others.filter((it) => it.roles.includes("arbiter")).map((it) => it.signer),
       validators: keys.map((key, i) => ({
         signer: nativeSigner(key),
         participant: must(registrars[i], "node"),

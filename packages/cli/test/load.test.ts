@@ -1,17 +1,40 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ApiError, ClientError } from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
 import { Latencies } from "../src/load/latencies.ts";
-import { chooseKeyAndNode, parseMix } from "../src/load/load-mix.ts";
-import { LoadRun } from "../src/load/load-run.ts";
+import { type RequestResult, runLoad } from "../src/load/load-run.ts";
+import { Measurements } from "../src/load/measurements.ts";
+import { parseMix } from "../src/load/payments.ts";
+import { linePlot } from "../src/load/plot.ts";
+import { dueTimeOf, requestCountOf, steadyStage } from "../src/load/schedule.ts";
+import { readSettings } from "../src/load/settings.ts";
+import { chooseIndex } from "../src/load/workload.ts";
 import { UNREGISTERED_SEED } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
 const LOAD = ["load", "--currency", "EUR", "--seconds", "1"] as const;
-const plan = { limits: [], stopped: new AbortController().signal, actionOf: () => "pay" } as const;
+const EXAMPLE = readFileSync(join(import.meta.dirname, "../../../examples/load/manufacturing.yaml"), "utf8");
+
+interface Plan {
+  readonly rate: number | undefined;
+  readonly concurrency: number;
+  readonly ms: number;
+  readonly stopped?: AbortSignal;
+}
+
+async function measure(
+  { rate, concurrency, ms, stopped }: Plan,
+  send: (seq: number) => Promise<RequestResult>,
+) {
+  const stages = [rate === undefined ? { ms, rates: undefined } : steadyStage(rate, ms)];
+  const run = new Measurements(stages);
+  const request = (seq: number) => ({ action: "pay", isRead: false, result: send(seq) });
+  run.addSummary(await runLoad({ stages, concurrency }, request, run.record, stopped));
+  return run;
+}
 
 /** A fake request that resolves after a fixed delay. */
 function resolvesAfter(ms: number, result: string): () => Promise<string> {
@@ -48,32 +71,29 @@ test("limits are checked against exact latencies, not histogram buckets", () => 
 });
 
 test("at a fixed rate, latency is measured from when a request was due", async () => {
-  const run = new LoadRun({ ...plan, rate: 100, concurrency: 1, ms: 200 });
   // Each request takes twice its interval, so the delay accumulates.
-  await run.run(resolvesAfter(20, "ok"));
+  const run = await measure({ rate: 100, concurrency: 1, ms: 200 }, resolvesAfter(20, "ok"));
   expect(run.completed).toBe(20);
   expect(run.delayed).toBeGreaterThan(10);
   expect(run.latencies.get("pay")?.quantile(1)).toBeGreaterThan(150);
 });
 
 test("a stalled network does not prolong the run, and unsent requests count as failed", async () => {
-  const run = new LoadRun({ ...plan, rate: 100, concurrency: 1, ms: 50 });
-  await run.run(resolvesAfter(400, "ok"));
+  const run = await measure({ rate: 100, concurrency: 1, ms: 50 }, resolvesAfter(400, "ok"));
   expect(run.results).toEqual(new Map(Object.entries({ ok: 1, NOT_SENT: 4 })));
   expect([run.completed, run.failedPercent]).toEqual([1, 80]);
 });
 
 test("rejections are counted by code, and Retry-After is honoured without --rate", async () => {
   const busy = { code: "NODE_BUSY", status: 503, title: "busy", detail: undefined };
-  const run = new LoadRun({ ...plan, rate: undefined, concurrency: 1, ms: 100 });
-  await run.run((seq) => (seq === 0 ? Promise.reject(new ApiError(busy, 200)) : Promise.resolve("ok")));
+  const run = await measure({ rate: undefined, concurrency: 1, ms: 100 }, (seq) =>
+    seq === 0 ? Promise.reject(new ApiError(busy, 200)) : Promise.resolve("ok"),
+  );
   expect(run.results).toEqual(new Map([["NODE_BUSY", 1]]));
   // Rejections are excluded from the latencies.
   expect([run.completed, run.latencies.size]).toEqual([1, 0]);
   await expect(
-    new LoadRun({ ...plan, rate: 1, concurrency: 1, ms: 10 }).run(() =>
-      Promise.reject(new TypeError("ours")),
-    ),
+    measure({ rate: 1, concurrency: 1, ms: 10 }, () => Promise.reject(new TypeError("ours"))),
   ).rejects.toThrow("ours");
 });
 
@@ -139,16 +159,15 @@ async function interruptWhileRunning(...argv: readonly string[]) {
 
 test("an interrupted run prints a partial report and does not pass", async () => {
   const stop = new AbortController();
-  const run = new LoadRun({ ...plan, rate: 100, concurrency: 2, ms: 60_000, stopped: stop.signal });
   const hangs = new Promise<never>((_, reject) => {
     stop.signal.addEventListener("abort", () => reject(new ClientError("ABORTED", "a node")));
   });
-  await run.run((seq) => {
+  const run = await measure({ rate: 100, concurrency: 2, ms: 60_000, stopped: stop.signal }, (seq) => {
     if (seq < 5) return Promise.resolve("ok");
     setTimeout(() => stop.abort());
     return hangs;
   });
-  expect([run.results, run.isInterrupted]).toEqual([new Map([["ok", 5]]), true]);
+  expect(run.results).toEqual(new Map([["ok", 5]]));
 
   const load = ["load", "--currency", "EUR", "--seconds", "60", "--rate", "10", "--json"];
   const { code, out } = await interruptWhileRunning(...load);
@@ -160,14 +179,14 @@ test("an interrupted run prints a partial report and does not pass", async () =>
 
 test("a Retry-After of one hour does not prolong the run", async () => {
   const busy = { code: "NODE_BUSY", status: 503, title: "busy", detail: undefined };
-  const run = new LoadRun({ ...plan, rate: undefined, concurrency: 1, ms: 100 });
-  await run.run(() => Promise.reject(new ApiError(busy, 3_600_000)));
+  const run = await measure({ rate: undefined, concurrency: 1, ms: 100 }, () =>
+    Promise.reject(new ApiError(busy, 3_600_000)),
+  );
   expect(run.completed).toBe(1);
 });
 
 test("a timed-out request counts as failed and its latency is recorded", async () => {
-  const run = new LoadRun({ ...plan, rate: 10, concurrency: 1, ms: 100 });
-  await run.run(resolvesAfter(50, "RECEIVED"));
+  const run = await measure({ rate: 10, concurrency: 1, ms: 100 }, resolvesAfter(50, "RECEIVED"));
   expect(run.failedPercent).toBe(100);
   expect(run.latencies.get("pay")?.quantile(1)).toBeGreaterThan(45);
 });
@@ -179,7 +198,7 @@ test("the mix is interleaved, and every key performs every action through every 
       for (const nodes of [1, 2, 4]) {
         const combinations = new Set<string>();
         for (let seq = 0; seq < 30 * actions * keys * nodes; seq++)
-          combinations.add([seq % actions, ...chooseKeyAndNode(seq, keys, nodes)].join());
+          combinations.add([seq % actions, chooseIndex(seq, 0, keys), chooseIndex(seq, 1, nodes)].join());
         expect(combinations.size, `${actions} actions, ${keys} keys, ${nodes} nodes`).toBe(
           actions * keys * nodes,
         );
@@ -195,6 +214,7 @@ test.each([
   [[...LOAD, "--mix", "steal=3"], "pay=8"],
   [[...LOAD, "--rate", "0"], "--rate"],
   [[...LOAD, "--failed", "200"], "--failed"],
+  [[...LOAD, "--html", "alice.json"], ".html"],
 ])("%j is rejected with a hint before anything is sent", async (argv, hint) => {
   const { code, out, err } = await user.run(...argv);
   expect([EXIT.usage, EXIT.notFound]).toContain(code);
@@ -205,3 +225,85 @@ test.each([
 test("an unreachable node exits with 4", async () => {
   expect(await user.run("--node", "http://127.0.0.1:1", ...LOAD)).toMatchObject({ code: EXIT.unreachable });
 });
+
+test("a ramp sends each request when the integral of its rate reaches the request's number", () => {
+  const ramp = (from: number, to: number) => ({ ms: 10_000, rates: { from, to } });
+  const stages = [ramp(0, 20), steadyStage(0, 1_000), steadyStage(20, 1_000), ramp(20, 0)];
+  expect(requestCountOf(stages)).toBe(220);
+  const times = [0, 1, 25, 100, 110, 120, 195, 220].map((seq) => dueTimeOf(stages, seq));
+  expect(times).toEqual([0, 1_000, 5_000, 11_000, 11_500, 12_000, 17_000, undefined]);
+});
+
+test("a stage has the latency of the requests that it sent, and the throughput of those that ended in it", () => {
+  const run = new Measurements([steadyStage(1, 1_000), steadyStage(2, 3_000)]);
+  run.record({ action: "pay", isRead: false, code: "ok", dueAt: 500, endedAt: 3_500 });
+  run.record({ action: "read", isRead: true, code: "ok", dueAt: 1_000, endedAt: 1_010 });
+  const stages = run.stagePeriods.map((it) => [
+    it.succeeded,
+    it.transactions.quantile(1),
+    it.reads.quantile(1),
+  ]);
+  expect(stages).toEqual([
+    [0, 3_000, 0],
+    [2, 0, 10],
+  ]);
+  expect(run.timeline.map((it) => it.succeeded)).toEqual([0, 1, 0, 1]);
+});
+
+test("several processes together send each request once, and the report is one file", async () => {
+  const page = join(user.directory, "report.html");
+  const { code, out } = await user.run(
+    ...LOAD,
+    "--rate",
+    "5,10",
+    "--processes",
+    "2",
+    "--html",
+    page,
+    "--json",
+  );
+  expect(code).toBe(EXIT.ok);
+  expect(JSON.parse(out)).toMatchObject({ results: { ok: 15 }, stages: [{ target: 5 }, { target: 10 }] });
+  const html = readFileSync(page, "utf8");
+  expect(html).toContain("Latency over time");
+  expect(html).not.toMatch(/NaN|Infinity|<script|src=|href=/);
+});
+
+test("a plot omits the points that its axes cannot show, and escapes names", () => {
+  const plot = (...values: readonly number[]) => {
+    const series = [{ name: "<a>", points: values.map((y) => ({ x: 0, y })) }];
+    return linePlot({ title: "", x: { label: "" }, y: { label: "", isLog: true }, series });
+  };
+  expect(plot(0, Number.NaN)).toBe("");
+  expect(plot(0, 10)).toContain("&lt;a>: 10 at 0");
+  expect(plot(0, 10)).not.toMatch(/NaN|Infinity/);
+});
+
+test("flags override the workload file", () => {
+  const read = (flags = {}) => readSettings({ name: "a.yaml", text: EXAMPLE }, flags, 2);
+  expect(read()).toMatchObject({ concurrency: 1_000, targets: { p99: 2_000 } });
+  expect(read().stages[1]).toEqual({ ms: 30_000, rates: { from: 10, to: 60 } });
+  expect(read({ rate: "0..5,7", seconds: "2", p99: "1s" })).toMatchObject({
+    stages: [{ ms: 2_000, rates: { from: 0, to: 5 } }, steadyStage(7, 2_000)],
+    targets: { p99: 1_000 },
+  });
+});
+
+test.each([
+  ["  carrier:", "  carier:", "keys.carier: unknown key", "Did you mean carrier?"],
+  ["ramp-to: 60", "rampto: 60", "stages[1].rampto: unknown key", "Did you mean ramp-to?"],
+  ["ramp-to: 60", "rate: 5, ramp-to: 60", "either rate or ramp-to", "{ rate: 50, duration: 1m }"],
+  ["duration: 30s", "duration: 30", "stages[1].duration: expected a duration", "45s"],
+  ["units: 2", "units: 65", "order.units: expected a whole number", "1 to 64"],
+  ["[cy, ben]", "[alic]", "keys.buyer: there is no key alic", "did you mean alice?"],
+])(
+  "a workload file with %j replaced by %j is rejected with its line and a fix",
+  async (from, to, error, fix) => {
+    const file = join(user.directory, "bad.yaml");
+    writeFileSync(file, EXAMPLE.replace(from, to));
+    const line = EXAMPLE.split("\n").findIndex((it) => it.includes(from)) + 1;
+    const { code, err } = await user.run("load", file);
+    expect([EXIT.usage, EXIT.notFound]).toContain(code);
+    for (const text of [`bad.yaml:${line}: `, error, fix]) expect(err).toContain(text);
+  },
+);

@@ -44,7 +44,8 @@ const FLAGS: readonly Flag[] = [
 
 /** An earlier report is replaced. The extension keeps a mistake from replacing a key or the workload file. */
 function writeReport(path: string, html: string, flag: "a" | "w"): void {
-  if (!path.endsWith(".html")) throw usageError(`--html ${path} does not end in .html`, "Use --html report.html.");
+  if (!path.endsWith(".html"))
+    throw usageError(`--html ${path} does not end in .html`, "Use --html report.html.");
   try {
     writeFileSync(path, html, { flag });
   } catch (cause) {
@@ -89,7 +90,10 @@ async function measure({ io }: Session, workload: WorkloadPlan, settings: Settin
     }, PROGRESS_MS);
   };
   try {
-    const warnings = await generate({ workload, concurrency, processes, stopped: io.interrupted, onStart }, run);
+    const warnings = await generate(
+      { workload, concurrency, processes, stopped: io.interrupted, onStart },
+      run,
+    );
     return { run, missed: missedTargets(run, targets), warnings: [...generatorWarnings(run), ...warnings] };
   } finally {
     clearInterval(timer);
@@ -102,7 +106,7 @@ export function addLoadCommand(
   sessionOf: SessionOf,
   setExit: (code: number) => void,
 ): void {
-  const load = withFlags(withCsv(program.command("load")), FLAGS)
+  const load = withCsv(withFlags(program.command("load"), FLAGS), "actions", "stages")
     .description("Run a load test with manufacturing orders or payments. It spends the money of your keys")
     .argument("[file]", "A YAML workload file (default: payments). See docs/guide/load-testing.md")
     .action(async (file: string | undefined, flags: LoadFlags, command: Command) => {
@@ -114,7 +118,7 @@ export function addLoadCommand(
       if (flags.html !== undefined) writeReport(flags.html, "", "a");
       // --as can name several keys, but a session signs in with one.
       const readAs = options.readAs ?? readerOf(session, settings.workload);
-      const reading = readAs === undefined ? session : new Session(io, { ...options, readAs }, session.on(undefined));
+      const reading = readAs === undefined ? session : new Session(io, { ...options, readAs });
       const workload = await prepareWorkload(reading, settings.workload);
       io.err("Trying every action once before the test.\n");
       await workloadOf(workload, io.interrupted).preflight();

@@ -41,10 +41,15 @@ export async function runWorkload(
 
 function startChild(record: (sample: Sample) => void) {
   // The secret keys travel over the IPC channel, so they appear in no argument list and no file.
-  const child = fork(new URL("./load-worker.ts", import.meta.url), { serialization: "advanced", execArgv: [] });
+  const child = fork(new URL("./load-worker.ts", import.meta.url), {
+    serialization: "advanced",
+    execArgv: [],
+  });
   const ended = new Promise<never>((_, reject) => {
     child.on("error", reject);
-    child.on("close", (code, signal) => reject(new Error(`a generator process exited with ${code ?? signal}`)));
+    child.on("close", (code, signal) =>
+      reject(new Error(`a generator process exited with ${code ?? signal}`)),
+    );
   });
   const ready = new Promise((resolve) => child.once("message", resolve));
   const done = new Promise<GeneratorResult>((resolve) => {
@@ -85,7 +90,11 @@ export async function generate(
     onStart();
     const startedAt = performance.now();
     const running = children.map((child, index) => {
-      const plan = { stages, concurrency: Math.floor((concurrency + index) / count), share: { index, count } };
+      const plan = {
+        stages,
+        concurrency: Math.floor((concurrency + index) / count),
+        share: { index, count },
+      };
       return child.run({ kind: "start", workload, plan });
     });
     const stop = () => {

@@ -1,6 +1,6 @@
 /** The HTML report of a load test. */
 import { refusalTitle } from "@touchmark/client";
-import type { Measurements, Period } from "./measurements.ts";
+import { type Measurements, NOT_SENT, type Period } from "./measurements.ts";
 import { escapeHtml, htmlPage, htmlTable, linePlot, type Series } from "./plot.ts";
 import { actionRows, stageRows, summarise, totalsOf } from "./report.ts";
 
@@ -12,7 +12,8 @@ export interface ReportContext {
 }
 
 const MS_PER_SECOND = 1_000;
-const PERCENTILES = [50, 90, 99] as const;
+/** Each percentile with its colour. */
+const PERCENTILES = [[50, 0], [90, 5], [99, 2]] as const;
 const [TIME, LATENCY] = [{ label: "Time (s)" }, { label: "Latency (ms)", isLog: true }];
 const STYLE = `
 .met, .missed, .warning { padding: 8px 12px; border-left: 4px solid; color: #222 }
@@ -22,31 +23,44 @@ const STYLE = `
 
 /** `x` gives each period's position. Reads are plotted beside the transactions, if the run has both. */
 function latencySeries(run: Measurements, periods: readonly Period[], x: (period: Period) => number) {
-  const series = (name: string, kind: "transactions" | "reads", percentile: number): Series => ({
+  const series = (name: string, of: "transactions" | "reads", percentile: number): Series => ({
     name,
-    points: periods.map((it) => ({ x: x(it), y: it[kind].quantile(percentile / 100) })),
+    points: periods.map((it) => ({ x: x(it), y: it[of].quantile(percentile / 100) })),
   });
   const kind = run.total.transactions.count > 0 ? "transactions" : "reads";
-  const main = PERCENTILES.map((it) => series(`${kind} p${it}`, kind, it));
-  return kind === "reads" ? main : [...main, { ...series("reads p99", "reads", 99), isDashed: true }];
+  const main = PERCENTILES.map(([it, colour]) => ({ ...series(`${kind} p${it}`, kind, it), colour }));
+  return kind === "reads" ? main : [...main, { ...series("reads p99", "reads", 99), colour: 3, isDashed: true }];
 }
 
 function plotsOf(run: Measurements): readonly string[] {
   const { timeline, stagePeriods } = run;
   const middle = ({ from, to }: Period) => (from + to) / 2 / MS_PER_SECOND;
-  // The requests that end after the last stage would look like a drop in throughput.
   const rates = (of: (period: Period) => number) =>
-    timeline.filter((it) => it.to <= run.ms).map((it) => ({ x: middle(it), y: of(it) }));
+    timeline.map((it) => ({ x: middle(it), y: of(it) }));
   const throughput = [
     { name: "target", colour: 6, isDashed: true, points: rates((it) => it.target ?? Number.NaN) },
     { name: "succeeded", colour: 3, points: rates((it) => run.perSecond(it, it.succeeded)) },
-    { name: "failed", colour: 2, points: run.total.failed > 0 ? rates((it) => run.perSecond(it, it.failed)) : [] },
+    {
+      name: "failed",
+      colour: 2,
+      points: run.total.failed > 0 ? rates((it) => run.perSecond(it, it.failed)) : [],
+    },
   ];
   const byTarget = stagePeriods.toSorted((a, b) => (a.target ?? 0) - (b.target ?? 0));
   const curve = latencySeries(run, byTarget, (it) => run.perSecond(it, it.succeeded));
   return [
-    linePlot({ title: "Throughput over time", x: TIME, y: { label: "Requests per second" }, series: throughput }),
-    linePlot({ title: "Latency over time", x: TIME, y: LATENCY, series: latencySeries(run, timeline, middle) }),
+    linePlot({
+      title: "Throughput over time",
+      x: TIME,
+      y: { label: "Requests per second" },
+      series: throughput,
+    }),
+    linePlot({
+      title: "Latency over time",
+      x: TIME,
+      y: LATENCY,
+      series: latencySeries(run, timeline, middle),
+    }),
     stagePeriods.length > 1
       ? linePlot({
           title: "Latency by throughput",
@@ -73,21 +87,34 @@ export function htmlReport(run: Measurements, { about, missed, warnings }: Repor
   const section = (title: string, table: string, style = "") =>
     table === "" ? "" : `<h2>${title}</h2><div class="${style}">${table}</div>`;
   const latencyHead = ["p50 (ms)", "p90 (ms)", "p99 (ms)"];
-  const stages = stageRows(run).map((it) => [it.seconds, it.target ?? "-", it.rate, it.failed, it.p50, it.p90, it.p99]);
+  const stages = stageRows(run).map((it) => [
+    it.seconds,
+    it.target ?? "-",
+    it.rate,
+    it.failed,
+    ...[it.p50, it.p90, it.p99].map((ms) => ms ?? "-"),
+  ]);
   const actions = actionRows(run).map(({ action, count, failed, p50, p90, p99, max }) => [
     ...[action, count, failed],
     ...[p50, p90, p99, max].map((it) => it ?? "-"),
   ]);
   const failures = [...run.failures].flatMap(([action, codes]) =>
-    [...codes].map(([code, count]) => [action, code, count, refusalTitle(code) ?? ""]),
+    [...codes].map(([code, count]) => [action, code, count, refusalTitle(code) ?? "See the guide to load testing, or /v1/problems on a node"]),
   );
+  const unsent = run.results.get(NOT_SENT);
+  if (unsent !== undefined)
+    failures.push(["any", NOT_SENT, unsent, "Still waiting shortly after the run ended"]);
   const parts = [
-    missed.length === 0 ? notice("met")("All targets were met.") : notice("missed")(`Missed: ${missed.join("; ")}.`),
+    missed.length === 0 ? notice("met")("All targets were met.") : "",
+    ...missed.map((it) => notice("missed")(`Missed: ${it}.`)),
     ...warnings.map(notice("warning")),
     summaryOf(run),
     "<p>A transaction's latency runs from the time at which it was due until it was final. Rejected requests have no latency.</p>",
     ...plotsOf(run),
-    section("Stages", htmlTable(["seconds", "target per second", "successes per second", "failed", ...latencyHead], stages)),
+    section(
+      "Stages",
+      htmlTable(["seconds", "target per second", "successes per second", "failed", ...latencyHead], stages),
+    ),
     section("Actions", htmlTable(["action", "count", "failed", ...latencyHead, "max (ms)"], actions)),
     section("Failures", htmlTable(["action", "result", "count", "meaning"], failures), "text"),
     section("Test", htmlTable(["setting", "value"], about), "text"),

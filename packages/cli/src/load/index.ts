@@ -5,4 +5,3 @@ export { DEFAULT_ORDER, PART_ROLES, type Part, setUpManufacturing } from "./manu
 export { Measurements } from "./measurements.ts";
 export { escapeHtml, formatNumber, htmlPage, htmlTable, linePlot } from "./plot.ts";
 export { type Stage, steadyStage } from "./schedule.ts";
-export type { Party } from "./workload.ts";

@@ -35,6 +35,8 @@ export interface LoadPlan {
 export interface RunSummary {
   /** Requests that the concurrency limit delayed. */
   readonly delayed: number;
+  /** Requests that were sent over LATE_MS late, before the concurrency limit had delayed any. */
+  readonly late: number;
   /** Requests that were never sent, because too many others stayed in flight. */
   readonly unsent: number;
   /** If the process's CPU usage is near 100, the load generator is the bottleneck, not the network. */
@@ -50,6 +52,7 @@ const DEFAULT_RETRY_MS = 100;
 const GRACE_MS = 5_000;
 /** For short runs, the grace period is at most this multiple of the duration. */
 const GRACE_FACTOR = 4;
+export const LATE_MS = 100;
 const MICROSECONDS_IN_A_PERCENT = 10;
 const WHOLE = { index: 0, count: 1 } as const;
 
@@ -67,7 +70,7 @@ export async function sendOnSchedule(
   const inFlight = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
   let onSlotFree: () => void = () => undefined;
-  let [delayed, unsent] = [0, 0];
+  let [delayed, late, unsent] = [0, 0, 0];
   for (let seq = share.index; errors.length === 0; seq += share.count) {
     const due = dueTimeOf(stages, seq);
     if (due === undefined) break;
@@ -85,6 +88,7 @@ export async function sendOnSchedule(
       unsent = Math.ceil((requestCountOf(stages) - seq) / share.count);
       break;
     }
+    if (delayed === 0 && performance.now() > startedAt + due + LATE_MS) late++;
     // Timers can fire a fraction of a millisecond early.
     const sent = send(seq, Math.min(startedAt + due, performance.now()))
       .catch((error: unknown) => errors.push(error))
@@ -96,7 +100,7 @@ export async function sendOnSchedule(
   }
   await Promise.all(inFlight);
   if (errors.length > 0) throw errors[0];
-  return { delayed, unsent };
+  return { delayed, late, unsent };
 }
 
 /** `send` returns how long its sender must wait before the next request. */
@@ -117,7 +121,7 @@ async function sendInClosedLoop(
     }
   };
   await Promise.all(Array.from({ length: concurrency }, runSender));
-  return { delayed: 0, unsent: 0 };
+  return { delayed: 0, late: 0, unsent: 0 };
 }
 
 /** Runs a plan, and passes each finished request to `record`. `stopped` must also abort the requests. */

@@ -133,10 +133,17 @@ class Setup {
   }
 
   async addInstruments(): Promise<readonly Machine[]> {
-    const [body, auditor, until] = [this.first("standards-body"), this.first("auditor"), fromNow(CALIBRATION)];
+    const [body, auditor, until] = [
+      this.first("standards-body"),
+      this.first("auditor"),
+      fromNow(CALIBRATION),
+    ];
     const edition = { code: randomName(), version: 1, digest: randomDigest(), auditMaxAge: CALIBRATION };
     const standard = idOf("stnd", await this.send(body, op("standard.publish", edition)));
-    await this.send(body, op("accreditation.grant", { standard, holder: auditor.id, office: "auditor", until }));
+    await this.send(
+      body,
+      op("accreditation.grant", { standard, holder: auditor.id, office: "auditor", until }),
+    );
     return await Promise.all(
       this.options.parties.inspector.map(async (owner) => {
         const instrument = await this.addMachine(owner, "instrument");
@@ -163,7 +170,11 @@ class Setup {
 
   private async send(by: Party, operation: Op): Promise<Txid> {
     const transaction = builderOf(this.options.nodes, by.key).build(operation);
-    const { kind, code = kind.toUpperCase(), title } = await this.submitter.submit(transaction, {
+    const {
+      kind,
+      code = kind.toUpperCase(),
+      title,
+    } = await this.submitter.submit(transaction, {
       signal: this.signal,
     });
     if (kind === "ok") return transaction.txid;

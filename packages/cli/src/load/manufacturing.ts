@@ -21,6 +21,7 @@ const BLOCK_AGE_MAX_MS = 15_000;
 const RETRY_MS_MAX = 60_000;
 
 interface OpenOrder {
+  readonly startedAt: number;
   /** All steps use one node, which therefore has the records that a passport read needs. */
   readonly api: Api;
   readonly steps: Steps;
@@ -44,7 +45,10 @@ export class Manufacturing implements Workload {
   private readonly signal: AbortSignal;
   private readonly apis: readonly Api[];
   private readonly builders = new Map<SecretKey, TransactionBuilder>();
-  /** The orders that can take their next step, oldest first. */
+  /**
+   * The orders that can take their next step, oldest first. A stall starts many orders at once. Serving them in
+   * turn would keep them at the same step, and the mix of actions would come in waves.
+   */
   private readonly ready: OpenOrder[] = [];
   private refused = 0;
   private block: { readonly readAt: number; readonly value: RecentBlock } | undefined;
@@ -69,11 +73,13 @@ export class Manufacturing implements Workload {
   }
 
   request(seq: number): Request {
-    const order = this.ready.shift() ?? this.newOrder((dimension, count) => chooseIndex(seq, dimension, count));
+    const order =
+      this.ready.shift() ?? this.newOrder((dimension, count) => chooseIndex(seq, dimension, count));
     const step = must(order.step, "the next step of an open order");
     const result = this.attempt(order, step).then(({ code, isRefused }) => {
       if (isRefused && "by" in step) this.refused++;
-      if (!isRefused && order.step !== undefined) this.ready.push(order);
+      if (!isRefused && order.step !== undefined)
+        this.ready.splice(this.ready.findLastIndex((it) => it.startedAt < order.startedAt) + 1, 0, order);
       return code;
     });
     return { action: step.action, isRead: !("by" in step), result };
@@ -83,12 +89,15 @@ export class Manufacturing implements Workload {
     const unsettled = this.ready.splice(0).filter((it) => it.step?.action !== "passport");
     await Promise.all(unsettled.map((order) => this.complete(order, "passport")));
     const open = this.refused + unsettled.filter(({ step }) => step !== undefined && "by" in step).length;
-    return open === 0 ? undefined : `${open} orders were not completed. Their escrow is held until they expire.`;
+    return open === 0
+      ? undefined
+      : `${open} orders were not completed. Their escrow is held until they expire.`;
   }
 
   private newOrder(choose: (dimension: 0 | 1 | 2, count: number) => number): OpenOrder {
     const { parties, fabricators, instruments } = this.plan;
-    const pick = <T>(dimension: 0 | 1 | 2, items: readonly T[]) => itemAt(items, choose(dimension, items.length));
+    const pick = <T>(dimension: 0 | 1 | 2, items: readonly T[]) =>
+      itemAt(items, choose(dimension, items.length));
     const issuers = parties["seal-issuer"];
     const steps = orderSteps(this.plan, {
       buyer: pick(0, parties.buyer),
@@ -97,7 +106,12 @@ export class Manufacturing implements Workload {
       fabricator: pick(2, fabricators),
       instrument: pick(2, instruments),
     });
-    return { api: pick(1, this.apis), steps, step: steps.next().value ?? undefined };
+    return {
+      startedAt: performance.now(),
+      api: pick(1, this.apis),
+      steps,
+      step: steps.next().value ?? undefined,
+    };
   }
 
   /** Takes the order's steps in sequence, up to the first with the action `until`. Returns the last result. */

@@ -4,7 +4,7 @@ import type { RequestResult, RunSummary, Sample } from "./load-run.ts";
 import { durationOf, rateAt, rateOf, type Stage } from "./schedule.ts";
 
 /** The result of a request that was never sent. */
-const NOT_SENT = "NOT_SENT";
+export const NOT_SENT = "NOT_SENT";
 /** Results that mean a timeout. Omitting their latency would hide the slowest requests. */
 const TIMEOUTS: ReadonlySet<RequestResult> = new Set(["RECEIVED", "NODE_TIMEOUT"]);
 /** The initial fraction of the run that is excluded from the throughput figure. */
@@ -85,6 +85,7 @@ export class Measurements {
   readonly latencies = new Map<string, Latencies>();
   readonly total: Period;
   delayed = 0;
+  late = 0;
   /** The CPU usage of the busiest generator process. */
   clientCpuPercent = 0;
   private readonly limits: readonly number[];
@@ -116,18 +117,21 @@ export class Measurements {
     const ms = latencyOf(sample);
     if (ms !== undefined)
       (this.latencies.get(action) ?? added(this.latencies, action, new Latencies(this.limits))).add(ms);
-    for (const period of [this.total, this.recent, this.intervalAt(endedAt)]) {
+    for (const period of [this.total, this.recent]) {
       period.count(sample);
       period.time(sample);
     }
-    // A stage causes the latency of the requests that it sends, even if they end during the next stage.
+    // A period has the latency of the requests that were due in it, and the throughput of those that ended in it.
+    this.intervalAt(dueAt).time(sample);
+    this.intervalAt(endedAt).count(sample);
     this.periods.find((it) => dueAt < it.to)?.time(sample);
     this.periods.find((it) => endedAt < it.to)?.count(sample);
   };
 
   /** Adds the summary of one process. */
-  addSummary({ delayed, unsent, cpuPercent }: RunSummary): void {
+  addSummary({ delayed, late, unsent, cpuPercent }: RunSummary): void {
     this.delayed += delayed;
+    this.late += late;
     this.clientCpuPercent = Math.max(this.clientCpuPercent, cpuPercent);
     if (unsent > 0) increment(this.results, NOT_SENT, unsent);
   }
@@ -167,9 +171,9 @@ export class Measurements {
     return this.periods.filter((it) => it.from < this.ms);
   }
 
-  /** Periods of equal length, by the time at which their requests ended. An outage has empty periods. */
+  /** Periods of equal length. A last period that is incomplete is omitted. */
   get timeline(): readonly Period[] {
-    const count = Math.max(Math.ceil(this.ms / this.intervalMs), Math.max(-1, ...this.intervals.keys()) + 1);
+    const count = Math.floor(this.ms / this.intervalMs);
     return Array.from({ length: count }, (_, at) => this.intervalAt(at * this.intervalMs));
   }
 

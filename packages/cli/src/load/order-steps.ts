@@ -71,7 +71,9 @@ function newChip(algorithm: SignatureAlgorithm): SealChip {
     chip: { kind: "counter", algorithm, key: signer.publicKey },
     respond(chainId, digest) {
       const reading = { counter: ++counter, tampered: false };
-      const signature = signer.sign(counterDigest({ chainId, hasher: NATIVE_CRYPTO.hasher }, digest, reading));
+      const signature = signer.sign(
+        counterDigest({ chainId, hasher: NATIVE_CRYPTO.hasher }, digest, reading),
+      );
       return Promise.resolve({ kind: "counter", signature, ...reading });
     },
   };

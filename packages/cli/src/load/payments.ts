@@ -4,7 +4,17 @@ import { Amount, MINUTE } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { Request, RequestResult } from "./load-run.ts";
-import { apisOf, builderOf, chooseIndex, fromNow, itemAt, type Nodes, type Party, submit, type Workload } from "./workload.ts";
+import {
+  apisOf,
+  builderOf,
+  chooseIndex,
+  fromNow,
+  itemAt,
+  type Nodes,
+  type Party,
+  submit,
+  type Workload,
+} from "./workload.ts";
 
 const ACTIONS = ["pay", "hold", "read"] as const;
 type Action = (typeof ACTIONS)[number];

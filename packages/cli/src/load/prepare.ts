@@ -31,7 +31,11 @@ async function findAccount(session: Session, name: string): Promise<Id<"acct"> |
 async function requireAccount(session: Session, name: string, source: string): Promise<Id<"acct">> {
   const known = session.keys.names();
   if (!known.includes(name))
-    throw notFoundError(`${source}: there is no key ${name}${didYouMean(name, known)}`, LIST_KEYS, "KEY_FILE_MISSING");
+    throw notFoundError(
+      `${source}: there is no key ${name}${didYouMean(name, known)}`,
+      LIST_KEYS,
+      "KEY_FILE_MISSING",
+    );
   const id = await findAccount(session, name);
   if (id !== undefined) return id;
   throw usageError(`${source}: key ${name} has no account on this network`, LIST_KEYS);
@@ -46,7 +50,11 @@ async function requireRole(session: Session, id: Id<"acct">, role: Role, name: s
   );
 }
 
-async function partiesOf(session: Session, { names, source }: KeyNames, role?: Role): Promise<readonly Party[]> {
+async function partiesOf(
+  session: Session,
+  { names, source }: KeyNames,
+  role?: Role,
+): Promise<readonly Party[]> {
   const parties: Party[] = [];
   // Sequential, because each key may prompt for its passphrase.
   for (const name of names) {
@@ -99,7 +107,10 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
   return await setUpManufacturing(options, session.io.interrupted);
 }
 
-export async function prepareWorkload(session: Session, workload: Settings["workload"]): Promise<WorkloadPlan> {
+export async function prepareWorkload(
+  session: Session,
+  workload: Settings["workload"],
+): Promise<WorkloadPlan> {
   const urls = session.apis.map((it) => it.url);
   const nodes = { urls, chainId: await session.chainId(), timeoutMs: session.timeoutMs };
   return workload.kind === "payments"

@@ -1,6 +1,7 @@
 /** The progress lines and the summary of a load test. */
 import type { Session } from "../session/session.ts";
 import type { Latencies } from "./latencies.ts";
+import { LATE_MS } from "./load-run.ts";
 import type { Measurements, Period } from "./measurements.ts";
 import { rateAt } from "./schedule.ts";
 import type { Targets } from "./settings.ts";
@@ -14,12 +15,13 @@ function rounded(value: number): number {
 }
 
 export function missedTargets(run: Measurements, { p50, p99, failedPercent }: Targets): readonly string[] {
-  const slow = [...run.latencies].flatMap(([action, latencies]) => [
-    ...(latencies.fractionAbove(p50) > 0.5 ? [`${action}: p50 latency exceeded ${p50} ms`] : []),
-    ...(latencies.fractionAbove(p99) > 0.01 ? [`${action}: p99 latency exceeded ${p99} ms`] : []),
-  ]);
+  const slowAt = (name: string, limit: number, allowed: number) => {
+    const actions = [...run.latencies].filter(([, it]) => it.fractionAbove(limit) > allowed).map(([it]) => it);
+    return actions.length === 0 ? [] : [`${name} latency exceeded ${limit} ms for ${actions.join(", ")}`];
+  };
   return [
-    ...slow,
+    ...slowAt("p50", p50, 0.5),
+    ...slowAt("p99", p99, 0.01),
     ...(run.failedPercent > failedPercent
       ? [`${run.failedPercent.toFixed(2)}% of requests failed (limit ${failedPercent}%)`]
       : []),
@@ -30,10 +32,13 @@ export function missedTargets(run: Measurements, { p50, p99, failedPercent }: Ta
 }
 
 /** Reasons why the figures may describe the generator rather than the network. */
-export function generatorWarnings({ clientCpuPercent, delayed }: Measurements): readonly string[] {
+export function generatorWarnings({ clientCpuPercent, delayed, late }: Measurements): readonly string[] {
   return [
     ...(clientCpuPercent > BUSY_CPU_PERCENT
       ? [`A generator process used ${clientCpuPercent}% of a core. Raise --processes.`]
+      : []),
+    ...(late > 0
+      ? [`${late} requests were sent over ${LATE_MS} ms late, because the generator or its host was busy.`]
       : []),
     ...(delayed > 0 ? [`${delayed} requests waited because of the concurrency limit.`] : []),
   ];
@@ -47,10 +52,10 @@ export function summarise(latencies: Latencies) {
 export function stageRows(run: Measurements) {
   return run.stagePeriods.map((period) => {
     const { from, to, target, succeeded, failed, latencies } = period;
-    const { p50, p90, p99 } = summarise(latencies);
+    const { count, p50, p90, p99 } = summarise(latencies);
     const seconds = [from, Math.min(to, run.ms)].map((it) => rounded(it / MS_PER_SECOND)).join("-");
     const rate = rounded(run.perSecond(period, succeeded));
-    return { seconds, target: target && rounded(target), rate, failed, p50, p90, p99 };
+    return { seconds, target: target && rounded(target), rate, failed, ...(count > 0 && { p50, p90, p99 }) };
   });
 }
 
@@ -84,16 +89,25 @@ export function printReport(
     const latencies = Object.fromEntries(
       [...run.latencies].map(([action, it]) => [action, { ...summarise(it), buckets: it.buckets }]),
     );
-    out.record({ ...totalsOf(run), results: Object.fromEntries(results), missed, warnings, stages, latencies });
+    out.record({
+      ...totalsOf(run),
+      results: Object.fromEntries(results),
+      missed,
+      warnings,
+      stages,
+      latencies,
+    });
     return;
   }
   out.record(totalsOf(run));
-  if (stages.length > 1) {
-    out.note("");
-    out.list(["seconds", "target", "rate", "failed", "p50", "p90", "p99"], stages, "", { table: "stages" });
-  }
   out.note("");
-  out.list(["action", "count", "failed", "p50", "p90", "p99", "max"], actionRows(run), "No requests.");
+  out.list(["seconds", "target", "rate", "failed", "p50", "p90", "p99"], stages, "No stages.", {
+    table: "stages",
+  });
+  out.note("");
+  out.list(["action", "count", "failed", "p50", "p90", "p99", "max"], actionRows(run), "No requests.", {
+    table: "actions",
+  });
   out.note("Latencies are in milliseconds.", "", ...results.map(([code, count]) => `${code}: ${count}`));
   for (const kind of ["transactions", "reads"] as const)
     if (run.total[kind].count > 0) out.note(`Latency of ${kind}:`, ...run.total[kind].render());
@@ -103,7 +117,7 @@ export function printReport(
 
 /** `recent` covers the last `recentMs`, so that a slowdown is visible. The failure count is cumulative. */
 export function progressOf(run: Measurements, at: number, recent: Period, recentMs: number): string {
-  const seconds = (ms: number) => (ms / MS_PER_SECOND).toFixed(0);
+  const seconds = (time: number) => (time / MS_PER_SECOND).toFixed(0);
   const target = rateAt(run.stages, at - recentMs / 2);
   const { latencies, succeeded } = recent;
   const ms = (fraction: number) => (latencies.count === 0 ? "-" : latencies.quantile(fraction).toFixed(0));

@@ -67,7 +67,8 @@ const [RATE_MAX, CONCURRENCY_MAX, PROCESSES_MAX, STAGES_MAX, STEPS_MAX] = [100_0
 const [DURATION_MAX, LATENCY_MAX] = [Duration.of(7n * DAY), Duration.of(10n * MINUTE)];
 const MS_PER_SECOND = 1_000;
 const PERCENTAGE = "a percentage from 0 to 100, such as 0.1";
-const ADVICE = "docs/guide/load-testing.md describes the file, and examples/load/manufacturing.yaml is an example.";
+const ADVICE =
+  "docs/guide/load-testing.md describes the file, and examples/load/manufacturing.yaml is an example.";
 const STAGE_ADVICE = "Write a stage as { rate: 50, duration: 1m } or { ramp-to: 200, duration: 5m }.";
 
 function toMs(duration: Duration): number {
@@ -93,7 +94,8 @@ function readManufacturing(file: ConfigSection, currency: string): Manufacturing
     passportReads: section.integer("passport-reads", 0, STEPS_MAX) ?? DEFAULT_ORDER.passportReads,
   };
   const part = (name: Part) =>
-    keyNamesOf(keys, name) ?? keys.missing(name, `Add "${name}: KEY" under keys. \`touchmark key list\` shows your keys.`);
+    keyNamesOf(keys, name) ??
+    keys.missing(name, `Add "${name}: KEY" under keys. \`touchmark key list\` shows your keys.`);
   const arbiter = (key: string) => ({
     names: [file.text(key) ?? file.missing(key, `Add "${key}: NAME", with a key name or an account id.`)],
     source: file.sourceOf(key),
@@ -103,7 +105,12 @@ function readManufacturing(file: ConfigSection, currency: string): Manufacturing
     kind: "manufacturing",
     currency,
     keys: {
-      ...{ buyer: part("buyer"), maker: part("maker"), inspector: part("inspector"), carrier: part("carrier") },
+      ...{
+        buyer: part("buyer"),
+        maker: part("maker"),
+        inspector: part("inspector"),
+        carrier: part("carrier"),
+      },
       "seal-issuer": needsIssuer ? part("seal-issuer") : { names: [], source: keys.sourceOf("seal-issuer") },
       ...{ designer: part("designer"), "standards-body": part("standards-body"), auditor: part("auditor") },
     },
@@ -137,22 +144,28 @@ function readWorkload(file: ConfigSection, flags: LoadFlags, hasFile: boolean): 
       "a load test needs a workload file or --currency",
       "Run `touchmark load FILE` for manufacturing orders, or `touchmark load --currency EUR` for payments.",
     );
-  const currency = flags.currency ?? written ?? file.missing("currency", 'Add a line such as "currency: EUR".');
+  const currency =
+    flags.currency ?? written ?? file.missing("currency", 'Add a line such as "currency: EUR".');
   if (kind === "payments") return readPayments(file, currency, flags);
   const misplaced = (["as", "mix", "ops"] as const).find((it) => flags[it] !== undefined);
   if (misplaced === undefined) return readManufacturing(file, currency);
-  throw usageError(`--${misplaced} applies only to the payments workload`, "Edit keys and order in the file.");
+  throw usageError(
+    `--${misplaced} applies only to the payments workload`,
+    "Edit keys and order in the file.",
+  );
 }
 
 function readStages(file: ConfigSection): readonly Stage[] {
   const sections = file.sections("stages");
-  if (sections.length > STAGES_MAX) file.fail("stages", `expected at most ${STAGES_MAX} stages`, STAGE_ADVICE);
+  if (sections.length > STAGES_MAX)
+    file.fail("stages", `expected at most ${STAGES_MAX} stages`, STAGE_ADVICE);
   let previous = 0;
   return sections.map((stage) => {
     const [rate, rampTo] = [stage.integer("rate", 0, RATE_MAX), stage.integer("ramp-to", 0, RATE_MAX)];
     if (rate !== undefined && rampTo !== undefined)
       stage.fail("ramp-to", "a stage has either rate or ramp-to", STAGE_ADVICE);
-    const duration = stage.duration("duration", SECOND, DURATION_MAX) ?? stage.missing("duration", STAGE_ADVICE);
+    const duration =
+      stage.duration("duration", SECOND, DURATION_MAX) ?? stage.missing("duration", STAGE_ADVICE);
     if (rate === undefined && rampTo === undefined) stage.rejectUnknownKeys();
     const rates = { from: rate ?? previous, to: rate ?? rampTo ?? stage.missing("rate", STAGE_ADVICE) };
     previous = rates.to;
@@ -162,13 +175,17 @@ function readStages(file: ConfigSection): readonly Stage[] {
 
 /** `--rate` replaces the file's stages. `--seconds` sets the length of every stage. */
 function stagesOf(written: readonly Stage[], { rate, seconds }: LoadFlags): readonly Stage[] {
-  const given = seconds && MS_PER_SECOND * parseInteger("--seconds", seconds, 1, Number(DURATION_MAX / SECOND));
+  const given =
+    seconds && MS_PER_SECOND * parseInteger("--seconds", seconds, 1, Number(DURATION_MAX / SECOND));
   const ms = given || MS_PER_SECOND * DEFAULT_SECONDS;
   if (rate === undefined)
-    return written.length === 0 ? [{ ms, rates: undefined }] : written.map((it) => ({ ...it, ms: given || it.ms }));
+    return written.length === 0
+      ? [{ ms, rates: undefined }]
+      : written.map((it) => ({ ...it, ms: given || it.ms }));
   return rate.split(",").map((text) => {
     const [, from, to] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
-    if (from === undefined || to === undefined) return steadyStage(parseInteger("--rate", text, 1, RATE_MAX), ms);
+    if (from === undefined || to === undefined)
+      return steadyStage(parseInteger("--rate", text, 1, RATE_MAX), ms);
     const parse = (end: string) => parseInteger("--rate", end, 0, RATE_MAX);
     return { ms, rates: { from: parse(from), to: parse(to) } };
   });
@@ -183,7 +200,10 @@ function readTargets(section: ConfigSection, flags: LoadFlags): Targets {
   const failed = section.parsed("failed", PERCENTAGE, toPercent) ?? 1;
   const failedPercent = flags.failed === undefined ? failed : toPercent(flags.failed);
   if (failedPercent === undefined)
-    throw usageError(`--failed must be ${PERCENTAGE}, got ${JSON.stringify(flags.failed)}`, "Leave out the % sign.");
+    throw usageError(
+      `--failed must be ${PERCENTAGE}, got ${JSON.stringify(flags.failed)}`,
+      "Leave out the % sign.",
+    );
   return { p50: latency("p50"), p99: latency("p99"), failedPercent };
 }
 
@@ -200,7 +220,8 @@ export function readSettings(
   const workload = readWorkload(file, flags, source !== undefined);
   const stages = stagesOf(readStages(file), flags);
   const perNode = stages.some((it) => it.rates === undefined) ? CONCURRENCY : CONCURRENCY_AT_RATE;
-  const concurrency = integer("concurrency", CONCURRENCY_MAX) ?? Math.min(CONCURRENCY_MAX, perNode * nodeCount);
+  const concurrency =
+    integer("concurrency", CONCURRENCY_MAX) ?? Math.min(CONCURRENCY_MAX, perNode * nodeCount);
   const processes = Math.min(concurrency, integer("processes", PROCESSES_MAX) ?? 1);
   const targets = readTargets(file.section("targets"), flags);
   file.rejectUnknownKeys();

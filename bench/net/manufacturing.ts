@@ -1,0 +1,66 @@
+/** Measures the peak rate of the manufacturing workload, and its latency at shares of that rate. */
+import { type Manufacturing, Measurements, runLoad, type Stage, steadyStage } from "@touchmark/cli/load";
+import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
+import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
+import { openFactory } from "./factory.ts";
+
+/** The requests in flight that are tried when searching for the peak. */
+const DEPTHS = [64, 256] as const;
+const PERCENTS = [10, 25, 50, 75, 90] as const;
+/** Below the nodes' limits on requests in flight. */
+const OPEN_LOOP_CONCURRENCY = 2_000;
+/** Each run must last for several orders, so that it has the whole mix of actions. */
+const [WARM_UP_MS, PEAK_MS, STAGE_MS, TINY_MS] = [30_000, 60_000, 20_000, 500];
+
+/** Completes the open orders afterwards, so that the next run does not inherit them. */
+async function measureStage(
+  workload: Manufacturing,
+  stage: Stage,
+  concurrency: number,
+): Promise<Measurements> {
+  const run = new Measurements([stage]);
+  run.addSummary(await runLoad({ stages: [stage], concurrency }, (seq) => workload.request(seq), run.record));
+  const warning = await workload.finish();
+  if (warning !== undefined) throw new Error(`${warning} Results: ${JSON.stringify([...run.results])}`);
+  const results = [...run.results].map(([code, count]) => `${count} ${code}`).join(", ");
+  const load =
+    stage.rates === undefined ? `${concurrency} in flight` : `target ${stage.rates.to.toFixed(0)}/s`;
+  process.stderr.write(
+    `${load}: ${run.rate?.toFixed(0)} requests/s, generator CPU ${run.clientCpuPercent} %, ${results}\n`,
+  );
+  return run;
+}
+
+async function measure({ load, baselines }: MethodSetup, { isTiny }: Context): Promise<readonly Measured[]> {
+  const workload = await openFactory(load);
+  const closedLoop = (ms: number, depth: number) =>
+    measureStage(workload, { ms: isTiny ? TINY_MS : ms, rates: undefined }, isTiny ? 2 : depth);
+  await closedLoop(WARM_UP_MS, DEPTHS[0]);
+  let peak = 1;
+  for (const depth of DEPTHS) peak = Math.max(peak, (await closedLoop(PEAK_MS, depth)).rate ?? 0);
+  const results: Measured[] = [{ value: peak, baseline: await baselines.verified() }];
+  const baseline = await baselines.medianFinality();
+  for (const percent of PERCENTS) {
+    const stage = steadyStage((peak * percent) / 100, isTiny ? TINY_MS : STAGE_MS);
+    const { total } = await measureStage(workload, stage, OPEN_LOOP_CONCURRENCY);
+    for (const share of [0.5, 0.99]) results.push({ value: total.transactions.quantile(share), baseline });
+  }
+  return results;
+}
+
+export const manufacturingBench: Bench = {
+  isOnce: true,
+  kinds: [
+    { bench: "manufacturing.peak", unit: "req/s", baselineLabel: VERIFIED_BY_TWO },
+    ...PERCENTS.flatMap((percent) =>
+      ["p50", "p99"].map(
+        (part): FigureKind => ({
+          bench: `manufacturing.at-${percent}-percent.${part}`,
+          unit: "ms",
+          baselineLabel: SIX_MESSAGES,
+        }),
+      ),
+    ),
+  ],
+  run: (context) => withNetwork(context, (setup) => measure(setup, context)),
+};
