@@ -55,6 +55,8 @@ export interface Context {
   readonly minutes: number;
   /** The transfers per second of a soak test. */
   readonly rate: number;
+  /** The number of validator processes of `net` and `soak`. */
+  readonly validators: number;
 }
 
 /** Creates its inputs, then measures all of its figures together. */

@@ -1,58 +1,21 @@
 import { resolve } from "node:path";
-import { assert, must, Prng } from "@touchmark/core";
 import { assertNativeCrypto } from "@touchmark/core/native";
 import { comparison } from "./compare.ts";
-import type { Bench, Figure, Measured } from "./figure.ts";
 import { drawFlame } from "./flame.ts";
-import { mean, median } from "./harness.ts";
 import { hostInfo } from "./host.ts";
 import { htmlReport } from "./html-report.ts";
-import { HELP, type Options, parseOptions } from "./options.ts";
+import { HELP, type Options, parseOptions, type Selection } from "./options.ts";
+import { compareWithPeer } from "./peer.ts";
 import { jsonReport, type RunInfo, tableReport } from "./report.ts";
+import { runBench } from "./run-bench.ts";
+import { PARTS, plotPart } from "./scale-plots.ts";
 import { SUITES } from "./suites.ts";
 
 const EXIT_OK = 0;
 const EXIT_USAGE = 2;
 
-/** Announces long benchmarks, because they print nothing until they finish. */
-function announce({ kinds, isOnce }: Bench, { isTiny, repeats: runsOfOnce }: Options): void {
-  if (isOnce !== true || isTiny) return;
-  const times = runsOfOnce === 1 ? "" : `, ${runsOfOnce} times`;
-  process.stderr.write(
-    `Measuring ${kinds[0]?.bench} and ${kinds.length - 1} more figures${times}. This takes several minutes.\n`,
-  );
-}
-
-async function runBench(bench: Bench, options: Options): Promise<readonly Figure[]> {
-  const first = must(bench.kinds[0], "a bench's first figure");
-  announce(bench, options);
-  const prng = new Prng(options.seed).fork(first.bench);
-  const runs: (readonly Measured[])[] = [];
-  for (let run = 0; run < (bench.isOnce === true ? options.repeats : 1); run++) {
-    const measured = await bench.run({ ...options, prng });
-    assert(
-      measured.length === bench.kinds.length,
-      `${first.bench}: a benchmark returns one measurement per figure`,
-    );
-    runs.push(measured);
-  }
-  return bench.kinds.map((kind, at) => {
-    const all = runs.map((run) => must(run[at], kind.bench));
-    const combine = kind.isCounted === true ? mean : median;
-    return {
-      ...kind,
-      value: combine(all.map((it) => it.value)),
-      baseline: combine(all.map((it) => it.baseline)),
-      // Compute the ratio per run, because the host's speed can change between runs.
-      ratio: combine(all.map((it) => it.value / it.baseline)),
-    };
-  });
-}
-
-async function runAll(options: Options): Promise<number> {
-  const { benches, isWanted, isTiny, seed, plan, repeats: runsOfOnce, minutes, rate } = options;
-  // Every node that a benchmark starts inherits this variable.
-  if (options.protocol !== undefined) process.env["TOUCHMARK_CONSENSUS_PROTOCOL"] = resolve(options.protocol);
+async function runAll(options: Options, { benches, isWanted }: Selection): Promise<number> {
+  const { isTiny, seed, plan, repeats: runsOfOnce, minutes, rate } = options;
   const kinds = benches.flatMap((bench) => bench.kinds).filter((kind) => isWanted(kind.bench));
   const info: RunInfo = {
     ...hostInfo(),
@@ -61,6 +24,7 @@ async function runAll(options: Options): Promise<number> {
     repeats: runsOfOnce,
     minutes,
     rate,
+    validators: options.validators,
     hasTargets: !isTiny,
   };
   const writeLine = (line: string): void => console.log(line);
@@ -115,13 +79,18 @@ async function main(args: readonly string[]): Promise<number> {
   if (args[0] === "flame") return flame(args.slice(1));
   // W-29: do not measure native code that gives wrong results.
   assertNativeCrypto();
-  const options = parseOptions(args, SUITES);
+  const options = parseOptions(args, SUITES, PARTS);
   if ("problem" in options) {
     console.error(`${options.problem}\nRun pnpm bench --help for the options.`);
     return EXIT_USAGE;
   }
-  if (!options.help) return await runAll(options);
-  console.log(HELP);
+  // Every node that a benchmark starts inherits this variable.
+  if (options.protocol !== undefined) process.env["TOUCHMARK_CONSENSUS_PROTOCOL"] = resolve(options.protocol);
+  const { command } = options;
+  if (command.kind === "suites") return await runAll(options, command);
+  if (command.kind === "help") console.log(HELP);
+  else if (command.kind === "peer") console.log(await compareWithPeer(command.program, options));
+  else for (const part of command.parts) console.log(`${await plotPart(part, command.out, options)}\n`);
   return EXIT_OK;
 }
 

@@ -1,10 +1,15 @@
 import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
 import type { Bench } from "./figure.ts";
 import type { Plan } from "./harness.ts";
+import { NODES } from "./net/load.ts";
+import type { Part } from "./scale-plots.ts";
 
 export const HELP = `Usage: pnpm bench [suite ...] [flags]
+       pnpm bench peer --program PATH [flags]
+       pnpm bench plot [part ...] [flags]
        pnpm bench compare BEFORE AFTER
        pnpm bench flame PROFILE OUTPUT [FUNCTION]
 
@@ -12,7 +17,7 @@ Suites:
   micro           codec, hashes, signatures, ordering, Merkle tree and operations
   block           whole blocks, without a network
   scale           cost per transaction as the state, the validator set and the chain grow
-  net             four validator processes: idle, at peak throughput, overloaded and with delay
+  net             validator processes: idle, at peak throughput, overloaded and with delay
   fairness        how often transactions are reordered, also with a Byzantine leader
   soak            memory, handles and disk under steady load
   search          latency of design search over 100,000 designs
@@ -20,6 +25,13 @@ Suites:
 
 Each figure is printed with a baseline from the same run and the ratio value / baseline. Lower is better
 for times, and higher is better for rates.
+
+peer alternates runs of a CometBFT binary and of net --quick, and prints the medians and their ratios.
+
+plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
+  validators      net --quick with 4, 7 and 10 validator processes
+  regions         4 to 31 simulated validators in five regions
+  state           block validation with 10,000 to 10 million state entries
 
 compare shows the changes between two files written with --json. flame renders a CPU profile (from
 touchmark node admin profile or node --cpu-prof) as an SVG, optionally limited to one function.
@@ -29,9 +41,12 @@ Flags:
   --only PATTERN  only figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
   --protocol FILE run the nodes of net, fairness and soak with this consensus fork
+  --validators N  validator processes of net and soak, 4 to 31 (default: 4)
+  --program PATH  the binary that peer runs
+  --out DIRECTORY where plot writes its files (default: out/scale)
   --json          print one JSON line per figure instead of a table
   --seed N        seed for the inputs (default: 1)
-  --runs N        runs per median (default: 5; 1 for net, fairness, soak and search)
+  --runs N        runs per median (default: 5; 3 for peer; 1 for net, fairness, soak and search)
   --minutes N     duration of a soak test (default: 2)
   --rate N        transfers per second in a soak test (default: 50)
   --tiny          smoke run with a few milliseconds per figure
@@ -40,8 +55,20 @@ Flags:
 Exit codes: 0 regardless of the timings, 1 if a benchmark fails, 2 for invalid arguments.
 `;
 
+/** The figures to measure. */
+export interface Selection {
+  readonly benches: readonly Bench[];
+  readonly isWanted: (name: string) => boolean;
+}
+
+type Command =
+  | { readonly kind: "help" }
+  | ({ readonly kind: "suites" } & Selection)
+  | { readonly kind: "peer"; readonly program: string }
+  | { readonly kind: "plot"; readonly parts: readonly Part[]; readonly out: string };
+
 export interface Options {
-  readonly help: boolean;
+  readonly command: Command;
   readonly json: boolean;
   /** The path of the HTML report. */
   readonly html: string | undefined;
@@ -55,8 +82,7 @@ export interface Options {
   readonly isTiny: boolean;
   readonly minutes: number;
   readonly rate: number;
-  readonly benches: readonly Bench[];
-  readonly isWanted: (name: string) => boolean;
+  readonly validators: number;
 }
 
 /** A usage error. */
@@ -64,21 +90,35 @@ export interface UsageProblem {
   readonly problem: string;
 }
 
-const FLAGS = [
-  "quick",
-  "only",
-  "html",
-  "protocol",
-  "json",
-  "seed",
-  "runs",
-  "minutes",
-  "rate",
-  "tiny",
-  "help",
-] as const;
+const FLAGS = {
+  quick: { type: "boolean" },
+  only: { type: "string" },
+  html: { type: "string" },
+  protocol: { type: "string" },
+  validators: { type: "string" },
+  program: { type: "string" },
+  out: { type: "string" },
+  json: { type: "boolean" },
+  seed: { type: "string" },
+  runs: { type: "string" },
+  minutes: { type: "string" },
+  rate: { type: "string" },
+  tiny: { type: "boolean" },
+  help: { type: "boolean" },
+} as const;
+type Values = Readonly<Partial<Record<keyof typeof FLAGS, string | boolean>>>;
+/** The flags that `peer` and `plot` accept. The suites accept all except `--program` and `--out`. */
+const COMMON_FLAGS = ["protocol", "seed", "runs", "tiny", "help"];
+const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
+  ["peer", [...COMMON_FLAGS, "program"]],
+  ["plot", [...COMMON_FLAGS, "out"]],
+]);
+const SUITE_FLAGS = Object.keys(FLAGS).filter((it) => it !== "program" && it !== "out");
 const SWITCHES: ReadonlySet<string> = new Set(["quick", "json", "tiny", "help"]);
-const MINIMUMS: Readonly<Record<string, number>> = { runs: 1, minutes: 1, rate: 1 };
+const MINIMUMS: Readonly<Record<string, number>> = { runs: 1, minutes: 1, rate: 1, validators: NODES };
+const VALIDATORS_MAX = 31;
+const PEER_RUNS = 3;
+const OUT = "out/scale";
 const RUNS_MAX = 999;
 const [MINUTES, MINUTES_TINY, MINUTES_MAX] = [2, 0.05, 10_080];
 const [RATE, RATE_MAX] = [50, 10_000];
@@ -91,10 +131,6 @@ const TINY_INPUTS = 64;
 type Suites = ReadonlyMap<string, readonly Bench[]>;
 
 class UsageError extends Error {}
-
-function unknownFlag(written: string, name: string): never {
-  throw new UsageError(`Unknown flag ${written}. Did you mean --${closestMatch(name, FLAGS)}?`);
-}
 
 function toInteger(flag: string, text: string | boolean | undefined, fallback: number, max: number): number {
   if (text === undefined) return fallback;
@@ -143,63 +179,88 @@ function toFilter(pattern: string, benches: readonly Bench[]): (name: string) =>
   throw new UsageError(`No figure name contains ${pattern}. Did you mean ${suggestion}?`);
 }
 
-function parse(args: readonly string[], suites: Suites): Options {
+function peerCommand({ program }: Values, rest: readonly string[]): Command {
+  if (typeof program === "string" && existsSync(program) && rest.length === 0)
+    return { kind: "peer", program: resolve(program) };
+  throw new UsageError("Usage: pnpm bench peer --program PATH, where PATH is an existing binary.");
+}
+
+function plotCommand({ out = OUT }: Values, wanted: readonly string[], all: readonly Part[]): Command {
+  if (typeof out !== "string" || out === "") throw new UsageError("--out requires a directory.");
+  const names = all.map((it) => it.name);
+  const unknown = wanted.find((it) => !names.includes(it));
+  if (unknown !== undefined)
+    throw new UsageError(`Unknown part ${unknown}. Did you mean ${closestMatch(unknown, names)}?`);
+  return { kind: "plot", out, parts: all.filter((it) => wanted.length === 0 || wanted.includes(it.name)) };
+}
+
+function commandOf(
+  values: Values,
+  positionals: readonly string[],
+  suites: Suites,
+  parts: readonly Part[],
+): Command {
+  const [first, ...rest] = positionals;
+  if (values.help === true) return { kind: "help" };
+  if (first === "peer") return peerCommand(values, rest);
+  if (first === "plot") return plotCommand(values, rest, parts);
+  const all = pickBenches(suites, positionals);
+  const benches = values.quick === true ? quickOf(all) : all;
+  const { only } = values;
+  if (only !== undefined && typeof only !== "string") throw new UsageError("--only requires a pattern.");
+  return { kind: "suites", benches, isWanted: only === undefined ? () => true : toFilter(only, benches) };
+}
+
+function parse(args: readonly string[], suites: Suites, parts: readonly Part[]): Options {
   const { values, positionals, tokens } = parseArgs({
     // pnpm passes `--` through. The arguments after it are still flags.
     args: args.filter((arg) => arg !== "--"),
-    options: {
-      quick: { type: "boolean" },
-      only: { type: "string" },
-      html: { type: "string" },
-      protocol: { type: "string" },
-      json: { type: "boolean" },
-      seed: { type: "string" },
-      runs: { type: "string" },
-      minutes: { type: "string" },
-      rate: { type: "string" },
-      tiny: { type: "boolean" },
-      help: { type: "boolean" },
-    },
+    options: FLAGS,
     allowPositionals: true,
     strict: false,
     tokens: true,
   });
+  const flags = COMMAND_FLAGS.get(positionals[0]) ?? SUITE_FLAGS;
   for (const token of tokens) {
     if (token.kind !== "option") continue;
-    if (!FLAGS.some((flag) => flag === token.name)) unknownFlag(token.rawName, token.name);
+    if (!flags.includes(token.name))
+      throw new UsageError(
+        `Unknown flag ${token.rawName}. Did you mean --${closestMatch(token.name, flags)}?`,
+      );
     if (SWITCHES.has(token.name) && token.value !== undefined)
       throw new UsageError(`${token.rawName} takes no value.`);
   }
   const isTiny = values.tiny === true;
   const plan = isTiny ? TINY : FULL;
-  const all = pickBenches(suites, positionals);
-  const benches = values.quick === true ? quickOf(all) : all;
-  const { only, html, protocol } = values;
+  const command = commandOf(values, positionals, suites, parts);
+  const { html, protocol } = values;
   if (protocol !== undefined && (typeof protocol !== "string" || !existsSync(protocol)))
     throw new UsageError("--protocol requires an existing file that exports createReplica.");
-  if (only !== undefined && typeof only !== "string") throw new UsageError("--only requires a pattern.");
   if (html !== undefined && (typeof html !== "string" || html === ""))
     throw new UsageError("--html requires a file name.");
   return {
-    help: values.help === true,
+    command,
     html,
     protocol,
     json: values.json === true,
     seed: toInteger("seed", values.seed, 1, Number.MAX_SAFE_INTEGER),
     plan: { ...plan, runs: toInteger("runs", values.runs, plan.runs, RUNS_MAX) },
-    repeats: toInteger("runs", values.runs, 1, RUNS_MAX),
+    repeats: toInteger("runs", values.runs, command.kind === "peer" ? PEER_RUNS : 1, RUNS_MAX),
     inputs: isTiny ? TINY_INPUTS : FULL_INPUTS,
     isTiny,
     minutes: toInteger("minutes", values.minutes, isTiny ? MINUTES_TINY : MINUTES, MINUTES_MAX),
     rate: toInteger("rate", values.rate, RATE, RATE_MAX),
-    benches,
-    isWanted: only === undefined ? () => true : toFilter(only, benches),
+    validators: toInteger("validators", values.validators, NODES, VALIDATORS_MAX),
   };
 }
 
-export function parseOptions(args: readonly string[], suites: Suites): Options | UsageProblem {
+export function parseOptions(
+  args: readonly string[],
+  suites: Suites,
+  parts: readonly Part[],
+): Options | UsageProblem {
   try {
-    return parse(args, suites);
+    return parse(args, suites, parts);
   } catch (error) {
     if (error instanceof UsageError) return { problem: error.message };
     throw error;

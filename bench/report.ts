@@ -1,5 +1,6 @@
 import { type Figure, type FigureKind, isMet, type Target } from "./figure.ts";
 import type { HostInfo } from "./host.ts";
+import { NODES } from "./net/load.ts";
 
 /** Receives each figure as soon as it is measured. */
 export interface Report {
@@ -14,20 +15,26 @@ export interface RunInfo extends HostInfo {
   readonly repeats: number;
   readonly minutes: number;
   readonly rate: number;
+  readonly validators: number;
   /** False for a smoke run, which is too short to compare with targets. */
   readonly hasTargets: boolean;
 }
 
-export function runsToText({ runs, repeats }: RunInfo): string {
-  return runs === repeats
-    ? `medians of ${runs} runs`
-    : `medians of ${runs} runs (${repeats} for net, fairness and soak)`;
+/** Empty for the default number. */
+function validatorsToText(validators: number): string {
+  return validators === NODES ? "" : `, ${validators} validators`;
+}
+
+export function runsToText({ runs, repeats, validators }: RunInfo): string {
+  const exception = runs === repeats ? "" : ` (${repeats} for net, fairness and soak)`;
+  return `medians of ${runs} runs${exception}${validatorsToText(validators)}`;
 }
 
 /** Figures are comparable only if they were measured with the same settings. */
-function settingsOf({ hasTargets, minutes, rate }: RunInfo, { bench }: Figure): string {
+function settingsOf({ hasTargets, minutes, rate, validators }: RunInfo, { bench }: Figure): string {
   if (!hasTargets) return "tiny";
-  return bench.startsWith("soak.") ? `${minutes} min at ${rate}/s` : "full";
+  if (bench.startsWith("soak.")) return `${minutes} min at ${rate}/s${validatorsToText(validators)}`;
+  return bench.startsWith("net.") ? `full${validatorsToText(validators)}` : "full";
 }
 
 type WriteLine = (line: string) => void;

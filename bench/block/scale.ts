@@ -14,7 +14,7 @@ import { nextBlock } from "./next-block.ts";
  * Measures the cost of a transaction as the state, the validator set and the chain grow. Uses means, so that
  * pauses count.
  */
-const KEYS = [10_000, 100_000, 1_000_000, 10_000_000] as const;
+export const KEYS = [10_000, 100_000, 1_000_000, 10_000_000] as const;
 /** Larger sizes are reported without a target. */
 const KEYS_WITH_TARGET_MAX = 1_000_000;
 const KEYS_TINY = [300, 600, 900, 1_200] as const;
@@ -141,25 +141,27 @@ function kindOf(bench: string, baselineLabel: string): FigureKind {
   return { bench: `scale.${bench}`, unit: "ns", baselineLabel, isRelative: baselineLabel !== ONE_SIGNATURE };
 }
 
-export const scaleBenches: readonly Bench[] = [
-  {
-    kinds: [
-      // Each size is reported without signature verification, and with it (`.whole`).
-      ...["", ".whole"].flatMap((part) =>
-        KEYS.map((keys, at) => ({
-          ...kindOf(`keys-${keys}${part}`, at === 0 ? ONE_SIGNATURE : `with ${KEYS[0]} keys`),
-          ...(at > 0 && keys <= KEYS_WITH_TARGET_MAX && { target: FLAT }),
-        })),
-      ),
-      ...KEYS.slice(1).map((keys) => ({
-        bench: `scale.keys-${keys}.memory`,
-        unit: "MB" as const,
-        baselineLabel: `the same process with ${KEYS[0]} keys`,
-        isRelative: true,
+export const keysBench: Bench = {
+  kinds: [
+    // Each size is reported without signature verification, and with it (`.whole`).
+    ...["", ".whole"].flatMap((part) =>
+      KEYS.map((keys, at) => ({
+        ...kindOf(`keys-${keys}${part}`, at === 0 ? ONE_SIGNATURE : `with ${KEYS[0]} keys`),
+        ...(at > 0 && keys <= KEYS_WITH_TARGET_MAX && { target: FLAT }),
       })),
-    ],
-    run: measureKeys,
-  },
+    ),
+    ...KEYS.slice(1).map((keys) => ({
+      bench: `scale.keys-${keys}.memory`,
+      unit: "MB" as const,
+      baselineLabel: `the same process with ${KEYS[0]} keys`,
+      isRelative: true,
+    })),
+  ],
+  run: measureKeys,
+};
+
+export const scaleBenches: readonly Bench[] = [
+  keysBench,
   {
     kinds: VALIDATORS.map((count, at) =>
       kindOf(`validators-${count}`, at === 0 ? ONE_SIGNATURE : `with ${VALIDATORS[0]} validators`),

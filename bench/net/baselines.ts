@@ -7,7 +7,7 @@ import type { SignedTransaction } from "@touchmark/client";
 import type { Context } from "../figure.ts";
 import { median } from "../harness.ts";
 import type { BaselineRequest, BaselineResponse } from "./baseline-process.ts";
-import { Load } from "./load.ts";
+import { Load, NODES } from "./load.ts";
 import { FULL_SIZES, Method, type Sizes, TINY_SIZES } from "./method.ts";
 import { RECORD, SyncedFile } from "./synced-file.ts";
 
@@ -33,15 +33,24 @@ export interface MethodSetup extends Setup {
   readonly sizes: Sizes;
 }
 
-/** Starts four validators with default settings, measures them and stops them. */
+/**
+ * More validators share the same cores, so the throughput measurement sends fewer transfers. Transfers that were
+ * signed in advance would otherwise expire.
+ */
+function sizesOf({ isTiny, validators }: Context): Sizes {
+  if (isTiny) return TINY_SIZES;
+  return { ...FULL_SIZES, transfers: Math.round((FULL_SIZES.transfers * NODES) / validators) };
+}
+
+/** Starts validators with default settings, measures them and stops them. */
 export async function withNetwork<T>(
   context: Context,
   measure: (setup: MethodSetup) => Promise<T>,
 ): Promise<T> {
-  const load = await Load.start();
+  const load = await Load.start({ nodes: context.validators });
   const baselines = new Baselines(load.network.directory, context);
   try {
-    const sizes = context.isTiny ? TINY_SIZES : FULL_SIZES;
+    const sizes = sizesOf(context);
     return await measure({ load, baselines, method: new Method(load, sizes), sizes });
   } finally {
     baselines.close();

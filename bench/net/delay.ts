@@ -2,11 +2,11 @@ import { createConnection, createServer, type Server, type Socket } from "node:n
 import type { TestNetwork } from "../../test/support/network.ts";
 import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { Baselines, type Setup, VERIFIED_BY_TWO } from "./baselines.ts";
-import { Load, type NetworkProxy, NODES } from "./load.ts";
+import { Load, type NetworkProxy } from "./load.ts";
 import { quantile } from "./node-figures.ts";
 
 /**
- * Measures four validators with added network delay. Each node is reached through a TCP proxy that delays all
+ * Measures validators with added network delay. Each node is reached through a TCP proxy that delays all
  * data, which needs no special privileges.
  */
 const DELAYS_MS = [0, 20, 100] as const;
@@ -21,8 +21,8 @@ class DelayProxy implements NetworkProxy {
   delayMs = 0;
   private readonly servers: Server[] = [];
 
-  async open(network: TestNetwork): Promise<void> {
-    for (let i = 0; i < NODES; i++) {
+  async open(network: TestNetwork, nodes: number): Promise<void> {
+    for (let i = 0; i < nodes; i++) {
       const server = createServer((incoming) => {
         const outgoing = createConnection(network.portOf(i) + P2P_PORT_OFFSET, LOCAL);
         this.forward(incoming, outgoing);
@@ -89,7 +89,7 @@ export const delayBench: Bench = {
   kinds: DELAYS_MS.flatMap(kindsOf),
   async run(context) {
     const proxy = new DelayProxy();
-    const load = await Load.start({ proxy });
+    const load = await Load.start({ proxy, nodes: context.validators });
     const baselines = new Baselines(load.network.directory, context);
     try {
       const measured: Measured[] = [];

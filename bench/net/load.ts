@@ -18,7 +18,9 @@ import { TestNetwork } from "../../test/support/network.ts";
 import { claimPorts } from "../../test/support/ports.ts";
 import { drawSigner } from "../micro/signed.ts";
 
+/** The default number of validators. */
 export const NODES = 4;
+const PORTS_PER_NODE = 10;
 /** Enough accounts that none reaches its quota (L-9). */
 export const PARTIES = 64;
 const MINTED = 1_000_000;
@@ -58,7 +60,7 @@ export type MakeTransaction = (number: number) => SignedTransaction;
 export interface NetworkProxy {
   /** The port offset at which other nodes reach a node. */
   readonly port: number;
-  open(network: TestNetwork): Promise<void>;
+  open(network: TestNetwork, nodes: number): Promise<void>;
 }
 
 /**
@@ -81,7 +83,7 @@ export class Load {
   }
 
   static async start({ proxy, nodes = NODES }: { proxy?: NetworkProxy; nodes?: number } = {}): Promise<Load> {
-    const load = new Load(new TestNetwork(nodes, PARTIES, await claimPorts()), nodes);
+    const load = new Load(new TestNetwork(nodes, PARTIES, await claimPorts(nodes * PORTS_PER_NODE)), nodes);
     try {
       await load.launch(proxy);
       return load;
@@ -95,7 +97,7 @@ export class Load {
     const { network } = this;
     for (const signal of INTERRUPTIONS) process.on(signal, this.interrupted);
     await network.init(proxy?.port);
-    await proxy?.open(network);
+    await proxy?.open(network, this.apis.length);
     for (let i = 0; i < this.apis.length; i++) network.start(i);
     for (let i = 0; i < this.apis.length; i++) await network.healthy(i);
     await this.mint();

@@ -1,4 +1,4 @@
-/** Measures four validator processes on this host: throughput, latency, memory and CPU time. */
+/** Measures validator processes on this host: throughput, latency, memory and CPU time. */
 import { must } from "@touchmark/core";
 import type { Bench, FigureKind, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
@@ -6,7 +6,6 @@ import { until } from "../until.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
 import { breakdown, scrape } from "./breakdown.ts";
 import { delayBench } from "./delay.ts";
-import { NODES } from "./load.ts";
 import { quantile, readNodes, threadSecondsOf, WORKERS } from "./node-figures.ts";
 import { saturationBenches } from "./saturation.ts";
 import { singleNodeBench } from "./single-node.ts";
@@ -21,12 +20,12 @@ async function measurePeak({ load, baselines, method }: MethodSetup): Promise<re
   const count = signed.flat().length;
   const rates = [await baselines.verified()];
   await baselines.delay();
-  const before = await readNodes(load.network, NODES);
+  const before = await readNodes(load);
   const pids = before.map((_, i) => load.network.pidOf(i));
   const [threadsBefore, clientBefore] = [pids.map(threadSecondsOf), process.cpuUsage()];
   const rate = await method.peak(signed);
   const [threadsAfter, client] = [pids.map(threadSecondsOf), process.cpuUsage(clientBefore)];
-  const after = await readNodes(load.network, NODES);
+  const after = await readNodes(load);
   const idleDelay = await baselines.delay();
   rates.push(await baselines.verified());
   const signature = await baselines.signatureNanos();
@@ -70,11 +69,11 @@ async function measureLatency(setup: MethodSetup): Promise<readonly Measured[]> 
 }
 
 async function measureIdle({ load, baselines }: MethodSetup, ms: number): Promise<readonly Measured[]> {
-  const [before, startedAt] = [await readNodes(load.network, NODES), performance.now()];
+  const [before, startedAt] = [await readNodes(load), performance.now()];
   const baselineBefore = await baselines.cpuSeconds();
   await until(startedAt + ms);
   const seconds = (performance.now() - startedAt) / 1_000;
-  const after = await readNodes(load.network, NODES);
+  const after = await readNodes(load);
   const shares = after.map(
     (it, i) => (100 * (it.cpuSeconds - must(before[i], "a node").cpuSeconds)) / seconds,
   );
@@ -87,7 +86,7 @@ function cpuKind(bench: string): FigureKind {
 }
 
 /** The headline figures. `pnpm bench net --quick` runs only this benchmark. */
-const headlineBench: Bench = {
+export const headlineBench: Bench = {
   isOnce: true,
   isQuick: true,
   kinds: [

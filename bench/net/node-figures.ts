@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { must } from "@touchmark/core";
-import type { TestNetwork } from "../../test/support/network.ts";
+import type { Load } from "./load.ts";
 
 const BYTES_PER_MB = 1e6;
 const MS_PER_SECOND = 1e3;
@@ -63,9 +63,9 @@ function metricIn(text: string, name: string): number {
   return Number(found);
 }
 
-export function readNodes(network: TestNetwork, nodes: number): Promise<readonly NodeFigures[]> {
+export function readNodes({ network, apis }: Load): Promise<readonly NodeFigures[]> {
   return Promise.all(
-    Array.from({ length: nodes }, async (_, at) => {
+    apis.map(async (_, at) => {
       const text = await network.metricsOf(at);
       return {
         cpuSeconds: metricIn(text, "touchmark_cpu_seconds_total"),

@@ -2,7 +2,7 @@ import type { Bench, Context, FigureKind, Measured } from "../figure.ts";
 import { mean } from "../harness.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
-import { type Load, type MakeTransaction, NODES, PARTIES } from "./load.ts";
+import { type Load, type MakeTransaction, PARTIES } from "./load.ts";
 import { quantile, readNodes } from "./node-figures.ts";
 import { ignoreBusy, type Offer, type OfferResult, offer } from "./offer.ts";
 
@@ -75,11 +75,11 @@ async function measureLatency(
   const results: Measured[] = [{ value: peak, baseline: await baselines.verified() }];
   for (const share of SHARES) {
     const times = hasTarget(share, shape) && !isTiny ? TARGET_DURATION_FACTOR : 1;
-    await Promise.all([readNodes(load.network, NODES), baselines.delay()]);
+    await Promise.all([readNodes(load), baselines.delay()]);
     const { latencies } = await offer(load, { rate: share * peak, ms: times * ms, make, retries: true });
     for (const part of [0.5, 0.99]) results.push({ value: quantile(latencies, part), baseline: baselineMs });
     if (!hasTarget(share, shape)) continue;
-    const nodes = await readNodes(load.network, NODES);
+    const nodes = await readNodes(load);
     results.push({ value: Math.max(...nodes.map((it) => it.delayMs)), baseline: await baselines.delay() });
   }
   return results;

@@ -26,10 +26,10 @@ async function measureLoaded(
   await load.sustain(inputs);
   const { rate: peak } = await load.findPeak(2 * inputs);
   const verified = await baselines.verified();
-  await Promise.all([readNodes(load.network, 1), baselines.delay()]);
+  await Promise.all([readNodes(load), baselines.delay()]);
   const make = (number: number) => load.transfer(number);
   await offer(load, { rate: peak / 2, ms: (isTiny ? 2 : 4) * inputs, make, retries: true });
-  const [node] = await readNodes(load.network, 1);
+  const [node] = await readNodes(load);
   return [
     { value: peak, baseline: verified },
     { value: must(node, "a node").delayMs, baseline: await baselines.delay() },
@@ -69,7 +69,7 @@ async function measureMemory({ load, baselines }: Setup, { inputs, isTiny }: Con
   const megabytes: number[] = [];
   const sample = async (): Promise<void> => {
     await load.sustain(inputs);
-    megabytes.push(...(await readNodes(network, 1)).map((it) => it.megabytes));
+    megabytes.push(...(await readNodes(load)).map((it) => it.megabytes));
   };
   await sample();
   await network.kill(0, "SIGTERM");

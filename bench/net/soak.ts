@@ -5,7 +5,7 @@ import type { Bench, Context, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, withNetwork } from "./baselines.ts";
-import { type Load, NODES } from "./load.ts";
+import type { Load } from "./load.ts";
 import { handlesOf, quantile, readNodes } from "./node-figures.ts";
 import { SteadyLoad } from "./steady.ts";
 
@@ -56,7 +56,7 @@ class Soak {
   private async takeSample(minutes: number): Promise<void> {
     const { network } = this.load;
     const { latencies } = this.steady;
-    const nodes = await readNodes(network, NODES);
+    const nodes = await readNodes(this.load);
     const maxOf = (select: (node: number) => number) => Math.max(...nodes.map((_, node) => select(node)));
     const sample = {
       sent: this.steady.sent,
@@ -92,8 +92,7 @@ async function measure(
   context: Context,
 ): Promise<readonly Measured[]> {
   await method.warmUp();
-  const viewChanges = async () =>
-    Math.max(...(await readNodes(load.network, NODES)).map((it) => it.viewChanges));
+  const viewChanges = async () => Math.max(...(await readNodes(load)).map((it) => it.viewChanges));
   const viewChangesBefore = await viewChanges();
   const soak = new Soak(load, context);
   await soak.run(context.minutes * MS_PER_MINUTE);

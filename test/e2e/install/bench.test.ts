@@ -1,5 +1,5 @@
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { chmodSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
@@ -26,4 +26,25 @@ test("bench measures whole blocks, and reports, plots and compares the figures",
   }
   const results = scratchFile("results.json", out);
   expect(await bench("compare", results, results)).toMatch(/^block\.one-core .* 0 %/m);
+});
+
+test("bench peer prints the figures of both programs, and the cost of a block", async () => {
+  const line = { at100P50Ms: 1, at100P99Ms: 2, restP50Ms: 3, txPerS: 4_000, residentMb: 5 };
+  const program = scratchFile("peer", `#!/bin/sh\necho '${JSON.stringify(line)}'\n`);
+  chmodSync(program, 0o700);
+  const args = [MAIN, "peer", "--program", program, "--tiny", "--runs", "1"];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+  expect(stdout).toMatch(/^\| Sustained signed transfers per second \| [\d.,]+ \| 4,000 \| [\d.]+ \|$/m);
+  for (const row of ["agree", "signature made", "signature verified", "synced write", "prepare"])
+    expect(stderr).toMatch(new RegExp(`^  ${row} +\\d`, "m"));
+});
+
+test("bench plot writes JSON and SVG for five real validators and for simulated ones", async () => {
+  const out = scratchDirectory();
+  const tables = await bench("plot", "validators", "regions", "--tiny", "--out", out);
+  expect(tables).toMatch(/^\| 5 \| \d/m);
+  for (const part of ["validators", "regions"]) {
+    expect(JSON.parse(readFileSync(join(out, `scale-${part}.json`), "utf8")).rows).toHaveLength(1);
+    expect(readFileSync(join(out, `scale-${part}-latency.svg`), "utf8")).toContain("<circle");
+  }
 });

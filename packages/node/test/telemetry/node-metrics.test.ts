@@ -28,12 +28,16 @@ test("heights, transactions, rejections and events are exported", async () => {
   metrics.final(Height.of(2));
   metrics.messageRejected("BAD_SIGNATURE");
   metrics.replicaEvent({ kind: "ignored", message: "ping", reason: "" });
+  for (const recipients of [3, 1]) metrics.messagesSent("prepare", recipients);
+  // A scrape must not change a sampled counter.
+  await metrics.toText();
   const text = await metrics.toText();
   for (const line of [
     'touchmark_height{stage="delivered"} 3',
     'touchmark_height{stage="executed"} 2',
     'touchmark_height{stage="final"} 2',
     "touchmark_transactions_total 6",
+    'touchmark_messages_sent_total{kind="prepare"} 4',
     'touchmark_peer_messages_rejected_total{code="BAD_SIGNATURE"} 1',
     'touchmark_replica_events_total{kind="ignored"} 1',
   ]) {

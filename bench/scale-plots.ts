@@ -1,0 +1,144 @@
+/** `pnpm bench plot`: measures how Touchmark scales, and writes the results as JSON and as SVG plots. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { linePlot } from "@touchmark/cli/load";
+import { must } from "@touchmark/core";
+import { measureProtocol, NETWORKS, PROTOCOLS } from "@touchmark/simulator";
+import { KEYS, keysBench } from "./block/scale.ts";
+import { hostInfo } from "./host.ts";
+import { markdownTable } from "./markdown.ts";
+import { headlineBench } from "./net/network.ts";
+import type { Options } from "./options.ts";
+import { figureNamed, runBench } from "./run-bench.ts";
+
+/** A plot, and the values of its series at one size. */
+interface Panel {
+  readonly name: string;
+  readonly title: string;
+  readonly unit: string;
+  readonly values: Readonly<Record<string, number>>;
+}
+
+/** The results at one size. All sizes of a part have the same panels and series. */
+interface Sample {
+  readonly size: number;
+  readonly panels: readonly Panel[];
+}
+
+export interface Part {
+  readonly name: string;
+  readonly sizeLabel: string;
+  readonly isLog: boolean;
+  measure(options: Options): Iterable<Sample> | AsyncIterable<Sample>;
+}
+
+const [PROCESSES, PROCESSES_TINY] = [[4, 7, 10], [5]];
+const [SIMULATED, SIMULATED_TINY] = [[4, 7, 10, 16, 22, 31], [4]];
+/** The same workload as `pnpm sim compare`. */
+const [PAIRS, PAIRS_TINY] = [30, 1];
+const NS_PER_MICROSECOND = 1_000;
+const BYTES_PER_KB = 1_000;
+
+async function* measureValidators(options: Options): AsyncIterable<Sample> {
+  for (const validators of options.isTiny ? PROCESSES_TINY : PROCESSES) {
+    const figures = await runBench(headlineBench, { ...options, validators });
+    const of = (name: string) => figureNamed(figures, `net.${name}`).value;
+    const latencies = {
+      "Median at rest": of("latency-unloaded"),
+      "Median at 100 per second": of("latency-100"),
+      "p99 at 100 per second": of("latency-100-p99"),
+    };
+    const throughput = { "Peak throughput": of("four-validators") };
+    const cpu = { "CPU per transfer and validator": of("transfers.cpu") / NS_PER_MICROSECOND };
+    const memory = { "Memory per validator": of("memory") };
+    const panels = [
+      { name: "throughput", title: "Throughput on one host", unit: "transfers/s", values: throughput },
+      { name: "latency", title: "Time to finality on one host", unit: "ms", values: latencies },
+      { name: "cpu", title: "CPU time at peak throughput", unit: "µs", values: cpu },
+      { name: "memory", title: "Memory under load", unit: "MB", values: memory },
+    ];
+    yield { size: validators, panels };
+  }
+}
+
+function* measureRegions({ isTiny, seed }: Options): Iterable<Sample> {
+  const delays = must(NETWORKS.get("five regions"), "the delays between five regions");
+  const protocol = must(PROTOCOLS.get("touchmark"), "the standard protocol");
+  for (const validators of isTiny ? SIMULATED_TINY : SIMULATED) {
+    const workload = { seed, validators, pairs: isTiny ? PAIRS_TINY : PAIRS, delays };
+    const { latencyMs, messages, bytes } = measureProtocol(protocol, "honest", workload);
+    const panel = (name: string, measure: string, unit: string, value: number): Panel => ({
+      name,
+      title: `${measure}, simulated over five regions`,
+      unit,
+      values: { [measure]: value },
+    });
+    const panels = [
+      panel("latency", "Mean time to finality", "ms", latencyMs),
+      panel("messages", "Messages per transaction", "count", messages),
+      panel("traffic", "Traffic per transaction", "kB", bytes / BYTES_PER_KB),
+    ];
+    yield { size: validators, panels };
+  }
+}
+
+async function* measureState(options: Options): AsyncIterable<Sample> {
+  const figures = await runBench(keysBench, options);
+  const figureOf = (size: number, suffix: string) => figureNamed(figures, `scale.keys-${size}${suffix}`);
+  for (const size of KEYS) {
+    const times = {
+      "With verification": figureOf(size, ".whole").value / NS_PER_MICROSECOND,
+      "Without verification": figureOf(size, "").value / NS_PER_MICROSECOND,
+    };
+    // The memory at the smallest size is the baseline of the other sizes.
+    const megabytes =
+      size === KEYS[0] ? figureOf(KEYS[1], ".memory").baseline : figureOf(size, ".memory").value;
+    const panels = [
+      { name: "time", title: "Block validation time per transfer", unit: "µs", values: times },
+      { name: "memory", title: "Memory during block validation", unit: "MB", values: { Memory: megabytes } },
+    ];
+    yield { size, panels };
+  }
+}
+
+export const PARTS: readonly Part[] = [
+  { name: "validators", sizeLabel: "Validators", isLog: false, measure: measureValidators },
+  { name: "regions", sizeLabel: "Validators", isLog: false, measure: measureRegions },
+  { name: "state", sizeLabel: "State entries", isLog: true, measure: measureState },
+];
+
+function plotOf(part: Part, samples: readonly Sample[], { name, title, unit, values }: Panel): string {
+  const series = Object.keys(values).map((key) => ({
+    name: key,
+    points: samples.map(({ size, panels }) => ({
+      x: size,
+      y: must(panels.find((it) => it.name === name)?.values[key], "a value at each size"),
+    })),
+  }));
+  const x = { label: part.sizeLabel, isLog: part.isLog, ticks: samples.map((it) => it.size) };
+  return linePlot({ title, x, y: { label: unit }, series });
+}
+
+function rowOf(part: Part, { size, panels }: Sample): Readonly<Record<string, number>> {
+  const cells = panels.flatMap(({ unit, values }) =>
+    Object.entries(values).map(([key, value]) => [`${key}, ${unit}`, Number(value.toPrecision(4))] as const),
+  );
+  return { [part.sizeLabel]: size, ...Object.fromEntries(cells) };
+}
+
+/** Rewrites the files after each size, so that an interrupted run keeps its results. Returns a table. */
+export async function plotPart(part: Part, directory: string, options: Options): Promise<string> {
+  mkdirSync(directory, { recursive: true });
+  const path = join(directory, `scale-${part.name}`);
+  const info = { ...hostInfo(), seed: options.seed };
+  const samples: Sample[] = [];
+  const rows: Readonly<Record<string, number>>[] = [];
+  for await (const sample of part.measure(options)) {
+    samples.push(sample);
+    rows.push(rowOf(part, sample));
+    writeFileSync(`${path}.json`, `${JSON.stringify({ ...info, rows }, undefined, 2)}\n`);
+    for (const panel of sample.panels)
+      writeFileSync(`${path}-${panel.name}.svg`, `${plotOf(part, samples, panel)}\n`);
+  }
+  return markdownTable(Object.keys(rows[0] ?? {}), rows.map(Object.values));
+}
