@@ -72,6 +72,8 @@ export interface Context {
   /** The transfers or requests per second of a soak test. */
   readonly rate: number;
   readonly workload: Workload;
+  /** The number of validator processes of `net`, `manufacturing` and `soak`. */
+  readonly validators: number;
 }
 
 /** Creates its inputs, then measures all of its figures together. */

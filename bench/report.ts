@@ -1,5 +1,6 @@
 import { type Figure, type FigureKind, isMet, type Target, type Workload } from "./figure.ts";
 import type { HostInfo } from "./host.ts";
+import { NODES } from "./net/load.ts";
 
 /** Receives each figure as soon as it is measured. */
 export interface Report {
@@ -15,20 +16,27 @@ export interface RunInfo extends HostInfo {
   readonly minutes: number;
   readonly rate: number;
   readonly workload: Workload;
+  readonly validators: number;
   /** False for a smoke run, which is too short to compare with targets. */
   readonly hasTargets: boolean;
 }
 
-export function runsToText({ runs, repeats }: RunInfo): string {
-  return runs === repeats
-    ? `medians of ${runs} runs`
-    : `medians of ${runs} runs (${repeats} for suites that start validators)`;
+/** Empty for the default number. */
+function validatorsToText(validators: number): string {
+  return validators === NODES ? "" : `, ${validators} validators`;
+}
+
+export function runsToText({ runs, repeats, validators }: RunInfo): string {
+  const exception = runs === repeats ? "" : ` (${repeats} for network suites)`;
+  return `medians of ${runs} runs${exception}${validatorsToText(validators)}`;
 }
 
 /** Figures are comparable only if they were measured with the same settings. */
-function settingsOf({ hasTargets, minutes, rate, workload }: RunInfo, { bench }: Figure): string {
+function settingsOf({ hasTargets, minutes, rate, workload, validators }: RunInfo, { bench }: Figure): string {
   if (!hasTargets) return "tiny";
-  return bench.startsWith("soak.") ? `${minutes} min of ${workload} at ${rate}/s` : "full";
+  if (bench.startsWith("soak."))
+    return `${minutes} min of ${workload} at ${rate}/s${validatorsToText(validators)}`;
+  return /^(?:net|manufacturing)\./.test(bench) ? `full${validatorsToText(validators)}` : "full";
 }
 
 type WriteLine = (line: string) => void;

@@ -7,7 +7,7 @@ import { median } from "../harness.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, withNetwork } from "./baselines.ts";
 import { openFactory } from "./factory.ts";
-import { type Load, NODES } from "./load.ts";
+import type { Load } from "./load.ts";
 import { handlesOf, readNodes } from "./node-figures.ts";
 import { type SteadyLoad, steadyTransfers } from "./offer.ts";
 
@@ -76,7 +76,7 @@ class Soak {
   private async takeSample(minutes: number): Promise<void> {
     const { network } = this.load;
     const { measurements } = this;
-    const nodes = await readNodes(network, NODES);
+    const nodes = await readNodes(this.load);
     const maxOf = (select: (node: number) => number) => Math.max(...nodes.map((_, node) => select(node)));
     const sample = {
       sent: Math.round(measurements.total.succeeded * this.steady.itemsPerRequest),
@@ -120,8 +120,7 @@ async function measure(
 ): Promise<readonly Measured[]> {
   await method.warmUp();
   const soak = new Soak(load, await steadyLoadOf(load, context));
-  const viewChanges = async () =>
-    Math.max(...(await readNodes(load.network, NODES)).map((it) => it.viewChanges));
+  const viewChanges = async () => Math.max(...(await readNodes(load)).map((it) => it.viewChanges));
   const viewChangesBefore = await viewChanges();
   await soak.run();
   const { total, failedPercent, results } = soak.measurements;

@@ -1,5 +1,5 @@
 /** The HTML report of a load test. */
-import { refusalTitle } from "@touchmark/client";
+import { PROBLEMS } from "@touchmark/api";
 import { type Measurements, NOT_SENT, type Period } from "./measurements.ts";
 import { escapeHtml, htmlPage, htmlTable, linePlot, type Series } from "./plot.ts";
 import { actionRows, stageRows, summarise, totalsOf } from "./report.ts";
@@ -13,7 +13,11 @@ export interface ReportContext {
 
 const MS_PER_SECOND = 1_000;
 /** Each percentile with its colour. */
-const PERCENTILES = [[50, 0], [90, 5], [99, 2]] as const;
+const PERCENTILES = [
+  [50, 0],
+  [90, 5],
+  [99, 2],
+] as const;
 const [TIME, LATENCY] = [{ label: "Time (s)" }, { label: "Latency (ms)", isLog: true }];
 const STYLE = `
 .met, .missed, .warning { padding: 8px 12px; border-left: 4px solid; color: #222 }
@@ -29,14 +33,15 @@ function latencySeries(run: Measurements, periods: readonly Period[], x: (period
   });
   const kind = run.total.transactions.count > 0 ? "transactions" : "reads";
   const main = PERCENTILES.map(([it, colour]) => ({ ...series(`${kind} p${it}`, kind, it), colour }));
-  return kind === "reads" ? main : [...main, { ...series("reads p99", "reads", 99), colour: 3, isDashed: true }];
+  return kind === "reads"
+    ? main
+    : [...main, { ...series("reads p99", "reads", 99), colour: 3, isDashed: true }];
 }
 
 function plotsOf(run: Measurements): readonly string[] {
   const { timeline, stagePeriods } = run;
   const middle = ({ from, to }: Period) => (from + to) / 2 / MS_PER_SECOND;
-  const rates = (of: (period: Period) => number) =>
-    timeline.map((it) => ({ x: middle(it), y: of(it) }));
+  const rates = (of: (period: Period) => number) => timeline.map((it) => ({ x: middle(it), y: of(it) }));
   const throughput = [
     { name: "target", colour: 6, isDashed: true, points: rates((it) => it.target ?? Number.NaN) },
     { name: "succeeded", colour: 3, points: rates((it) => run.perSecond(it, it.succeeded)) },
@@ -99,7 +104,7 @@ export function htmlReport(run: Measurements, { about, missed, warnings }: Repor
     ...[p50, p90, p99, max].map((it) => it ?? "-"),
   ]);
   const failures = [...run.failures].flatMap(([action, codes]) =>
-    [...codes].map(([code, count]) => [action, code, count, refusalTitle(code) ?? "See the guide to load testing, or /v1/problems on a node"]),
+    [...codes].map(([code, count]) => [action, code, count, PROBLEMS.get(code)?.title ?? ""]),
   );
   const unsent = run.results.get(NOT_SENT);
   if (unsent !== undefined)

@@ -16,7 +16,9 @@ function rounded(value: number): number {
 
 export function missedTargets(run: Measurements, { p50, p99, failedPercent }: Targets): readonly string[] {
   const slowAt = (name: string, limit: number, allowed: number) => {
-    const actions = [...run.latencies].filter(([, it]) => it.fractionAbove(limit) > allowed).map(([it]) => it);
+    const actions = [...run.latencies]
+      .filter(([, it]) => it.fractionAbove(limit) > allowed)
+      .map(([it]) => it);
     return actions.length === 0 ? [] : [`${name} latency exceeded ${limit} ms for ${actions.join(", ")}`];
   };
   return [
