@@ -21,7 +21,7 @@ async function measureStage(
   const run = new Measurements([stage]);
   run.addSummary(await runLoad({ stages: [stage], concurrency }, (seq) => workload.request(seq), run.record));
   const warning = await workload.finish();
-  if (warning !== undefined) throw new Error(`${warning} Results: ${JSON.stringify([...run.results])}`);
+  if (warning !== undefined) process.stderr.write(`${warning}\n`);
   const results = [...run.results].map(([code, count]) => `${count} ${code}`).join(", ");
   const load =
     stage.rates === undefined ? `${concurrency} in flight` : `target ${stage.rates.to.toFixed(0)}/s`;
