@@ -13,7 +13,7 @@ const STAGES = ["arrive", "verify", "sight", "cut", "agree", "execute", "durable
 /** A node's metrics and CPU seconds per thread group, by series name. */
 type Series = ReadonlyMap<string, number>;
 
-export interface Scrape {
+interface Scrape {
   readonly at: number;
   readonly nodes: readonly Series[];
 }

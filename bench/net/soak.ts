@@ -10,7 +10,7 @@ import { handlesOf, quantile, readNodes } from "./node-figures.ts";
 import { SteadyLoad } from "./steady.ts";
 
 /**
- * Runs four validators under steady load to find leaks. Memory and handles at the end are compared with their
+ * Runs validators under steady load to find leaks. Memory and handles at the end are compared with their
  * values after warm-up.
  */
 const MS_PER_MINUTE = 60_000;
