@@ -12,7 +12,7 @@ import { handlesOf, readNodes } from "./node-figures.ts";
 import { type SteadyLoad, steadyTransfers } from "./offer.ts";
 
 /**
- * Runs four validators under steady load to find leaks. Memory and handles at the end are compared with their
+ * Runs validators under steady load to find leaks. Memory and handles at the end are compared with their
  * values after warm-up.
  */
 const MS_PER_MINUTE = 60_000;
