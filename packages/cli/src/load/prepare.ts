@@ -11,10 +11,10 @@ import { itemAt, type Nodes, type Party } from "./workload.ts";
 
 const LIST_KEYS = "Run `touchmark key list` to see your keys.";
 
-/** The key that signs in to a node in members mode. */
+/** The key that signs in to a node in members mode. Undefined if the workload names no key that exists. */
 export function readerOf(session: Session, workload: Settings["workload"]): string | undefined {
   const named = workload.kind === "payments" ? workload.keys : workload.keys.buyer;
-  return named?.names.find((it) => session.keys.names().includes(it)) ?? session.keys.names()[0];
+  return named?.names.find((it) => session.keys.names().includes(it));
 }
 
 /** Undefined if the key has no account on this network. */
