@@ -36,6 +36,12 @@ taskStories("identity", {
     expect(await show(story, "dana")).toMatchObject({ status: "SUSPENDED" });
     await story.example(identity.reinstateParticipant);
     expect(await show(story, "dana")).toMatchObject({ status: "VERIFIED" });
+    // This registrar has registered dana, but not cy.
+    for (const name of ["dana", "cy"]) {
+      const error = await story.failure(`participant reinstate ${name} --as registrar`);
+      expect(error).toMatch(new RegExp(`^WRONG_STATUS: ${name} is not suspended`, "i"));
+      expect(error).not.toMatch(/NOT_YOURS|proposal/);
+    }
 
     const { credential = "" } = await story.example(identity.createCredential);
     await story.example(identity.revokeCredential, { "cred1…": credential });

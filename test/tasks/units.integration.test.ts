@@ -155,7 +155,7 @@ taskStories("units", {
     await story.example(units.deauthorizeGtin);
     expect(await story.runUntilExecuted("unit gtin deauthorize 9521234000013 max --as mia")).toMatchObject({
       executed: [],
-      err: expect.stringContaining("There is no such authorisation."),
+      err: expect.stringMatching(/brand: mia, .*manufacturer: max\).*There is no such authorisation\./s),
     });
     expect(await story.example(units.assignUnitGtins)).toMatchObject({ serials: ["WHEEL-HUB-1"] });
     await story.example(units.unassignUnitGtin);

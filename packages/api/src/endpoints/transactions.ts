@@ -208,6 +208,8 @@ export const getTransaction = get("/v1/transactions/{txid}", {
 const DETAIL_ID_KINDS: ReadonlyMap<string, IdKind> = new Map([
   ["account", "acct"],
   ["participant", "acct"],
+  ["brand", "acct"],
+  ["manufacturer", "acct"],
   ["lot", "lot"],
   ["unit", "unit"],
   ["standard", "stnd"],

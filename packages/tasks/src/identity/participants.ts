@@ -140,7 +140,14 @@ export const reinstateParticipant = task({
   input: {
     participant: managedParticipant((it, { isMe }) => it.status === "SUSPENDED" && isMe(it.registrar)),
   },
-  execute: (_, input, run) => run.submitOnly(() => op("participant.reinstate", input)),
+  execute: (client, { participant }, run) =>
+    run.submitOnly(async () => {
+      // The ledger checks the registrar first, and its refusal would suggest a proposal that cannot succeed.
+      const { status } = await client.require(participants, participant);
+      if (status === "SUSPENDED") return op("participant.reinstate", { participant });
+      const name = await participantName(client, participant);
+      throw new InputError(`${name} is not suspended`, `Its status is ${status}.`, "WRONG_STATUS");
+    }),
   fixes: { NOT_YOURS: "governance.proposal.create.reinstate" },
   report: async ({ client, input }) => `Reinstated ${await participantName(client, input.participant)}.`,
 });
