@@ -49,7 +49,7 @@ export async function loadIntegrations(
 }
 
 /** What a command that opens the server's database receives. */
-export interface DatabaseContext extends LoadedIntegrations {
+interface DatabaseContext extends LoadedIntegrations {
   readonly cli: Invocation;
   readonly db: Integrations.Database;
 }

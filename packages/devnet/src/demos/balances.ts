@@ -7,7 +7,7 @@ import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
 import { type DemoOutput, mismatchError } from "./demo.ts";
 
 /** By participant, the expected change in minor units and its reason. */
-export type Expected = Readonly<Record<string, readonly [amount: number, reason: string]>>;
+type Expected = Readonly<Record<string, readonly [amount: number, reason: string]>>;
 
 interface WatchOptions {
   readonly currency?: string;
