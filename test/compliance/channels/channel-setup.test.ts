@@ -22,6 +22,7 @@ import {
   type ChannelPlan,
   type ChannelRequest,
   channelGenesisOf,
+  createChannel,
   joinChannel,
   openInvitation,
   parseInvitation,
@@ -83,7 +84,7 @@ async function plan(changes: Partial<ChannelPlan> = {}): Promise<ChannelInvitati
 }
 
 function join(name: string, genesis: ChannelGenesis, registers = false) {
-  return joinChannel(clientOf(name), { genesis, validator: nodeKey(name), registers });
+  return (registers ? createChannel : joinChannel)(clientOf(name), { genesis, validator: nodeKey(name) });
 }
 
 /** What a dishonest creator can do: no founder's signature covers the terms. */

@@ -1,6 +1,9 @@
 import { join } from "node:path";
+import { createChannel, joinChannel } from "@touchmark/tasks/channels";
 import { expect, test } from "vitest";
-import { scratchDirectory, sharedDevnet } from "../../support/devnet.ts";
+import { scratchDirectory, sharedDevnet, stoppedDevnet } from "../../support/devnet.ts";
+import { claimPorts } from "../../support/ports.ts";
+import { runExample } from "./support/examples.ts";
 
 test.each([
   ["text", "", "Warning: "],
@@ -15,3 +18,17 @@ test.each([
     );
   },
 );
+
+test("an interrupted channel create or channel join resumes, and signs once", async () => {
+  const mia = await sharedDevnet();
+  // Each member needs its own home. A copy of the devnet's directory has the same keys.
+  const max = { home: (await stoppedDevnet()).home, url: mia.url };
+  const directory = scratchDirectory();
+  const [request, invitation] = [join(directory, "request.json"), join(directory, "invitation.json")];
+  const files = { "parts-request-max.json": request, "parts-invitation.json": invitation };
+  const nodeFlags = async () => `--insecure-plain-keys --port-base ${await claimPorts()}`;
+  await mia.run(`channel join parts --home ${max.home} ${await nodeFlags()} --out ${request} --as max`);
+  const created = await runExample(createChannel, mia, files, `${await nodeFlags()} --out ${invitation}`);
+  expect(created).toMatch(/Created parts\..*PROPOSED.*max/s);
+  expect(await runExample(joinChannel, max, files)).toMatch(/Joined parts\..*OPEN/s);
+});

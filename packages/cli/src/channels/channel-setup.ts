@@ -4,15 +4,16 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { Api, ClientError } from "@touchmark/client";
 import { readPublicKey } from "@touchmark/client/native";
-import { equalBytes, idToText, type Json } from "@touchmark/core";
+import { equalBytes, type Json } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
-import { participantName, storageName } from "@touchmark/tasks";
+import { performTask, storageName, type TaskReport } from "@touchmark/tasks";
 import {
   type ChannelGenesis,
   type ChannelInvitation,
   type ChannelPlan,
   type ChannelRequest,
   channelGenesisOf,
+  createChannel,
   isRetiredChannelKey,
   joinChannel,
   openInvitation,
@@ -23,7 +24,8 @@ import {
   requestChannelMembership,
   requireChannelName,
 } from "@touchmark/tasks/channels";
-import { command, commands } from "../session/command.ts";
+import { Argument } from "commander";
+import { commands } from "../session/command.ts";
 import { onMainChain } from "../session/find-channel.ts";
 import { type Invocation, parsePeriod } from "../session/invocation.ts";
 import { modulesForJoin, saveChannelModules } from "../session/modules.ts";
@@ -32,6 +34,7 @@ import { readNewModules } from "../session/new-modules.ts";
 import { parseRole } from "../session/roles.ts";
 import type { Session } from "../session/session.ts";
 import { shellQuote } from "../session/suggestions.ts";
+import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readJson, readText, writeJson } from "../terminal/files.ts";
 import { collect, type Flag, requiredOption } from "../terminal/flags.ts";
@@ -128,49 +131,35 @@ async function writeRequest(cli: Invocation, name: string, flags: JoinFlags): Pr
 
 /** Every step is skipped if it has been done, so the command can be repeated after a crash. */
 async function joinAsMember(
-  cli: Invocation,
+  { client, session }: Invocation,
   invitation: ChannelInvitation,
   registers: boolean,
-): Promise<Channel> {
-  const { client, session } = cli;
+): Promise<TaskReport & { readonly record: Channel }> {
   const { genesis } = invitation;
   const { name } = genesis.body;
   const node = new ChannelNode(session, name);
   const { secret, peers } = await openInvitation(invitation, await node.encryptionKeys());
-  const record = await joinChannel(client, { genesis, validator: await node.signer(), registers });
+  const given = { genesis, validator: await node.signer() };
+  const { report, result: record } = await (registers
+    ? performTask(client, createChannel, {}, given)
+    : performTask(client, joinChannel, {}, given));
   client.stopDryRunBefore("prepare the channel's node");
   const url = await node.prepare(genesis, { secret, peers: await provenPeers(client, genesis, peers) });
   if (savedGenesis(session, name) === undefined)
     session.channels.put(name, { nodes: [url], genesis: objectOf(genesis.json) });
-  return record;
+  return { ...report, record };
 }
 
 async function joinAsGuest(
   { client, session }: Invocation,
   genesis: ChannelGenesis,
   url: string,
-): Promise<Channel> {
+): Promise<TaskReport> {
   const nodes = [new Api({ url }).url];
-  const record = await joinChannel(client, { genesis });
+  const { report } = await performTask(client, joinChannel, {}, { genesis });
   client.stopDryRunBefore("save the channel");
   session.channels.put(genesis.body.name, { nodes, genesis: objectOf(genesis.json) });
-  return record;
-}
-
-async function statusFields(
-  { client }: Invocation,
-  { id, terms }: ChannelGenesis,
-  { status, members }: Channel,
-) {
-  const missing = terms.members.filter(
-    ({ account }) => !members.some((it) => equalBytes(it.account, account)),
-  );
-  const names = status === "PROPOSED" ? missing.map((it) => participantName(client, it.account)) : [];
-  return {
-    channel: idToText("chan", id),
-    status,
-    waitingFor: (await Promise.all(names)).join(", ") || undefined,
-  };
+  return report;
 }
 
 async function acceptInvitation(
@@ -196,9 +185,9 @@ async function acceptInvitation(
     );
   const modules = modulesForJoin(session, name, genesis.terms.modules, flags.module ?? []);
   if (flags.api !== undefined) {
-    const fields = await statusFields(cli, genesis, await joinAsGuest(cli, genesis, flags.api));
+    const { message, fields = {} } = await joinAsGuest(cli, genesis, flags.api);
     await saveChannelModules(session, name, modules);
-    return cli.done({ message: `Joined ${name} as a guest.`, fields, next: [`inbox --channel ${name}`] });
+    return cli.done({ message, fields, next: [`inbox --channel ${name}`] });
   }
   const node = new ChannelNode(session, name);
   if (!existsSync(node.keyFile))
@@ -206,15 +195,15 @@ async function acceptInvitation(
       `there is no request for ${name} in ${session.home}`,
       `A member first runs \`touchmark channel join ${name}\`. A guest passes the URL of a member's node with --api.`,
     );
-  const record = await joinAsMember(cli, invitation, false);
+  const { message, fields, record } = await joinAsMember(cli, invitation, false);
   await saveChannelModules(session, name, modules);
   const [me, key] = [await client.me(), await readPublicKey(node.keyFile)];
   const isReplacement = record.members.some(
     (it) => equalBytes(it.account, me) && !equalBytes(it.validator, key),
   );
   cli.done({
-    message: `Joined ${name}.`,
-    fields: { ...(await statusFields(cli, genesis, record)), nodeHome: node.home },
+    message,
+    fields: { ...fields, nodeHome: node.home },
     next: [
       `node start --channel ${name}`,
       ...(isReplacement ? [`node validator replace --channel ${name}`] : []),
@@ -266,15 +255,14 @@ async function create(cli: Invocation, name: string, flags: CreateFlags): Promis
   const modules = await readNewModules(flags.module ?? []);
   const entries = modules.map(({ code: _, ...entry }) => entry);
   const json = await invitationFor(cli, { ...(await planOf(cli, name, flags)), modules: entries });
-  const invitation = parseInvitation(json);
-  const record = await joinAsMember(cli, invitation, true);
+  const { message, fields } = await joinAsMember(cli, parseInvitation(json), true);
   await saveChannelModules(cli.session, name, modules);
   const file = flags.out ?? `${name}-invitation.json`;
   writeJson(file, json);
   const { home: nodeHome } = new ChannelNode(cli.session, name);
   cli.done({
-    message: `Created ${name}. Send the invitation to the others, who run: touchmark channel join ${name} --invitation ${shellQuote(file)}${" --module PACKAGE".repeat(modules.length)}`,
-    fields: { ...(await statusFields(cli, invitation.genesis, record)), invitation: file, nodeHome },
+    message: `${message} Send the invitation to the others, who run: touchmark channel join ${name} --invitation ${shellQuote(file)}${" --module PACKAGE".repeat(modules.length)}`,
+    fields: { ...fields, invitation: file, nodeHome },
     next: [`node start --channel ${name}`, `channel relay ${name}`],
   });
 }
@@ -292,13 +280,9 @@ const REQUEST_FLAGS: readonly Flag[] = [
   PLAIN_KEYS_FLAG,
 ];
 
-const createCommand = command("channel create <name>", {
-  summary: "Create a channel from the other organisations' requests",
-  details:
-    "Registers the channel on the main chain, prepares your node, and writes one invitation file for the others.",
-  examples: [
-    "channel create parts --member parts-request-max.json --arbiter arbiter --currency EUR --as mia",
-  ],
+const createCommand = taskCommand(createChannel, {
+  note: "It also prepares that node, and writes one invitation file for the others.",
+  argument: new Argument("<name>", "A name for the channel"),
   flags: [
     ["--member <file>", "Request of a member or guest, from `channel join` (repeatable)", collect],
     requiredOption("--arbiter <participant>", "Main-chain arbiter that divides the pool in a dispute"),
@@ -307,23 +291,22 @@ const createCommand = command("channel create <name>", {
     ["--parameter <name=value>", "Override a ledger parameter of the channel (repeatable)", collect],
     ...REQUEST_FLAGS,
   ],
-}).onWrite(create);
+  run: (cli, _, flags: CreateFlags, { args: [name = ""] }) => create(cli, name, flags),
+});
 
-const joinCommand = command("channel join <name>", {
-  summary: "Ask to join a channel, or accept an invitation",
-  details:
-    "Without --invitation, creates your node's keys and writes a request file. With it, checks the invitation against the main chain, signs the terms there and prepares your node.",
-  examples: ["channel join parts --as max", "channel join parts --invitation parts-invitation.json --as max"],
+const joinCommand = taskCommand(joinChannel, {
+  note: "Without --invitation, it only creates that node's keys and writes a request file.",
+  argument: new Argument("<name>", "The channel's name"),
   flags: [
     ["--invitation <file>", "Invitation from `channel create` or `channel add`"],
     ["--guest", "Ask to take part without a node or deposits, for example as an arbiter"],
     ["--api <url>", "With --invitation, the member's node that you use as a guest"],
     ...REQUEST_FLAGS,
   ],
-}).onWrite((cli, name: string, flags: JoinFlags) =>
-  flags.invitation === undefined
-    ? writeRequest(cli, name, flags)
-    : acceptInvitation(cli, name, flags.invitation, flags),
-);
+  run: (cli, _, flags: JoinFlags, { args: [name = ""] }) =>
+    flags.invitation === undefined
+      ? writeRequest(cli, name, flags)
+      : acceptInvitation(cli, name, flags.invitation, flags),
+});
 
 export const addChannelSetupCommands = onMainChain(commands(createCommand, joinCommand));

@@ -1,14 +1,11 @@
 /** Declares the commands that are not tasks: those that only read, and those that need a local process. */
 
-import { DryRunStop } from "@touchmark/tasks";
 import type { Argument, Command } from "commander";
 import { withCsv } from "../terminal/csv.ts";
 import { type Flag, withExample, withFlags } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
-import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
 import { type Invocation, type SigningFlags, withInvocation } from "./invocation.ts";
 import type { Session, SessionOf } from "./session.ts";
-import { ONCE_FLAG } from "./transaction-flags.ts";
 
 export type AddCommands = (program: Command, sessionOf: SessionOf) => void;
 
@@ -28,13 +25,6 @@ export interface CommandDeclaration {
 
 export const KEY_FLAG = ["--as <key>", "Your key, if you have several (env: TOUCHMARK_AS)"] as const;
 export const FOR_FLAG = ["--for <participant>", "Act for this participant under a delegation"] as const;
-const WRITE_FLAGS: readonly Flag[] = [
-  KEY_FLAG,
-  FOR_FLAG,
-  ["-y, --yes", "Do not ask for confirmation"],
-  ONCE_FLAG,
-  DRY_RUN_FLAG,
-];
 
 /** Adds a command without an action. `usage` is the full command, such as "order show <order>". */
 export function addCommand(program: Command, usage: string, declaration: CommandDeclaration): Command {
@@ -50,24 +40,6 @@ export function addCommand(program: Command, usage: string, declaration: Command
 
 /** Receives the command's arguments, its flags and the command itself. */
 type Handler<Context, Args extends unknown[]> = (context: Context, ...args: Args) => unknown;
-
-/** Sets the action of a command that signs, and adds the flags --as, --for, --yes, --once and --dry-run. */
-export function onWrite<Args extends unknown[]>(
-  added: Command,
-  sessionOf: SessionOf,
-  handler: Handler<Invocation, Args>,
-): void {
-  withFlags(added, WRITE_FLAGS).action((...args: Args) =>
-    withInvocation(sessionOf(added), added.opts<SigningFlags>(), async (cli) => {
-      try {
-        await handler(cli, ...args);
-      } catch (error) {
-        if (!(error instanceof DryRunStop)) throw error;
-        reportDryRun(cli.out, cli.session.isJson, error);
-      }
-    }),
-  );
-}
 
 export function command(usage: string, declaration: CommandDeclaration) {
   return {
@@ -88,10 +60,6 @@ export function command(usage: string, declaration: CommandDeclaration) {
           }),
         );
       };
-    },
-    /** For a command that prepares a local node and runs tasks on the way. */
-    onWrite<Args extends unknown[]>(handler: Handler<Invocation, Args>): AddCommands {
-      return (program, sessionOf) => onWrite(addCommand(program, usage, declaration), sessionOf, handler);
     },
   };
 }

@@ -2,17 +2,34 @@
 
 import { InputError } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
-import { type AnyField, type AnyTask, type Entries, type Entry, performTask } from "@touchmark/tasks";
+import {
+  type AnyField,
+  type AnyTask,
+  DryRunStop,
+  type Entries,
+  type Entry,
+  performTask,
+} from "@touchmark/tasks";
 import { Argument, type Command, Option } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";
-import { collect, requiredOption, withFlags } from "../terminal/flags.ts";
+import { collect, type Flag, requiredOption, withFlags } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
 import { chipOption } from "./chips.ts";
-import { type AddCommands, addCommand, type CommandDeclaration, onWrite } from "./command.ts";
-import type { Invocation } from "./invocation.ts";
+import { type AddCommands, addCommand, type CommandDeclaration, FOR_FLAG, KEY_FLAG } from "./command.ts";
+import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
+import { type Invocation, type SigningFlags, withInvocation } from "./invocation.ts";
 import type { SessionOf } from "./session.ts";
 import { commandOf, flagOf } from "./suggestions.ts";
+import { ONCE_FLAG } from "./transaction-flags.ts";
+
+const WRITE_FLAGS: readonly Flag[] = [
+  KEY_FLAG,
+  FOR_FLAG,
+  ["-y, --yes", "Do not ask for confirmation"],
+  ONCE_FLAG,
+  DRY_RUN_FLAG,
+];
 
 function helpOf({ kind: { control }, options }: AnyField): string {
   const { label, hint = label, defaultText, isList, isPositional } = options;
@@ -104,8 +121,8 @@ export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSt
     const fields = Object.entries(task.input)
       .filter(([name, { kind }]) => kind.control.kind !== "provided" && !local?.omit?.includes(name))
       .map(([name, field]) => ({ name, field, read: addField(added, name, field) }));
-    withFlags(added, [...(task.usesChips ? [chipOption()] : []), ...(local?.flags ?? [])]);
-    onWrite(added, sessionOf, async (cli) => {
+    withFlags(added, [...(task.usesChips ? [chipOption()] : []), ...(local?.flags ?? []), ...WRITE_FLAGS]);
+    const perform = async (cli: Invocation) => {
       const entries: Record<string, Entry[]> = {};
       for (const { name, field, read } of fields)
         entries[name] = await Promise.all(
@@ -114,12 +131,14 @@ export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSt
       try {
         await (local?.run(cli, entries, added.opts<Flags>(), added) ?? runTask(cli, task, entries));
       } catch (error) {
+        if (error instanceof DryRunStop) return reportDryRun(cli.out, cli.session.isJson, error);
         if (!(error instanceof InputError) || error.field === undefined) throw error;
         const flag = flagTextOf(error.field, task.input[error.field]);
         if (flag !== undefined) error.message += ` (${flag})`;
         throw error;
       }
-    });
+    };
+    added.action(() => withInvocation(sessionOf(added), added.opts<SigningFlags>(), perform));
   };
 }
 

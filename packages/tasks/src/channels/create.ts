@@ -1,4 +1,4 @@
-/** Builds a channel's genesis from its founders' requests. `joinChannel` then registers it. */
+/** Builds a channel's genesis from its founders' requests. `createChannel` then registers it. */
 
 import { GenesisDraft, genesisParameter, InputError } from "@touchmark/client";
 import { newLedgerSecret } from "@touchmark/client/keys";

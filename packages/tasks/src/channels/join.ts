@@ -19,8 +19,11 @@ import {
   parameterOf,
   SINGLETON_KEY,
 } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+import { task } from "../runtime/task.ts";
 import type { ChannelGenesis, ChannelPeers } from "./invitation.ts";
 import { requireChannelHost, requireMainChainIdentity } from "./request.ts";
 
@@ -29,7 +32,7 @@ export const FAULT_TOLERANT_MEMBERS_MIN = 4;
 /** H-16: a buyer, a maker and an arbiter. */
 const ORDER_PARTIES_MIN = 3;
 
-export interface JoinChannelInput {
+interface JoinInput {
   readonly genesis: ChannelGenesis;
   /** The key of the caller's node. A guest has none, and sends no transaction. */
   readonly validator?: AsyncSigner | undefined;
@@ -49,8 +52,53 @@ function invalid(problem: string): InputError {
   return new InputError(`the invitation is invalid: ${problem}`, advice, "INVITATION_INVALID");
 }
 
+const genesisField = field.provided<ChannelGenesis>("Genesis", (it) => it.id);
+const validatorField = field.provided<AsyncSigner>("Key of your node", (it) => it.publicKey);
+
+export const createChannel = task({
+  name: "channel.create",
+  title: "Create a channel",
+  summary: "Create a channel from the other organisations' requests",
+  details:
+    "Registers the channel on the main chain. Only the command line does this, because it needs your node.",
+  examples: ["parts --member parts-request-max.json --arbiter arbiter --currency EUR --as mia"],
+  input: { genesis: genesisField, validator: validatorField },
+  execute: (main, input, run) => join(main, { ...input, registers: true }, run),
+  report: async ({ client, input: { genesis }, result }) => ({
+    message: `Created ${result.name}.`,
+    fields: await statusFields(client, genesis, result),
+  }),
+});
+
+export const joinChannel = task({
+  name: "channel.join",
+  title: "Join a channel",
+  summary: "Ask to join a channel, or accept an invitation",
+  details:
+    "Checks the invitation against the main chain, and signs the terms there. Only the command line does this, because it needs your node.",
+  examples: ["parts --invitation parts-invitation.json --as max", "parts --as max"],
+  input: { genesis: genesisField, validator: validatorField.optional() },
+  execute: join,
+  report: async ({ client, input: { genesis, validator }, result }) => ({
+    message: `Joined ${result.name}${validator === undefined ? " as a guest" : ""}.`,
+    fields: await statusFields(client, genesis, result),
+  }),
+});
+
+async function statusFields(main: TaskClient, { id, terms }: ChannelGenesis, { status, members }: Channel) {
+  const missing = terms.members.filter(
+    ({ account }) => !members.some((it) => equalBytes(it.account, account)),
+  );
+  const names = status === "PROPOSED" ? missing.map((it) => participantName(main, it.account)) : [];
+  return {
+    channel: idToText("chan", id),
+    status,
+    waitingFor: (await Promise.all(names)).join(", ") || undefined,
+  };
+}
+
 /** Does nothing if the caller has joined with this key already. Returns the main chain's record of the channel. */
-export async function joinChannel(main: TaskClient, input: JoinChannelInput): Promise<Channel> {
+async function join(main: TaskClient, input: JoinInput, run: Run): Promise<Channel> {
   const { genesis, validator, registers = false } = input;
   const { id, registration } = genesis;
   await requireChannelHost(main);
@@ -69,7 +117,7 @@ export async function joinChannel(main: TaskClient, input: JoinChannelInput): Pr
   };
   if (validator === undefined) await confirm();
   else
-    await claim(main, id, validator, async () => {
+    await claim(main, run, id, validator, async () => {
       await confirm();
       return record === undefined ? [op("channel.register", { registration })] : [];
     });
@@ -82,11 +130,14 @@ export function claimChannelValidator(
   id: Id<"chan">,
   validator: AsyncSigner,
 ): Promise<void> {
-  return claim(main, id, validator, () => Promise.resolve([]));
+  return main.run("channel.claim", [id, validator.publicKey], (run) =>
+    claim(main, run, id, validator, () => Promise.resolve([])),
+  );
 }
 
 async function claim(
   main: TaskClient,
+  run: Run,
   channel: Id<"chan">,
   signer: AsyncSigner,
   firstOps: () => Promise<readonly Op[]>,
@@ -98,12 +149,10 @@ async function claim(
     const message = `${await participantName(main, claimant)} has claimed this node's key`;
     throw new InputError(message, "Sign with that account's key.", "NOT_YOURS");
   }
-  await main.run("channel.join", key, async (run) => {
-    if (claimant !== undefined && !(await run.isSigned("join"))) return;
-    await run.submit("join", async () => {
-      const proof = await signer.sign(channelJoinDigest(main.light.chain, channel, me));
-      return [...(await firstOps()), op("channel.join", { ...key, proof })];
-    });
+  if (claimant !== undefined && !(await run.isSigned("join"))) return;
+  await run.submit("join", async () => {
+    const proof = await signer.sign(channelJoinDigest(main.light.chain, channel, me));
+    return [...(await firstOps()), op("channel.join", { ...key, proof })];
   });
 }
 
@@ -190,7 +239,7 @@ async function requireOwnEntry(
 
 async function summaryOf(
   main: TaskClient,
-  { genesis, validator, registers }: JoinChannelInput,
+  { genesis, validator, registers }: JoinInput,
   founders: readonly Founder[],
   record: Channel | undefined,
 ): Promise<Summary> {

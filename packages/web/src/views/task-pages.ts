@@ -1,5 +1,7 @@
 /** The pages of the tasks that need a value from the browser, such as a new key, and so have no default form. */
 export const TASK_PAGES: Readonly<Record<string, string>> = {
+  "channel.create": "/channels",
+  "channel.join": "/channels",
   "file.download": "/files",
   "production.machine.create": "/workshop",
   "production.machine.rotate": "/workshop",

@@ -75,8 +75,10 @@ export async function runExample(
   task: AnyTask,
   network: Network,
   replacements: Readonly<Record<string, string>> = {},
+  flags = "",
 ): Promise<string> {
-  const words = [...task.name.split("."), ...wordsOf(task.examples[0]).map((it) => replacements[it] ?? it)];
+  const example = wordsOf(`${task.examples[0]} ${flags}`).map((it) => replacements[it] ?? it);
+  const words = [...task.name.split("."), ...example];
   // A repeated change of the members finds its vote on the ledger, and has no step to resume.
   const mustResume = !["channel.add", "channel.remove"].includes(task.name);
   const attempt = (earlier: readonly Transaction[]) => runUntilExecuted(words, network, earlier);
