@@ -1,4 +1,7 @@
 /** The stories of the trade domain. finance.integration.test.ts explains how to write one. */
+import { MINUTE } from "@touchmark/core";
+import type { Op } from "@touchmark/state";
+import { type AnyTask, type Entries, performTask, TaskClient } from "@touchmark/tasks";
 import * as trade from "@touchmark/tasks/trade";
 import { expect } from "vitest";
 import { drawnArbiter } from "./support/arbiters.ts";
@@ -13,7 +16,67 @@ async function make(story: Story, title = "Wheel hub", flags = ""): Promise<void
   await story.run(`production job finish "${title}" --as mia`);
 }
 
+/** As in the web app, the user answers only in the review. Returns the signed operations. */
+async function answerAfter(
+  meanwhile: () => unknown,
+  { options }: TaskClient,
+  task: AnyTask,
+  entries: Entries,
+): Promise<readonly Op[]> {
+  const signed: Op[] = [];
+  const review = async () => void (await meanwhile());
+  const onSigned = (ops: readonly Op[]) => void signed.push(...ops);
+  await performTask(new TaskClient({ ...options, preview: true, review, onSigned }), task, entries);
+  return signed;
+}
+
+const CHANGED = { code: "TERMS_CHANGED" };
+
 taskStories("trade", {
+  async "a royalty that rises during the review stops an order, an offer and an RFQ"(story) {
+    await createHub(story);
+    const changes = await story.watchBalances("cy", "mia");
+    const requests = [
+      ["cy", trade.createOrder, { maker: "mia", unitPrice: "12" }],
+      ["mia", trade.createOffer, { unitPrice: "12", leadTime: "7d" }],
+      ["cy", trade.createRfq, { maxUnitPrice: "12" }],
+    ] as const;
+    for (const [at, [name, task, entries]] of requests.entries()) {
+      const raise = () => story.run(`design reprice "Wheel hub" --price ${at + 2} --as ada`);
+      const answer = answerAfter(raise, await story.as(name), task, { version: "Wheel hub", ...entries });
+      await expect(answer, task.name).rejects.toMatchObject(CHANGED);
+    }
+    expect(await changes()).toEqual({ cy: 0, mia: 0 });
+  },
+
+  async "a kit fee that rises during the review stops an open and a sealed bid"(story) {
+    const design = "--price 1.00 --material PLA=10g..60g --tolerance bore=8mm+-0.1mm";
+    await story.run(`design create hub.stl --title "Wheel hub" ${design} --as ada`);
+    await story.run('design licence grant "Wheel hub" --to mia --tests 1 --as ada');
+    await make(story, "Wheel hub", "--test --settings hub.ini");
+    await story.run("unit inspect WHEEL-HUB-1 --measure bore=8mm --as ivo");
+    await story.run('production job close "Wheel hub" --as mia');
+    const { kit } = await story.json('design kit create "Wheel hub" --settings hub.ini --fee 0.20 --as mia');
+    for (const [at, flag] of ["", "--sealed"].entries()) {
+      const { rfq } = await story.json(`trade rfq create "Wheel hub" --max-price 15 ${flag} --as cy`);
+      const raise = () => story.run(`design kit reprice ${kit} --fee ${at + 1} --as mia`);
+      const answer = answerAfter(raise, await story.as("max"), trade.createBid, {
+        rfq,
+        kit,
+        unitPrice: "12",
+      });
+      await expect(answer, flag).rejects.toMatchObject(CHANGED);
+    }
+  },
+
+  async "the bidding period starts after the review"(story) {
+    await createHub(story);
+    const cy = await story.as("cy");
+    const entries = { version: "Wheel hub", maxUnitPrice: "12", closesIn: "5m" };
+    const [signed] = await answerAfter(() => story.advance("10m"), cy, trade.createRfq, entries);
+    expect(signed?.kind === "rfq.publish" && signed.closesAt - cy.now()).toBeGreaterThan(3n * MINUTE);
+  },
+
   async "an order is refunded unless it is accepted, and an amended order pays for its new quantity"(story) {
     await createHub(story);
     const changes = await story.watchBalances("cy", "mia", "ada");

@@ -98,12 +98,13 @@ test("the deadline of a deposit starts after the user has answered", async () =>
     ...main.options,
     preview: true,
     clientOn: (id) => Promise.resolve(id === undefined ? client : channel),
-    async confirm() {
+    // As in the web app, the user answers only in the review.
+    async review() {
       await main.sleep(20);
       answeredAt = main.now();
-      return true;
+      return undefined;
     },
-    review({ ops: [first] }) {
+    onSigned([first]) {
       const start = first?.kind === "channel.deposit" ? first.deadline - 30n * MINUTE : 0n;
       throw new Error(start >= answeredAt ? "after the answer" : "before the answer");
     },

@@ -73,6 +73,7 @@ export class NodeChain implements RelayChain {
     const chosen = await review?.({ ops, signer: undefined, refusal: undefined });
     const signer = chosen ?? (await this.client.signer());
     const transaction = await buildTransaction({ chainId, signer }, ops);
+    options.onSigned?.(ops);
     const limits = { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const { kind, code } = await this.submitter.submit(transaction, limits);
     return kind === "ok" ? undefined : (code ?? kind.toUpperCase());

@@ -143,13 +143,9 @@ async function sendTransfer(
   const { channel: id, amount, currency } = input;
   const clients = await verifiedClientsOf(source, id);
   const { txid, events } = await run.submitOnly(async () => {
-    const deadline = await prepare(clients, from, input);
-    return op(from === "main" ? "channel.deposit" : "channel.withdraw", {
-      channel: id,
-      amount,
-      currency,
-      deadline,
-    });
+    await confirmTransfer(clients, from, input);
+    const kind = from === "main" ? "channel.deposit" : "channel.withdraw";
+    return () => op(kind, { channel: id, amount, currency, deadline: source.after(input.deadline) });
   });
   const seq = events.find((it) => it.kind === "channel.transferSent")?.["seq"];
   const sent = typeof seq === "number" ? await source.get(sentTransfers, { channel: id, seq }) : undefined;
@@ -171,12 +167,12 @@ export async function verifiedClientsOf(client: TaskClient, id: Id<"chan">): Pro
   );
 }
 
-/** Checks both chains, asks for confirmation and returns the deadline. */
-async function prepare(
+/** Checks both chains, and asks for confirmation. */
+async function confirmTransfer(
   clients: ChannelClients,
   from: ChainName,
   { channel: id, amount, currency, deadline: deadlineIn }: TransferInput,
-): Promise<Nanos> {
+): Promise<void> {
   const [source, to] = [clients[from], otherChain(from)];
   const record = await clients.main.require(channels, id);
   requireTransferable(record, from, currency);
@@ -192,7 +188,7 @@ async function prepare(
       { fix: suggest("channel.show", idToText("chan", id)) },
     );
   const risk = "A quorum of the channel's validators controls all money in the channel.";
-  await source.confirmNow({
+  await source.confirm({
     title: from === "main" ? `Deposit to channel ${record.name}` : `Withdraw from channel ${record.name}`,
     lines: [await moneyLine(source, from === "main" ? "You deposit" : "You withdraw", amount, currency)],
     notes: [
@@ -200,7 +196,6 @@ async function prepare(
       ...(from === "main" ? [risk] : []),
     ],
   });
-  return source.after(deadlineIn);
 }
 
 function requireTransferable(record: Channel, from: ChainName, currency: string): void {

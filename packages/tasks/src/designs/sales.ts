@@ -57,7 +57,7 @@ export const createDesignSale = task({
         ],
       });
       await prepareKeysForSale(client, design, sharesKeys ? to : undefined);
-      return op("design.offer", { design, to, price, until: client.after(validFor) });
+      return () => op("design.offer", { design, to, price, until: client.after(validFor) });
     }),
   report: ({ input, shown }) => ({
     message: `Offered ${shown.version} to ${shown.to}.`,

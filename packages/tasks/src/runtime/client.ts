@@ -145,6 +145,8 @@ export interface TaskClientOptions {
   readonly preview?: boolean | undefined;
   /** Throws `DryRunStop` instead of signing, and never changes `store`. It can leave files in `spool`. */
   readonly dryRun?: boolean | undefined;
+  /** Receives the operations of each signed transaction. A step that has passed `review` can still fail before that. */
+  readonly onSigned?: ((ops: readonly Op[]) => void) | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Receives problems that do not stop the task. */
   readonly onWarning?: ((message: string) => void) | undefined;
@@ -174,6 +176,23 @@ const SCOPE_REFUSALS: readonly (string | undefined)[] = [
   "SESSION_OVER",
   "NOT_PERMITTED",
 ];
+
+interface BuiltStep {
+  /** For the preview and the review. */
+  readonly ops: readonly Op[];
+  /** Returns the operations to sign. */
+  finish(): Promise<readonly Op[]>;
+}
+
+async function buildStep(build: BuildStep): Promise<BuiltStep> {
+  const built = await build();
+  const finish = async () => {
+    const ops = [typeof built === "function" ? await built() : built].flat();
+    requireValidOps(ops);
+    return ops;
+  };
+  return { ops: await finish(), finish };
+}
 
 export class TaskClient {
   readonly options: TaskClientOptions;
@@ -359,8 +378,8 @@ export class TaskClient {
   }
 
   /**
-   * Like `confirm`, but always returns after the answer. Use it outside a step, before an upload, and before a read
-   * or a short deadline that must follow the answer.
+   * Like `confirm`, but does not wait for the preview. Use it outside a step, and before an upload. A host with a
+   * `review` hook may ask only there, so a read or a deadline that must follow the answer belongs in a `FinishStep`.
    */
   async confirmNow(summary: Summary): Promise<void> {
     this.confirmations++;
@@ -470,13 +489,17 @@ export class TaskClient {
       throw new DryRunStop([], ALREADY_SIGNED);
     let chosen: AsyncSigner | undefined;
     const sign = async () => {
-      const ops = await this.prepareStep(step);
+      const { ops, finish } = await this.prepareStep(step);
       chosen = await review?.({ ops, signer, refusal });
       const sender =
         signer === undefined ? { signer: chosen ?? (await this.signer()), for: actor } : { signer };
+      // Unlocking the key can also wait for the user.
+      const finished = await finish();
       if (signal.aborted) throw new ClientError("ABORTED", "signing");
       await step.beforeSigning();
-      return await buildTransaction({ chainId, ...sender }, ops);
+      const transaction = await buildTransaction({ chainId, ...sender }, finished);
+      this.options.onSigned?.(finished);
+      return transaction;
     };
     const limits = { signal, ...(timeoutMs === undefined ? {} : { timeoutMs }) };
     const outcome = await submitOnce({ outbox, submitter }, { key, ops: [], fingerprint: key, sign }, limits);
@@ -501,24 +524,20 @@ export class TaskClient {
   }
 
   /** Builds the step, previews it, and then shows its summaries. */
-  private async prepareStep(step: StepRequest): Promise<readonly Op[]> {
+  private async prepareStep(step: StepRequest): Promise<BuiltStep> {
     const { outbox, key, signer, skipsPreview, build } = step;
-    const buildOps = async () => {
-      const built = [await build()].flat();
-      requireValidOps(built);
-      return built;
-    };
     // The `build` of another step may have started this one, after a summary that covers both.
     await this.questions.flush();
     if (this.options.dryRun === true) {
-      const ops = await this.questions.during(buildOps);
+      const { ops } = await this.questions.during(() => buildStep(build));
       throw await DryRunStop.after(this, ops, await this.preview(ops, signer));
     }
-    if (this.options.preview === false || skipsPreview) return await this.questions.during(buildOps);
+    if (this.options.preview === false || skipsPreview)
+      return await this.questions.during(() => buildStep(build));
     return await this.questions.after(async () => {
-      const ops = await buildOps();
-      await this.requireNotRefused(ops, async () => (await outbox.get(key)) !== undefined, signer);
-      return ops;
+      const built = await buildStep(build);
+      await this.requireNotRefused(built.ops, async () => (await outbox.get(key)) !== undefined, signer);
+      return built;
     });
   }
 

@@ -8,8 +8,16 @@ import type { Op } from "@touchmark/state";
 import type { StepReceipt } from "./receipt.ts";
 import { getOrCreate } from "./store.ts";
 
+type Operations = Op | readonly Op[];
+
+/**
+ * Is called for the preview and the review, and again after the user's last answer, just before signing. It can
+ * throw if a price has changed since. Its two results may differ only in deadlines that start at the current time.
+ */
+export type FinishStep = () => Operations | Promise<Operations>;
+
 /** Checks the preconditions, asks for confirmation and returns the operations of one transaction. */
-export type BuildStep = () => Op | readonly Op[] | Promise<Op | readonly Op[]>;
+export type BuildStep = () => Operations | FinishStep | Promise<Operations | FinishStep>;
 
 export interface StepOptions {
   /** Signs with another key than the client's, such as a machine's. */
@@ -95,9 +103,9 @@ export class Run {
     this.effective.add(key);
     const buildAgain: BuildStep = async () => {
       this.effective.delete(key);
-      const ops = await build();
+      const built = await build();
       await this.afterBuild?.();
-      return ops;
+      return built;
     };
     const beforeSigning = async () => {
       await this.list(key);

@@ -23,6 +23,7 @@ import {
   certificateStatus,
   certificates,
   kits,
+  type Op,
   orderTotal,
   programmes,
   type Quote,
@@ -140,13 +141,18 @@ export const createBid = task({
       await checkQuote(client, id, rfq, quote, earlier);
       const { kit = earlier?.resources.kit, licence = earlier?.resources.licence } = input;
       const resources = { kit, licence, ...(await qualify(client, rfq, input.machine)) };
-      await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
-      if (rfq.bidding.kind === "open") return op("rfq.bid", { rfq: id, ...quote, ...resources });
+      const feeSeq = await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
+      // The RFQ has fixed the royalty.
+      const atShownFee = (operation: Op) => async () => {
+        await requireSameDues(client, { kit, feeSeq });
+        return operation;
+      };
+      if (rfq.bidding.kind === "open") return atShownFee(op("rfq.bid", { rfq: id, ...quote, ...resources }));
       const sealed = { ...quote, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
       const commitment = client.proofs.bid({ rfq: id, bidder: await client.me(), ...sealed });
       // A commitment whose salt is lost forfeits the deposit, so the salt is durable before anything is signed.
       await client.keepSecret(secretName(commitment), () => encode(sealedBidSchema(), sealed));
-      return op("rfq.commit", { rfq: id, commitment, ...resources });
+      return atShownFee(op("rfq.commit", { rfq: id, commitment, ...resources }));
     });
     const [sealed] = receipt.ids("bid", "rfq.committed", "bid");
     const revealed = sealed !== undefined && input.shouldWait ? await reveal(client, input, run) : undefined;
@@ -208,12 +214,13 @@ async function checkQuote(
     );
 }
 
+/** Returns the sequence number of the kit's fee in the summary. */
 async function confirmBid(
   client: TaskClient,
   rfq: Rfq,
   bid: BidResources & Quote,
   isFirst: boolean,
-): Promise<void> {
+): Promise<number | undefined> {
   const { agreement, buyer, priceSeq, table, fundBps, bidding } = rfq;
   const { currency, bond } = agreement;
   const { kit, unitPrice, dueAt } = bid;
@@ -241,8 +248,7 @@ async function confirmBid(
       ...(bid.licence === undefined ? await licenceNotes(client, terms.version) : []),
     ],
   });
-  // The RFQ has fixed the royalty.
-  await requireSameDues(client, { kit, feeSeq });
+  return feeSeq;
 }
 
 type Qualification = BidResources["qualifications"][number];

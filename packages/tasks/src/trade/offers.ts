@@ -31,7 +31,7 @@ import {
 } from "./deal-fields.ts";
 import { storedFiles } from "./order-checks.ts";
 import { describeTerms, plannedLines } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues, requireSameDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
 
@@ -106,7 +106,7 @@ export const createOffer = task({
           ...(await describeTerms(client, agreement)),
         ],
       });
-      return op("offer.publish", {
+      const operation = op("offer.publish", {
         agreement,
         kit,
         licence,
@@ -118,6 +118,10 @@ export const createOffer = task({
         firm,
         until,
       });
+      return async () => {
+        await requireSameDues(client, sample);
+        return operation;
+      };
     });
     const files = await storeDocuments(client, run, [contract], "public");
     return { offer: receipt.id("offr", "offer.published", "offer"), files };

@@ -226,7 +226,7 @@ export async function checkPrice(
   );
 }
 
-/** Call this after `confirmNow`: the designer or the kit's author can change a price while the user reads it. */
+/** Call this in a `FinishStep`: the designer or the kit's author can change a price while the user reads it. */
 export async function requireSameDues(
   client: TaskClient,
   {

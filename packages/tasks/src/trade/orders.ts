@@ -125,8 +125,10 @@ export const createOrder = task({
     const receipt = await run.submitOnly(async () => {
       const { terms, operation, isFirm } = await draftOrder(client, input);
       await confirmPlacement(client, terms, isFirm);
-      await requireSameDues(client, terms);
-      return operation;
+      return async () => {
+        await requireSameDues(client, terms);
+        return operation;
+      };
     });
     const order = receipt.id("ordr", "order.placed", "order");
     const { status, terms } = await client.require(orders, order);
@@ -261,7 +263,7 @@ async function confirmPlacement(client: TaskClient, terms: Terms, isFirm: boolea
   const escrow = escrowTotal(terms);
   await requireFunds(client, escrow + arbiterFee, currency);
   const maker = await participantName(client, terms.maker);
-  await client.confirmNow({
+  await client.confirm({
     title: `Order ${await describeGoods(client, terms)} from ${maker} at ${await client.money(unitPrice, currency)} each`,
     lines: [
       ...(await buyerLines(client, terms)),

@@ -2,7 +2,7 @@
 
 import { InputError, op, type Suggestion } from "@touchmark/client";
 import { durationInWords, shortId } from "@touchmark/client/text";
-import { Amount, addNanos, DAY, Duration, equalBytes, type Id, idToText } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
 import {
   type Bid,
   bids,
@@ -36,7 +36,7 @@ import {
 } from "./deal-fields.ts";
 import { orderReport, storedFiles } from "./order-checks.ts";
 import { buyerLines, describeDueDate, describeGoods, describeTerms, plannedLines } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues, requireSameDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
 
@@ -196,7 +196,7 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
   const total = orderTotal(dearest) + arbiterFee + bond + (bonus ?? 0);
   const isPublic = (contract ?? configuration) !== undefined && invited.length === 0;
   await requireFunds(client, total, currency);
-  await client.confirmNow({
+  await client.confirm({
     title: `Request ${isSealed ? "sealed" : "open"} bids for ${await describeGoods(client, deal)} at up to ${await client.money(maxUnitPrice, currency)} each`,
     lines: [
       await moneyLine(client, "You pay at most", orderTotal(dearest), currency),
@@ -213,10 +213,29 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
       ...(isPublic ? ["Your documents are not encrypted, because no makers are invited by name."] : []),
     ],
   });
-  // The time spent on the confirmation must not shorten a brief bidding period.
-  const closesAt = client.after(closesIn);
-  const revealsBy = addNanos(closesAt, revealWithin);
-  const { model, minCompleted, maxDisputedBps, regions = [] } = input;
+  return async () => {
+    await requireSameDues(client, dearest);
+    // The time spent on the confirmation must not shorten a brief bidding period.
+    const closesAt = client.after(closesIn);
+    return publication(input, agreement, { closesAt, revealsBy: addNanos(closesAt, revealWithin), dueAt });
+  };
+}
+
+function publication(
+  input: RfqInput,
+  agreement: Rfq["agreement"],
+  { closesAt, revealsBy, dueAt }: Readonly<Record<"closesAt" | "revealsBy" | "dueAt", Nanos>>,
+) {
+  const {
+    maxUnitPrice,
+    bonus,
+    isSealed,
+    invited = [],
+    model,
+    minCompleted,
+    maxDisputedBps,
+    regions = [],
+  } = input;
   const tags = machineTagsFor(input.process, input.material);
   return op("rfq.publish", {
     agreement,

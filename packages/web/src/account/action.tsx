@@ -154,9 +154,11 @@ class Task {
       review: async (step) => {
         const key = await signer.review(step, on);
         sessionStorage.setItem(UNFINISHED, this.title);
-        this.signed = [...this.signed, ...step.ops];
-        this.progress({ message: "Waiting for the network to confirm" });
         return key;
+      },
+      onSigned: (ops) => {
+        this.signed = [...this.signed, ...ops];
+        this.progress({ message: "Waiting for the network to confirm" });
       },
       onProgress: (progress) => this.progress(progress),
       onWarning: (message) => showToast(message, "warning"),
