@@ -17,7 +17,6 @@ export * from "./protocol/verify.ts";
 export { type OfflineHost, OfflineReplica } from "./recovery/offline-replica.ts";
 export * from "./recovery/votes.ts";
 export { Replica } from "./replica/replica.ts";
-export { Batching } from "./state/batching.ts";
 export type * from "./state/io.ts";
 export { type ArchiveStore, serveFromArchive } from "./sync/archive.ts";
 export { type EncodedWalRecord, type WalChunk, WalCodec, type WalErrorCode } from "./wal/codec.ts";

@@ -18,6 +18,7 @@ export class Proposer {
   /** This replica's PRE-PREPAREs in the current view, by height. They are restored after a restart (P-7). */
   private readonly proposed = new Map<number, MessageOf<"preprepare">>();
   private lastAt: Nanos | undefined;
+  private lastHeight = 0;
   private wasFull = false;
   /** The transactions whose missing bodies prevented the last attempt to build a cut. */
   private missingBodies:
@@ -81,13 +82,13 @@ export class Proposer {
 
   private candidate(slot: Slot): Candidate | undefined {
     const { state } = this.context;
-    if (state.now < this.pausedUntil || this.isWaitingForBodies(slot)) return undefined;
+    if (state.now < this.earliestAt(slot.height) || this.isWaitingForBodies(slot)) return undefined;
     const longest = this.context.open.candidate(slot.height, slot.parent);
     const candidate =
       longest === undefined || "cut" in longest ? longest : this.candidateWithout(longest, slot);
     if (candidate === undefined) return undefined;
     const { point, tipsAdvance } = candidate;
-    if (isUseful(state, point, tipsAdvance) && this.isTime(slot.height, point.full)) return candidate;
+    if (isUseful(state, point, tipsAdvance)) return candidate;
     this.context.open.discard(point);
     return undefined;
   }
@@ -112,28 +113,17 @@ export class Proposer {
     return this.context.state.now < missing.until && missing.records.some(isBodyMissing);
   }
 
-  /** P-10: under load, the leader pauses between proposals until this time, except after a full block. */
-  private get pausedUntil(): bigint {
-    const { batching, lag, now } = this.context.state;
+  /** P-10: the next proposal waits for the block in flight, unless that block is full. */
+  private earliestAt(height: number): bigint {
     if (this.lastAt === undefined || this.wasFull) return 0n;
-    return this.lastAt + batching.blockDelay(now, lag.batchingDelay(now));
-  }
-
-  /** O-5: waits for `proposalInterval`, unless all lower heights are delivered or the block is full. */
-  private isTime(height: number, isFull: boolean): boolean {
-    const { state } = this.context;
-    if (height === state.delivered.height + 1 || isFull || this.lastAt === undefined) return true;
-    return state.now >= this.pausedUntil + state.params.proposalInterval;
+    return this.context.state.batching.proposalAt(this.lastAt, height);
   }
 
   get nextAt(): Nanos | undefined {
     const { state } = this.context;
     if (!state.isLeader || !state.viewActive) return undefined;
-    const { pausedUntil } = this;
-    const afterInterval = pausedUntil + state.params.proposalInterval;
-    const times = [pausedUntil, afterInterval, this.missingBodies?.until ?? 0n].filter(
-      (at) => at > state.now,
-    );
+    const earliest = this.earliestAt(this.lastHeight + 1);
+    const times = [earliest, this.missingBodies?.until ?? 0n].filter((at) => at > state.now);
     return times.length === 0 ? undefined : Nanos.of(times.reduce(minTime));
   }
 
@@ -147,7 +137,10 @@ export class Proposer {
     const message = { kind: "preprepare" as const, epoch, view, cut, parentCertificate, signature };
     this.proposed.set(cut.height, message);
     this.lastAt = state.now;
+    this.lastHeight = cut.height;
     state.out.observe({ kind: "proposed", view, height: cut.height, digest });
     state.out.persistAndBroadcast(message);
+    // The leader's PREPARE follows in this step, so the two messages share a disk write and their packets.
+    this.context.voting.onPreprepare(message);
   }
 }

@@ -1,5 +1,4 @@
-import { bytesToKey, type Digest, equalBytes, Height, Nanos } from "@touchmark/core";
-import type { CommitPhase } from "../intake/sightings.ts";
+import { bytesToKey, type Digest, equalBytes, Height } from "@touchmark/core";
 import type { OrderPoint } from "../order/point.ts";
 import type { Cut, MessageOf, PrepareCertificate, Vote } from "../protocol/messages.ts";
 import type { AgreementRules } from "../protocol/rules.ts";
@@ -19,9 +18,6 @@ export class Voting {
   private readonly rules: AgreementRules;
   /** P-7: cuts and certificates already written to the WAL, with their heights. */
   private readonly persisted = new Map<string, number>();
-  /** The height of the latest PREPARE, and the time of the latest COMMIT. */
-  private preparedHeight = 0;
-  private committedAt: Nanos | undefined;
 
   constructor(context: AgreementContext) {
     this.context = context;
@@ -100,36 +96,6 @@ export class Voting {
     this.context.state.out.observe({ kind: "prepared", view: certificate.view, height: certificate.height });
   }
 
-  /**
-   * S-4: the time until which this replica sends no heartbeats (empty batches). They are unnecessary once it
-   * has voted for a next block with room for all `sharedCount` pending transactions that f + 1 lanes have
-   * sighted. The pause is limited because other validators may not have received that proposal.
-   */
-  heartbeatsPausedUntil(sharedCount: number): Nanos | undefined {
-    const { state } = this.context;
-    if (sharedCount === 0 || !state.viewActive) return undefined;
-    const next = this.context.instances.find(state.delivered.height + 1);
-    if (next === undefined || next.preparedIn !== state.view) return undefined;
-    const proposal = next.proposalOf(state.committee.leaderOf(state.view), state.view);
-    const point = proposal && this.context.open.find(proposal.digest)?.point;
-    if (proposal === undefined || point === undefined || point.transactions.length < sharedCount)
-      return undefined;
-    return Nanos.of(proposal.arrivedAt + state.params.inclusionDelay);
-  }
-
-  /** S-4: whether this replica has just signed a COMMIT, or expects to sign one because it has sent PREPARE. */
-  get commitPhase(): CommitPhase {
-    const { state, instances } = this.context;
-    if (this.committedAt === state.now) return "sending";
-    const instance = instances.find(this.preparedHeight);
-    const isExpected =
-      state.viewActive &&
-      this.preparedHeight > state.delivered.height &&
-      instance?.preparedIn === state.view &&
-      instance.committedIn !== state.view;
-    return isExpected ? "expected" : "none";
-  }
-
   /** Sends every vote that has become possible, lowest height first. */
   voteReady(): void {
     const { state } = this.context;
@@ -183,7 +149,7 @@ export class Voting {
     if (!this.checkProposal(open, proposal, chosen !== undefined)) return;
     this.persistCut(cut, open.key);
     instance.preparedIn = state.view;
-    this.preparedHeight = instance.height;
+    state.batching.onPrepare(instance.height);
     this.sign("prepare", instance, proposal.digest);
   }
 
@@ -255,7 +221,6 @@ export class Voting {
     // P-7: before COMMIT, persist the certificate and cut of every height above the last final one.
     for (const it of [...(chain ?? []), certificate]) this.persistCertified(it);
     instance.committedIn = state.view;
-    this.committedAt = state.now;
     this.sign("commit", instance, certificate.digest);
   }
 

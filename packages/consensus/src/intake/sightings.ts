@@ -19,10 +19,7 @@ interface Waiting {
 }
 
 /** S-4: when to send heartbeats, the empty batches that only advance a lane's head. */
-export type HeartbeatMode = "always" | "forTransactions" | "never";
-
-/** S-4: whether the replica is sending a COMMIT now, or expects to send one soon. */
-export type CommitPhase = "sending" | "expected" | "none";
+export type HeartbeatMode = "always" | "forTransactions";
 
 const WAITING_CODES = { sender: "SENDER", capacity: "CAPACITY", validity: "WINDOW" } as const;
 
@@ -45,8 +42,6 @@ export class Sightings {
   private readonly carriers: Carriers;
   private heartbeats = 0;
   private heartbeatGap: Duration;
-  /** The last time heartbeats were suppressed. */
-  private suppressedAt = 0n;
   /** S-4: no consensus timestamp that this replica can foresee is above this time. */
   private neededHead = 0n;
   /** After a failed attempt to seal a batch, the earliest time to wake for another. */
@@ -310,12 +305,12 @@ export class Sightings {
     return this.sighted.length > 0 || this.carriers.widelyCarried.length > 0;
   }
 
-  /** S-4: returns the next batch if one is due. */
-  batchDue(epoch: Epoch, mode: HeartbeatMode, phase: CommitPhase = "none"): LaneBatch | undefined {
+  /** S-4: returns the next batch if one is due. A batch that travels with a FINAL vote does not wait (P-10). */
+  batchDue(epoch: Epoch, mode: HeartbeatMode, isWithFinal = false): LaneBatch | undefined {
     const { state, clocks } = this.context;
     this.dropOverdue();
-    if (mode === "never") this.suppressedAt = state.now;
-    if (!this.isTime(mode, phase)) return undefined;
+    const dueAt = this.dueAt(mode, isWithFinal);
+    if (dueAt === undefined || dueAt > state.now) return undefined;
     this.retryAt = state.now + state.params.batchInterval;
     const foreignHead = this.foreignHead();
     // S-7: a head can never be taken back, so a wrong clock must not sign one.
@@ -323,7 +318,6 @@ export class Sightings {
     const sealed = this.own.seal(epoch, state.now, foreignHead);
     if (sealed === undefined) return undefined;
     this.retryAt = 0n;
-    state.batching.record(sealed.sighted.length, state.now);
     if (sealed.sighted.length > 0) this.heartbeats = 0;
     else this.backOff();
     return sealed.batch;
@@ -348,54 +342,34 @@ export class Sightings {
     this.heartbeatGap = Duration.of(minTime(this.heartbeatGap * 2n, params.heartbeatGapMax));
   }
 
-  private isTime(mode: HeartbeatMode, phase: CommitPhase): boolean {
-    const { now } = this.context.state;
-    const last = this.own.lastSentAt;
-    if (last === undefined) return this.own.hasSightings || this.wantsHeartbeat(mode);
-    if (this.own.isFull) return true;
-    if (this.own.hasSightings) return now >= last + this.interval(phase);
-    return this.wantsHeartbeat(mode) && now >= this.heartbeatAt(last, mode, phase);
-  }
-
-  /**
-   * S-4: the batch interval, extended under load (P-10). A batch that is sent with a COMMIT shares its disk
-   * write and its packets, so the lane sends early for a COMMIT and waits for one that is expected.
-   */
-  private interval(phase: CommitPhase): bigint {
-    const { batching, lag, now, params } = this.context.state;
-    const delay = batching.laneDelay(now, lag.batchingDelay(now));
-    if (phase === "sending" && params.batchHoldMax > 0n) return delay;
-    return params.batchInterval + (phase === "expected" ? maxTime(delay, params.batchHoldMax) : delay);
-  }
-
-  private heartbeatAt(last: bigint, mode: HeartbeatMode, phase: CommitPhase): bigint {
-    const interval = this.interval(phase);
+  /** When the next batch is due. Undefined if the lane has nothing to send. */
+  private dueAt(mode: HeartbeatMode, isWithFinal: boolean): bigint | undefined {
+    const { state, lanes } = this.context;
+    const { hasSightings, isFull, lastSentAt: last, head } = this.own;
+    if (!hasSightings && !isFull && !this.wantsHeartbeat(mode)) return undefined;
+    if (last === undefined || isFull) return 0n;
+    const isUncovered = (lanes.get(this.own.key)?.settled.head ?? head) < head;
+    const at = isWithFinal ? 0n : state.batching.batchAt(last, isUncovered);
+    if (hasSightings) return at;
     // S-4: a head that is past every pending transaction matters only if the leader holds other batches.
-    const isSpare = mode === "forTransactions" && this.own.head >= this.neededHead;
-    const gap = isSpare
-      ? maxTime(this.heartbeatGap, this.context.state.params.spareHeartbeatInterval)
-      : this.heartbeatGap;
-    return maxTime(last + maxTime(gap, interval), this.suppressedAt + interval);
+    const isSpare = mode === "forTransactions" && head >= this.neededHead;
+    return maxTime(at, last + maxTime(this.heartbeatGap, isSpare ? state.params.spareHeartbeatInterval : 0n));
   }
 
   /** S-4: a lane far ahead of the delivered cuts sends no heartbeats, which would only add to its backlog. */
   private wantsHeartbeat(mode: HeartbeatMode): boolean {
-    if (mode === "never" || (mode === "forTransactions" && !this.hasUnordered)) return false;
+    if (mode === "forTransactions" && !this.hasUnordered) return false;
     const { state, lanes } = this.context;
     const own = lanes.get(this.own.key);
     return own === undefined || own.newest.seq - own.settled.seq < state.params.laneAheadBatches / 2;
   }
 
   /** The next time at which a batch may be due or the verification of a transaction times out. */
-  nextBatch(mode: HeartbeatMode, phase: CommitPhase = "none"): Nanos | undefined {
-    const last = this.own.lastSentAt ?? this.context.state.now;
-    const times: bigint[] = [];
+  nextBatch(mode: HeartbeatMode): Nanos | undefined {
     const overdue = this.own.nextOverdue;
-    if (overdue !== undefined) times.push(overdue);
-    if (this.own.hasSightings) times.push(maxTime(this.retryAt, last + this.interval(phase)));
-    else if (this.wantsHeartbeat(mode))
-      times.push(maxTime(this.retryAt, this.heartbeatAt(last, mode, phase)));
-    return times.length === 0 ? undefined : Nanos.of(times.reduce(minTime));
+    const dueAt = this.dueAt(mode, false);
+    if (dueAt === undefined) return overdue;
+    return Nanos.of(minTime<bigint>(maxTime(this.retryAt, dueAt), overdue ?? Nanos.max));
   }
 
   /**

@@ -64,7 +64,7 @@ export class Mempool<Body> {
     this.params = params;
     this.ports = ports;
     this.queue = new IntakeQueue(ports);
-    this.bundler = new Bundler(params, ports);
+    this.bundler = new Bundler(ports);
     this.verifyingMax = verifiers * VERIFYING_PER_VERIFIER;
   }
 
@@ -278,7 +278,6 @@ export class Mempool<Body> {
 
   private run(): void {
     const now = this.ports.elapsed();
-    this.wakeAt(this.bundler.flush(now), now);
     const entries = this.takeTurns(now);
     for (let at = 0; at < entries.length; at += GROUP_MAX) this.verify(entries.slice(at, at + GROUP_MAX));
     this.queue.resumeDrained();
@@ -383,8 +382,6 @@ export class Mempool<Body> {
       );
       ports.step({ kind: "checked", bodies: overdue });
     }
-    const now = ports.elapsed();
-    this.bundler.recordLoad(results.filter((it) => it.code === undefined).length, now);
     entries.forEach((entry, index) => {
       const result = must(results[index], "a verification result for each transaction");
       const denial = denials[index];
@@ -392,10 +389,11 @@ export class Mempool<Body> {
       else if (denial !== undefined) this.setResults(entry, denial);
       else {
         this.store(entry);
-        this.accept(entry, result.metadata.validUntil, entry.isOverdue ? lateAt : group.at, now);
+        this.accept(entry, result.metadata.validUntil, entry.isOverdue ? lateAt : group.at);
       }
       this.finish(entry);
     });
+    this.bundler.flush();
     this.run();
   }
 
@@ -424,11 +422,11 @@ export class Mempool<Body> {
     } else this.ports.storeBody(entry.body);
   }
 
-  private accept(entry: Entry<Body>, validUntil: Nanos, timestamp: Nanos, now: bigint): void {
+  private accept(entry: Entry<Body>, validUntil: Nanos, timestamp: Nanos): void {
     if (countArrivals(entry, isFromClient) === 0) return;
     // S-2 (c): peers need every body in this lane, so gossip it unless its validity period rules that out.
     const isNeeded = entry.declined !== "ORDERED" && mayBeSighted(validUntil, timestamp, this.params);
-    if (isNeeded) this.bundler.add(entry.body, entry.bytes, now);
+    if (isNeeded) this.bundler.add(entry.body, entry.bytes);
     this.setResults(entry, resultOf(entry));
   }
 

@@ -5,13 +5,8 @@ import { maxTime } from "./time.ts";
 export interface Params {
   /** S-4 (δ): the interval between batches under light load. */
   readonly batchInterval: Duration;
-  /** S-4: how much longer a batch may wait in order to be sent together with a COMMIT. Zero turns this off. */
-  readonly batchHoldMax: Duration;
-  /** P-10: the time between proposals under full load. Zero turns adaptive batching off. */
-  readonly batchingDelayMax: Duration;
-  /** P-10: the transactions per second at which the batching delay starts, and at which it is longest. */
-  readonly batchingRateMin: number;
-  readonly batchingRateMax: number;
+  /** P-10: the longest that a batch or a proposal waits for a block in flight. Zero turns the wait off. */
+  readonly batchingDelay: Duration;
   /** S-4: the minimum interval between heartbeats while no pending transaction needs a later head. */
   readonly spareHeartbeatInterval: Duration;
   /** S-4: the number of consecutive heartbeats (empty batches) before their interval starts doubling. */
@@ -50,8 +45,6 @@ export interface Params {
   readonly txidHashBits: number;
   /** P-6: the retransmission interval. */
   readonly resendInterval: Duration;
-  /** O-5: the minimum interval between proposals while an earlier one is still undelivered. */
-  readonly proposalInterval: Duration;
   /** P-2 (W): how many heights above the last final one may be voted on at once. */
   readonly window: number;
   /** S-7: two clocks agree if they differ by at most this much. */
@@ -79,10 +72,7 @@ export const WINDOW_FORMAT_MAX = 16;
 export function defaultParams(n: number): Params {
   const params: Params = {
     batchInterval: Duration.of(maxTime(10n * MILLISECOND, BigInt(n) * MILLISECOND)),
-    batchHoldMax: Duration.of(20n * MILLISECOND),
-    batchingDelayMax: Duration.of(100n * MILLISECOND),
-    batchingRateMin: 200,
-    batchingRateMax: 1_500,
+    batchingDelay: Duration.of(100n * MILLISECOND),
     spareHeartbeatInterval: Duration.of(50n * MILLISECOND),
     heartbeatsBeforeBackoff: 10,
     heartbeatGapMax: SECOND,
@@ -107,7 +97,6 @@ export function defaultParams(n: number): Params {
     backoffDecayHeights: 100,
     txidHashBits: 32,
     resendInterval: SECOND,
-    proposalInterval: Duration.of(maxTime(20n * MILLISECOND, 2n * BigInt(n) * MILLISECOND)),
     window: 4,
     clockAheadMax: SECOND,
     clockSampleTtl: Duration.of(10n * SECOND),
@@ -134,12 +123,8 @@ export function checkParams(params: Params): void {
     "P-5: viewTimeout must be at least 4 × inclusionDelay",
   );
   assert(
-    2n * params.batchingDelayMax <= params.inclusionDelay,
-    "P-10: batchingDelayMax must be at most half of inclusionDelay",
-  );
-  assert(
-    params.batchingRateMin < params.batchingRateMax,
-    "P-10: batchingRateMax must exceed batchingRateMin",
+    2n * params.batchingDelay <= params.inclusionDelay,
+    "P-10: batchingDelay must be at most half of inclusionDelay",
   );
   assert(params.viewTimeoutMax >= params.viewTimeout, "P-5: viewTimeoutMax must be at least viewTimeout");
   assert(

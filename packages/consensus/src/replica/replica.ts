@@ -16,7 +16,7 @@ import { type Evidence, LaneSet } from "../lanes/lane-set.ts";
 import { PeerClocks } from "../lanes/peer-clocks.ts";
 import type { OrderPoint } from "../order/point.ts";
 import { type Admission, checkExecutionResult } from "../protocol/block.ts";
-import type { MessageOf } from "../protocol/messages.ts";
+import type { Message, MessageOf } from "../protocol/messages.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
@@ -32,6 +32,7 @@ import { type FetchedSnapshot, SnapshotFetch } from "../sync/snapshot-fetch.ts";
 import { type Checkpoint, type RecoveredState, type StartingPoint, startingPoint } from "../wal/records.ts";
 import { Inbox } from "./inbox.ts";
 import { initializeFrom, WalRecovery } from "./restore.ts";
+import { screenMessage } from "./screen.ts";
 
 /**
  * The consensus protocol as a deterministic state machine with no network, disk or clock: `step` takes an
@@ -72,6 +73,10 @@ export class Replica implements StateMachine<Input, Effect> {
     };
     this.startIncarnation(recovered, input.now);
     return [...effects, ...this.incarnation.step({ kind: "start", now: input.now, recovered })];
+  }
+
+  screen(message: Message): Message | undefined {
+    return screenMessage(this.incarnation, message);
   }
 
   private startIncarnation(recovered: RecoveredState, now: Nanos): void {
@@ -198,7 +203,8 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
         break;
       case "arrived":
         this.sightings.arrived(input.refs);
-        break;
+        // Until the bodies are verified, only their timeout can need a wake.
+        return (this.wakeAt ?? Nanos.max) > this.state.now + this.state.params.verifyTimeout;
       case "checked":
         for (const it of input.bodies) this.requests.onBody(this.sightings.checked(it));
         break;
@@ -206,6 +212,8 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
         break;
       case "executed":
         checkExecutionResult(input.executed);
+        // P-10: the batch precedes the FINAL vote, so that the leader holds it when the height becomes final.
+        if (!this.state.isFarBehind) this.sendBatch(true);
         if (!this.delivery.onExecuted(input.executed)) break;
         this.sightings.setAdmission(input.executed.admission);
         this.recovery.lanesAdmitted();
@@ -358,22 +366,20 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     this.recovery.apply();
   }
 
+  private sendBatch(isWithFinal: boolean): void {
+    const { state } = this;
+    if (!state.runsLane) return;
+    const batch = this.sightings.batchDue(state.committee.epoch, this.heartbeatMode, isWithFinal);
+    if (batch === undefined) return;
+    state.out.persist({ kind: "batch", batch });
+    state.out.broadcast({ kind: "batch", batch });
+    state.lag.onBatchSent(batch.seq, state.now);
+  }
+
   /** Sends the next own batch, pings and offers, if due. */
   private sendDue(): void {
     const { state } = this;
-
-    const batch = state.runsLane
-      ? this.sightings.batchDue(
-          state.committee.epoch,
-          this.heartbeatMode(this.quietUntil),
-          this.voting.commitPhase,
-        )
-      : undefined;
-    if (batch !== undefined) {
-      state.out.persist({ kind: "batch", batch });
-      state.out.broadcast({ kind: "batch", batch });
-      state.lag.onBatchSent(batch.seq, state.now);
-    }
+    this.sendBatch(false);
     if (this.resend.ping() && (this.clocks.isConfirmed || !state.runsLane)) this.reportFutureLanes();
 
     const batches = this.sendsOffers ? this.inclusion.takeDueOffers() : [];
@@ -392,14 +398,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     return state.self !== undefined && state.viewActive && !state.isLeader;
   }
 
-  /** S-4: when the current pause in heartbeats ends, or undefined if there is none. */
-  private get quietUntil(): Nanos | undefined {
-    const until = this.voting.heartbeatsPausedUntil(this.sightings.dueSoon.length);
-    return until !== undefined && until > this.state.now ? until : undefined;
-  }
-
-  private heartbeatMode(quietUntil: Nanos | undefined): HeartbeatMode {
-    if (quietUntil !== undefined) return "never";
+  private get heartbeatMode(): HeartbeatMode {
     return this.pacemaker.isTimerDue || this.pacemaker.isIdleBlockDue ? "always" : "forTransactions";
   }
 
@@ -422,13 +421,11 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
 
   private scheduleWake(): void {
     const { state } = this;
-    const { quietUntil } = this;
     const earliest = [
       this.requests.next,
       this.pacemaker.nextAt,
       this.proposer.nextAt,
-      this.sightings.nextBatch(this.heartbeatMode(quietUntil), this.voting.commitPhase),
-      quietUntil,
+      this.sightings.nextBatch(this.heartbeatMode),
       this.sendsOffers ? this.inclusion.nextOffer : undefined,
       this.resend.nextPing,
       this.stragglers.nextAt,

@@ -52,6 +52,11 @@ export type Input = { readonly now: Nanos } & (
 /** The interface that the node and the simulator drive, and that a protocol fork implements. */
 export interface StateMachine<I, E> {
   step(input: I): readonly E[];
+  /**
+   * M-4: called before a peer's message is verified. Returns the part of it that is still needed, if any. The
+   * message may be forged, so this must change no state.
+   */
+  screen?(message: Message): Message | undefined;
 }
 
 /**

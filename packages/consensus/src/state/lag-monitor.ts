@@ -3,8 +3,6 @@ import { maxTime, minTime } from "../protocol/time.ts";
 
 /** Caps the measured lag, so that a suspended process is not mistaken for an overloaded one. */
 const LAG_MAX = 250n * MILLISECOND;
-/** Timer jitter up to this is normal. */
-const NORMAL_JITTER = 10n * MILLISECOND;
 /** Timeouts grow by four times the lag: a request and its response are each delayed at both ends. */
 const GRACE_FACTOR = 4n;
 
@@ -33,7 +31,7 @@ class RecentMax {
 
 /**
  * P-9: measures how overloaded this replica's host is. Under lag, messages wait in local queues and an honest
- * leader appears slow. The replica then extends its timeouts and sends fewer, larger batches.
+ * leader appears slow. The replica then extends its timeouts.
  */
 export class LagMonitor {
   private readonly wakes = new RecentMax();
@@ -69,8 +67,4 @@ export class LagMonitor {
     return Duration.of(minTime(worst, LAG_MAX));
   }
 
-  /** P-10: the batching delay that this host needs. Ignores WAL delays, since pausing does not help a slow disk. */
-  batchingDelay(now: Nanos): bigint {
-    return maxTime(this.wakes.at(now) - NORMAL_JITTER, 0n);
-  }
 }

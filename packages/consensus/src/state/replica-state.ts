@@ -36,7 +36,7 @@ export class ReplicaState {
   readonly out = new Outbox();
   readonly table: TransactionTable;
   readonly lag = new LagMonitor();
-  readonly batching: Batching;
+  readonly batching = new Batching(this);
 
   now: Nanos;
   /** P-7, S-3: set if the WAL is lost or outdated. The replica then follows the chain but signs nothing. */
@@ -66,7 +66,6 @@ export class ReplicaState {
   constructor(config: ReplicaConfig, rules: Rules = RULES, hashSeed = 0) {
     const { genesis, params } = config;
     this.config = config;
-    this.batching = new Batching(config.params);
     this.params = params;
     this.rules = rules;
     this.chain = config.chain;

@@ -157,12 +157,16 @@ export class ConsensusLoop {
   /** M-2: decodes a peer's frame strictly and verifies its signatures before the replica sees it. */
   receive(from: PeerKey, bytes: Uint8Array): void {
     if (!this.running) return;
-    const message = decode(messageSchema, bytes);
-    if (isRejection(message)) {
-      this.options.listener.rejected(from, message.code);
+    const decoded = decode(messageSchema, bytes);
+    if (isRejection(decoded)) {
+      this.options.listener.rejected(from, decoded.code);
       // N-56: a newer version may send message kinds that this one does not know.
-      if (message.code !== "CODEC_UNKNOWN_KIND") this.options.listener.fault(from, "MALFORMED");
-    } else if (isCostlyToVerify(message)) void this.verifyOffThread(from, message, bytes);
+      if (decoded.code !== "CODEC_UNKNOWN_KIND") this.options.listener.fault(from, "MALFORMED");
+      return;
+    }
+    const message = this.replica.screen === undefined ? decoded : this.replica.screen(decoded);
+    if (message === undefined) return;
+    if (isCostlyToVerify(message)) void this.verifyOffThread(from, message, bytes);
     else {
       const verified = this.messages.verify(message);
       if (isRejection(verified)) {
