@@ -213,7 +213,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       case "executed":
         checkExecutionResult(input.executed);
         // P-10: the batch precedes the FINAL vote, so that the leader holds it when the height becomes final.
-        if (!this.state.isFarBehind) this.sendBatch(true);
+        if (!this.state.isFarBehind && this.state.params.batchingDelay > 0n) this.sendBatch(true);
         if (!this.delivery.onExecuted(input.executed)) break;
         this.sightings.setAdmission(input.executed.admission);
         this.recovery.lanesAdmitted();

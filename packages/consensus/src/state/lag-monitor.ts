@@ -66,5 +66,4 @@ export class LagMonitor {
     const worst = [this.wakes.at(now), this.loopbacks.at(now), waited].reduce(maxTime);
     return Duration.of(minTime(worst, LAG_MAX));
   }
-
 }

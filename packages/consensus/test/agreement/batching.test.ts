@@ -1,24 +1,15 @@
-import { Duration, must, Nanos } from "@touchmark/core";
+import { Duration, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { defaultParams, type Params } from "../../src/protocol/params.ts";
-import { Batching } from "../../src/state/batching.ts";
+import type { Params } from "../../src/protocol/params.ts";
 import { assertOneChain, eventsOf, MS, submitMany } from "../support/cluster-checks.ts";
-import { SmallCluster, T0 } from "../support/small-cluster.ts";
+import { SmallCluster, type SmallNode, T0 } from "../support/small-cluster.ts";
 
 const OFF = Duration.of(0n);
-const at = (ms: number) => Nanos.of(T0 + BigInt(ms) * MS);
 
-/** One second of steady load, in steps of 10 ms. */
-function loadedWith(perSecond: number): Batching {
-  const batching = new Batching(defaultParams(4));
-  for (let ms = 0; ms < 1_000; ms += 10) batching.record(perSecond / 100, at(ms));
-  return batching;
-}
-
-function run(params: Partial<Params>, count: number, gap: bigint) {
-  const cluster = new SmallCluster(4, { delay: 4n * MS, params });
+function run(params: Partial<Params>, count: number, gap: bigint, delay = 4n * MS) {
+  const cluster = new SmallCluster(4, { delay, params });
   submitMany(cluster, count, T0 + 10n * MS, gap);
-  cluster.run(T0 + BigInt(count) * gap + 500n * MS);
+  cluster.run(T0 + BigInt(count) * gap + 1_000n * MS);
   assertOneChain(cluster);
   const node = cluster.at(1);
   const blocks = [...node.blocks.values()];
@@ -28,31 +19,44 @@ function run(params: Partial<Params>, count: number, gap: bigint) {
   return { cluster, blocks: blocks.length, batches: tips.reduce((sum, it) => sum + it.seq, 0) };
 }
 
-test("P-10 the three delays grow together with the load, up to a limit", () => {
-  const delays = [100, 200, 1_000, 1_500, 20_000].map((rate) => {
-    const [batching, now] = [loadedWith(rate), at(999)];
-    return [batching.blockDelay(now), batching.laneDelay(now, 0n), batching.bundleDelay(now)].map(
-      (it) => it / MS,
-    );
-  });
-  expect(delays).toEqual([
-    [0n, 0n, 0n],
-    [0n, 0n, 0n],
-    [61n, 30n, 3n],
-    [100n, 50n, 6n],
-    [100n, 50n, 6n],
-  ]);
-});
-
-test("P-10 the delay ends half a second after the load, and lag can raise it above the limit", () => {
-  expect(loadedWith(5_000).blockDelay(at(1_500))).toBe(0n);
-  expect(loadedWith(100).blockDelay(at(999), 240n * MS)).toBe(240n * MS);
-});
+function sendTimes({ sent }: SmallNode, kind: string): readonly bigint[] {
+  return sent.filter((it) => it.message.kind === kind).map((it) => it.at);
+}
 
 test("P-10 under load, the same transactions need far fewer blocks and batches", () => {
-  const [adaptive, fixed] = [run({}, 1_500, MS / 2n), run({ batchingDelayMax: OFF }, 1_500, MS / 2n)];
-  expect(3 * adaptive.blocks).toBeLessThan(fixed.blocks);
-  expect(2 * adaptive.batches).toBeLessThan(fixed.batches);
+  const [waiting, eager] = [{}, { batchingDelay: OFF }].map((params) => run(params, 600, MS, 6n * MS));
+  expect(1.5 * must(waiting, "a run").blocks).toBeLessThan(must(eager, "a run").blocks);
+  expect(2 * must(waiting, "a run").batches).toBeLessThan(must(eager, "a run").batches);
+});
+
+test("P-10, O-5 on fast links, the leader proposes at the moment when the previous block is final", () => {
+  const leader = run({}, 300, MS).cluster.at(0);
+  const proposals = eventsOf(leader, "proposed").slice(2, -1);
+  expect(proposals.length).toBeGreaterThan(10);
+  for (const { at, event } of proposals) expect(at).toBe(leader.finalAt.get(event.height - 1));
+});
+
+test("P-10, O-5 on slow links, a proposal waits only for the batching delay", () => {
+  const { cluster } = run({}, 200, 5n * MS, 40n * MS);
+  const leader = cluster.at(0);
+  const proposals = eventsOf(leader, "proposed");
+  const early = proposals.filter(({ at, event }) => at < (leader.finalAt.get(event.height - 1) ?? 0n));
+  expect(early.length).toBeGreaterThan(proposals.length / 2);
+  for (const { at, event } of early) {
+    const previous = must(
+      proposals.find((it) => it.event.height === event.height - 1),
+      "a proposal",
+    );
+    expect(at - previous.at).toBeGreaterThanOrEqual(cluster.config.params.batchingDelay);
+  }
+});
+
+test("O-5 the leader signs its PRE-PREPARE and its PREPARE in one step", () => {
+  const cluster = new SmallCluster(4, { delay: MS, queueDelay: MS });
+  cluster.submit(T0 + 150n * MS, "one", 1);
+  cluster.run(T0 + 300n * MS);
+  expect(sendTimes(cluster.at(0), "preprepare")).toHaveLength(1);
+  expect(sendTimes(cluster.at(0), "prepare")).toEqual(sendTimes(cluster.at(0), "preprepare"));
 });
 
 test("P-10 the leader does not pause after a full block", () => {
@@ -61,13 +65,11 @@ test("P-10 the leader does not pause after a full block", () => {
   expect(must([...cluster.at(1).finalAt.values()].at(-1), "finality")).toBeLessThan(T0 + 1_000n * MS);
 });
 
-test("S-4 under light load, nearly every batch is sent together with a COMMIT", () => {
-  const [held, separate] = [{}, { batchHoldMax: OFF }].map((params) => {
-    const { sent } = run(params, 100, 6n * MS + 1_000n).cluster.at(1);
-    const timesOf = (kind: string) => sent.filter((it) => it.message.kind === kind).map((it) => it.at);
-    const commits = new Set(timesOf("commit"));
-    return timesOf("batch").filter((it) => commits.has(it)).length / timesOf("batch").length;
-  });
-  expect(held).toBeGreaterThan(0.9);
-  expect(separate).toBeLessThan(0.5);
+test("P-10, S-4 under load, nearly every batch is sent just before a FINAL vote", () => {
+  const { sent } = run({}, 200, 3n * MS + 1_000n).cluster.at(1);
+  const batches = sent.flatMap((it, i) =>
+    it.message.kind === "batch" ? [{ ...it, next: sent[i + 1] }] : [],
+  );
+  const shared = batches.filter(({ at, next }) => next?.message.kind === "final" && next.at === at);
+  expect(shared.length / batches.length).toBeGreaterThan(0.85);
 });

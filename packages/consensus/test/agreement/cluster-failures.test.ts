@@ -187,20 +187,4 @@ describe("loopback and proposal timing", () => {
       "final",
     ]);
   });
-
-  test("O-5 the leader waits for the proposal interval while a height is open", () => {
-    const cluster = new SmallCluster(4, { delay: 30n * MS });
-    submitMany(cluster, 100, T0 + 10n * MS, 3n * MS);
-    cluster.run(T0 + 1_000n * MS);
-    const leader = cluster.at(0);
-    const proposals = eventsOf(leader, "proposed").filter((it) => it.event.height > 0);
-    const { proposalInterval } = cluster.config.params;
-    for (const [i, { at, event }] of proposals.entries()) {
-      const before = proposals[i - 1];
-      const below = leader.deliveredAt.get(event.height - 1);
-      const isOpen = before !== undefined && (below === undefined || below > at);
-      if (isOpen) expect(at - before.at).toBeGreaterThanOrEqual(proposalInterval);
-    }
-    expect(proposals.length).toBeGreaterThan(5);
-  });
 });

@@ -40,8 +40,6 @@ describe("host lag", () => {
     lag.onBatchReturned(7, at(60));
     lag.onBatchReturned(8, at(200));
     expect(lag.at(at(200))).toBe(60n * MS);
-    // Loopback delay alone does not cause pauses.
-    expect(lag.batchingDelay(at(200))).toBe(0n);
   });
 
   test("P-9, P-8 no view change occurs when messages queue but wakes are on time", () => {
@@ -68,23 +66,5 @@ describe("host lag", () => {
 
   test("P-9 lag is capped at 250 ms", () => {
     expect(lateBy(600_000).at(at(600_000))).toBe(250n * MS);
-  });
-
-  test("P-9 the batching delay grows with lag, and ignores normal jitter", () => {
-    expect([0, 10, 30, 60].map((ms) => lateBy(ms).batchingDelay(at(ms)) / MS)).toEqual([0n, 0n, 20n, 50n]);
-  });
-
-  test("P-9, O-5 a lagging cluster uses fewer heights for the same load, without a view change", () => {
-    const [normal, busy] = [0n, 60n * MS].map((late) => {
-      const cluster = new SmallCluster(4, { delay: 5n * MS, wakeDelay: late });
-      // Start late enough that the idle network has already measured some lag.
-      submitMany(cluster, 200, T0 + 5_000n * MS, 5n * MS);
-      cluster.run(T0 + 7_000n * MS);
-      const node = cluster.at(1);
-      expect(eventsOf(node, "viewChange")).toEqual([]);
-      expect([...node.blocks.values()].flatMap((it) => it.transactions).length).toBe(200);
-      return node.blocks.size;
-    });
-    expect(3 * core.must(busy, "heights")).toBeLessThan(2 * core.must(normal, "heights"));
   });
 });

@@ -1,7 +1,7 @@
 /**
  * An independent model of when the leader proposes each transaction, derived from S-4, C-2, O-1, O-5 and P-1.
  * It assumes that lanes always have new sightings, every link takes one message delay (md), execution and
- * disks are instant, and nothing fails.
+ * disks are instant, nothing fails, and nothing waits for a block in flight (P-10).
  */
 export interface Arrival {
   readonly at: bigint;
@@ -13,7 +13,6 @@ export interface Setting {
   readonly n: number;
   readonly md: bigint;
   readonly batchInterval: bigint;
-  readonly proposalInterval: bigint;
 }
 
 const LEADER = 0;
@@ -29,10 +28,6 @@ function nth(values: readonly bigint[], k: number): bigint | undefined {
 
 function larger(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
-}
-
-function smaller(a: bigint, b: bigint): bigint {
-  return a < b ? a : b;
 }
 
 class Model {
@@ -93,9 +88,9 @@ class Model {
 
 /** Returns the proposal time of each transaction. */
 export function proposalTimes(setting: Setting, arrivals: readonly Arrival[]): readonly bigint[] {
-  const { md, proposalInterval, batchInterval } = setting;
-  // P-1: the parent's certificate takes 2 md. O-5: the interval no longer applies after delivery, at 3 md.
-  const apart = larger(2n * md, smaller(3n * md, proposalInterval));
+  const { md, batchInterval } = setting;
+  // P-1: the parent's certificate takes 2 md.
+  const apart = 2n * md;
   const model = new Model(setting, arrivals);
   const done = new Set<number>();
   const times: bigint[] = arrivals.map(() => 0n);
@@ -104,7 +99,7 @@ export function proposalTimes(setting: Setting, arrivals: readonly Arrival[]): r
   const moments = model.moments(last + 3n * md + 2n * batchInterval + apart);
   let next = 0;
   while (done.size < arrivals.length && next < moments.length) {
-    // Advance to the next batch arrival, or to the end of the proposal interval.
+    // Advance to the next batch arrival, or to the parent's certificate.
     const now = larger(moments[next] ?? 0n, allowedAt);
     while ((moments[next] ?? now + 1n) <= now) next++;
     const due = model.due(now, done);

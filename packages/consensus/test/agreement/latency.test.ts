@@ -50,11 +50,9 @@ describe("a loaded chain", () => {
     "O-5 with $n validators, proposals match the model and are final 4 md later (md $md)",
     (run) => {
       const { n, md } = run;
-      // The proposal interval must not be a multiple of this, or simultaneous events would race.
-      const fixedIntervals = { batchHoldMax: core.Duration.of(0n), batchingDelayMax: core.Duration.of(0n) };
-      const params = { ...fixedIntervals, batchInterval: core.Duration.of(7n * MS) };
+      const params = { batchingDelay: core.Duration.of(0n), batchInterval: core.Duration.of(7n * MS) };
       const cluster = new SmallCluster(n, { delay: md, params });
-      const { batchInterval, proposalInterval } = cluster.config.params;
+      const { batchInterval } = cluster.config.params;
       const arrivals: Arrival[] = [];
       const txids: core.Txid[] = [];
       const send = (at: bigint, entry: number): void => {
@@ -66,7 +64,7 @@ describe("a loaded chain", () => {
       for (let i = 0; i < 150; i++) send(SENT_AT + 1_777_000n + BigInt(i) * 771_000n, (i * 3) % n);
       cluster.run(SENT_AT + 1_000n * MS);
       assertOneChain(cluster);
-      const proposed = proposalTimes({ n, md, batchInterval, proposalInterval }, arrivals);
+      const proposed = proposalTimes({ n, md, batchInterval }, arrivals);
       expect(proposed.length).toBe(arrivals.length);
       arrivals.forEach(({ at }, i) => {
         const proposedAt = core.must(proposed[i], "a proposal");

@@ -140,7 +140,7 @@ describe("batch timing", () => {
   const NO_SPARE_INTERVAL = { spareHeartbeatInterval: core.Duration.of(0n) };
 
   test("S-4 the first sighting is sent immediately, then one batch every δ without P-10", () => {
-    const rig = new Rig({ batchingDelayMax: core.Duration.of(0n) }).to(MS);
+    const rig = new Rig({ batchingDelay: core.Duration.of(0n) }).to(MS);
     const delta = rig.params.batchInterval;
     for (let i = 0; i < 100; i++) {
       rig.arrive(`t${i}`);

@@ -163,21 +163,16 @@ test("N-61 a transaction that is already ordered is acknowledged but not gossipe
   expect([result, rig.bundles]).toEqual([["received"], []]);
 });
 
-test("N-413 a bundle leaves at once when idle, once per interval under load, and early when it is full", () => {
-  const rig = new Rig({
-    batchingRateMin: 0,
-    batchingRateMax: 1,
-    batchingDelayMax: Duration.of(320n * MILLISECOND),
-  });
-  for (let i = 0; i < 10; i++) rig.after(i, () => rig.submit([rig.create(1)]));
-  rig.after(100, () => rig.submit([rig.create(1)]));
+test("N-413 a bundle leaves as soon as its transactions are verified, and has a maximum size", () => {
+  const rig = new Rig();
+  rig.after(0, () => rig.submit([rig.create(1)]));
+  rig.after(1, () => rig.submit(rig.createMany(9, () => 1)));
   rig.after(105, () => rig.submit(rig.createMany(3, () => 1, { bytes: 40_000 })));
   rig.run(200);
   expect(rig.bundles.map(({ at, size }) => [Math.floor(at), size])).toEqual([
     [0, 1],
-    [20, 9],
-    [100, 1],
+    [1, 9],
     [105, 2],
-    [125, 1],
+    [105, 1],
   ]);
 });

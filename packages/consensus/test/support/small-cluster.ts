@@ -261,7 +261,10 @@ export class SmallCluster {
     if (to.isDown || (event.incarnation ?? to.incarnation) !== to.incarnation) return;
     const now = core.Nanos.of(this.now);
     if ("message" in event) {
-      const message = this.verify(event.message);
+      const isOwn = core.equalBytes(event.from, to.key);
+      const needed = isOwn ? event.message : to.replica.screen(event.message);
+      if (needed === undefined) return;
+      const message = this.verify(needed);
       this.perform(to, to.replica.step({ now, kind: "message", from: event.from, message }));
     } else if (event.wakeFor === undefined || event.wakeFor === to.wakeAt) {
       this.perform(to, to.replica.step({ now, ...event.input } as consensus.Input));

@@ -25,6 +25,7 @@ import {
 import {
   assertNever,
   bytesToKey,
+  type Digest,
   decode,
   type Epoch,
   encode,
@@ -96,6 +97,10 @@ export class ConsensusLoop {
   private readonly ownKey: PeerKey;
   /** The undelivered heights for which the replica has written a cut to the WAL. */
   private readonly persistedCuts = new Set<Height>();
+  /** The cuts for which the replica has signed PREPARE, by undelivered height. */
+  private readonly prepared = new Map<Height, Digest>();
+  /** The number of effects that wait for the WAL. */
+  private waitingEffects = 0;
   private truncation: Truncation | undefined;
   private wakeTimer: NodeJS.Timeout | undefined;
   private executedHeight = 0;
@@ -218,16 +223,16 @@ export class ConsensusLoop {
   }
 
   private perform(effect: Effect): void {
-    const { wal, mempool, executor, listener } = this.options;
+    const { mempool, executor, listener } = this.options;
     switch (effect.kind) {
       case "persist":
         this.persist(effect.record);
         break;
       case "send":
-        wal.whenDurable(() => this.send([effect.to], effect.message));
+        this.whenDurable(() => this.send([effect.to], effect.message));
         break;
       case "broadcast":
-        wal.whenDurable(() => this.broadcast(effect.message));
+        this.whenDurable(() => this.broadcast(effect.message));
         break;
       case "wake":
         this.wakeAt(effect.at);
@@ -244,26 +249,26 @@ export class ConsensusLoop {
         break;
       case "adopt":
         this.committees.register(effect.finality.epoch, effect.validators);
-        wal.whenDurable(() => executor.adopt(effect.finality));
+        this.whenDurable(() => executor.adopt(effect.finality));
         break;
       case "deliver":
         this.deliver(effect.block);
         break;
       case "final":
         this.peerHeights.ownHeight = effect.height;
-        wal.whenDurable(() => {
+        this.whenDurable(() => {
           executor.final(effect.height, effect.finality);
           listener.final(effect.height, effect.finality);
         });
         break;
       case "archive":
-        wal.whenDurable(() => {
+        this.whenDurable(() => {
           executor.archive(effect.block);
           listener.archived?.(effect.block);
         });
         break;
       case "serve":
-        wal.whenDurable(() => void this.serve(effect));
+        this.whenDurable(() => void this.serve(effect));
         break;
       case "evidence":
         listener.evidence(effect.against, effect.evidence);
@@ -278,6 +283,14 @@ export class ConsensusLoop {
       default:
         assertNever(effect);
     }
+  }
+
+  private whenDurable(run: () => void): void {
+    this.waitingEffects++;
+    this.options.wal.whenDurable(() => {
+      this.waitingEffects--;
+      run();
+    });
   }
 
   /** Gives the replica a "tick" input at `deadline`. Each call replaces the previous deadline. */
@@ -295,6 +308,8 @@ export class ConsensusLoop {
     const { wal, mempool } = this.options;
     const position = wal.append(record);
     if (record.kind === "cut") this.persistedCuts.add(record.cut.height);
+    if (record.kind === "sent" && record.message.kind === "prepare")
+      this.prepared.set(record.message.height, record.message.digest);
     if (record.kind !== "checkpoint") return;
     // N-384: truncation discards every body before the checkpoint, so store the pending ones again.
     for (const it of record.checkpoint.retained) {
@@ -302,7 +317,7 @@ export class ConsensusLoop {
       if (bytes !== undefined) wal.storeBody(bytes);
     }
     const { height } = record.checkpoint.finality;
-    wal.whenDurable(() => {
+    this.whenDurable(() => {
       this.truncation = { height, position };
       this.truncate();
     });
@@ -333,10 +348,15 @@ export class ConsensusLoop {
     const bodies = (isNew ? block.transactions : []).map(({ txid }) =>
       must(mempool.bodyOf(txid), "V-1: the body of a delivered transaction"),
     );
-    wal.whenDurable(() => {
+    const execute = (): void => {
       listener.delivered(block);
       executor.execute(block, bodies);
-    });
+    };
+    // V-1: the cut, its batches and its bodies were all durable before this replica's PREPARE was sent.
+    const prepared = this.prepared.get(block.height);
+    for (const height of this.prepared.keys()) if (height <= block.height) this.prepared.delete(height);
+    if (this.waitingEffects === 0 && prepared !== undefined && equalBytes(prepared, block.digest)) execute();
+    else this.whenDurable(execute);
   }
 
   private async serve(effect: Extract<Effect, { readonly kind: "serve" }>): Promise<void> {

@@ -217,7 +217,8 @@ export class NodeMempool {
       after: (delay, run) => this.after(delay, run),
       verify: (bodies, onResults) => void this.verify(bodies, onResults),
       storeBody: (body) => wal.storeBody(body),
-      whenDurable: (run) => wal.whenDurable(run),
+      // A batch or a vote soon causes a write. Another one would delay it.
+      whenDurable: (run) => wal.afterNextWrite(run),
       gossip(bodies) {
         const frame = encode(bundle, bodies);
         for (const peer of peers.others) peers.send(peer, frame);

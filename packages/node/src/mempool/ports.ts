@@ -7,7 +7,7 @@ import type { StageTimes } from "../telemetry/stages.ts";
 import type { VerifierPool } from "../verify/verifier-pool.ts";
 
 /** The part of the WAL that stores transaction bodies. */
-export type BodyWal = Pick<Wal, "storeBody" | "whenDurable">;
+export type BodyWal = Pick<Wal, "storeBody" | "afterNextWrite">;
 
 export type TransactionVerifier = Pick<VerifierPool, "verifyInline" | "verifyTransactions" | "size">;
 

@@ -34,7 +34,7 @@ export class NodeMetrics {
   readonly stages = new StageTimes(
     this.metrics.histogram("stage_seconds", "Transaction latency by stage", ["stage"]),
   );
-  private readonly events = this.metrics.counter("replica_events_total", "Consensus events", ["kind"]);
+  private readonly events = new Map<string, number>();
   private readonly rejections = this.metrics.counter(
     "peer_messages_rejected_total",
     "Rejected peer messages",
@@ -103,6 +103,7 @@ export class NodeMetrics {
       },
     );
     this.metrics.sampledGauge("resident_memory_bytes", "Resident memory", () => process.memoryUsage.rss());
+    this.metrics.sampledCounter("replica_events_total", "Consensus events", () => this.events);
     this.metrics.sampledCounter("messages_sent_total", "Messages sent, one per recipient", () => this.sent);
     this.metrics.sampledCounter("work_total", "Signatures, synced writes and thread messages", workTotals);
   }
@@ -116,7 +117,7 @@ export class NodeMetrics {
   }
 
   replicaEvent(event: ReplicaEvent): void {
-    this.events.inc({ kind: event.kind });
+    this.events.set(event.kind, (this.events.get(event.kind) ?? 0) + 1);
     if (event.kind === "prepared") this.stages.prepared(event.height);
   }
 

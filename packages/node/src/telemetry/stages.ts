@@ -27,7 +27,7 @@ export type Stage =
 /** Transactions in flight beyond this number are not measured. */
 const TRACKED_MAX = 8_192;
 /** Under load, about this many transactions per second are measured. */
-const SAMPLES_PER_SECOND = 200;
+const SAMPLES_PER_SECOND = 10;
 const RATE_WINDOW_MS = 1_000;
 
 /** The first 30 bits of a txid, which V8 stores without allocating. A collision spoils only one sample. */
@@ -99,13 +99,15 @@ export class StageTimes {
   delivered({ height, transactions }: DeliveredBlock): void {
     const deliveredAt = performance.now();
     const preparedAt = this.preparedAt.get(height) ?? deliveredAt;
+    let samples = 0;
     for (const { txid } of transactions) {
       const startedAt = this.stageStarts.get(keyOf(txid));
       // Transactions that arrived only through other lanes have no start time.
-      if (startedAt !== undefined) this.observe("cut", Math.max(0, preparedAt - startedAt));
+      if (startedAt === undefined) continue;
+      samples++;
+      this.observe("cut", Math.max(0, preparedAt - startedAt));
       this.forget(txid);
     }
-    const samples = Math.ceil(transactions.length / this.stride);
     this.observe("agree", deliveredAt - preparedAt, samples);
     for (const prepared of this.preparedAt.keys()) if (prepared <= height) this.preparedAt.delete(prepared);
     this.heights.set(height, { samples, deliveredAt, executedAt: undefined });

@@ -83,7 +83,7 @@ export class Fixture {
       ...defaultParams(CLUSTER_SIZE),
       window: 2,
       batchInterval: Duration.of(BATCH_INTERVAL_MINUTES * MINUTE),
-      proposalInterval: Duration.of(0n),
+      batchingDelay: Duration.of(0n),
       // One batch per sighting gives each lane several tips to choose from.
       batchSightingsMax: 1,
       // The two transactions fill either one block or two.

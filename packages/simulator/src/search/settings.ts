@@ -77,7 +77,7 @@ function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes:
   yield* maybe("backoffDecayHeights", 5, 20);
   yield* maybe("snapshotBytes", 4_096, 32_768);
   if (prng.chance(0.5)) yield `set resendInterval ${prng.pick([100, 250, 500])} ms`;
-  if (prng.chance(share)) yield "set batchingRateMin 0, set batchingRateMax 8";
+  yield* maybe("batchingDelay", 0, 40, "ms");
   if (prng.chance(0.4)) {
     const every = prng.between(2, 12);
     yield `set snapshotEvery ${every}`;

@@ -73,7 +73,7 @@ const PARAMS: Partial<Params> = {
   blockTransactionsMax: 1,
   laneAheadBatches: BATCHES_PER_CUT,
   batchInterval: Duration.of(60n * MINUTE),
-  batchingDelayMax: Duration.of(0n),
+  batchingDelay: Duration.of(0n),
 };
 const TRANSACTIONS = Array.from({ length: HEIGHTS }, (_, at) => ({
   ...transactionOf(at + 1),

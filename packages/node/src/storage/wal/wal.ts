@@ -78,7 +78,8 @@ export class Wal implements WalPort {
   private background = Promise.resolve();
   /** Set while the open commit has data that no callback waits for. Forces a write after `FLUSH_DELAY_MS`. */
   private timer: NodeJS.Timeout | undefined;
-  private isOverdue = false;
+  /** Whether the open commit must be written now. */
+  private isDue = false;
   private hasFailed = false;
   private state: "open" | "closing" | "closed" = "open";
   private readonly addRecord = (bytes: Uint8Array): void => this.open.add(RECORD_ITEM, bytes);
@@ -144,9 +145,22 @@ export class Wal implements WalPort {
   }
 
   whenDurable(run: () => void): void {
+    this.addCallback(run, true);
+  }
+
+  /** Like `whenDurable`, but starts no write. It waits for the next one, at most `FLUSH_DELAY_MS`. */
+  afterNextWrite(run: () => void): void {
+    this.addCallback(run, this.open.isEmpty);
+  }
+
+  private addCallback(run: () => void, isUrgent: boolean): void {
     if (!this.isWritable()) return;
     // If the open commit has no data, the callback only needs the write in progress.
-    (this.open.isEmpty ? (this.inFlight ?? this.openCallbacks) : this.openCallbacks).push(run);
+    if (this.open.isEmpty && this.inFlight !== undefined) this.inFlight.push(run);
+    else {
+      this.openCallbacks.push(run);
+      this.isDue ||= isUrgent;
+    }
     this.schedule();
   }
 
@@ -177,7 +191,7 @@ export class Wal implements WalPort {
 
   private get needsWrite(): boolean {
     if (this.hasFailed) return false;
-    if (this.openCallbacks.length > 0 || this.truncateAt !== undefined || this.isOverdue) return true;
+    if (this.isDue || this.truncateAt !== undefined) return true;
     return this.state === "closing" && !this.open.isEmpty;
   }
 
@@ -185,7 +199,7 @@ export class Wal implements WalPort {
     if (this.needsWrite) this.writing ??= this.writeAll();
     else if (!this.open.isEmpty) {
       this.timer ??= setTimeout(() => {
-        this.isOverdue = true;
+        this.isDue = true;
         this.schedule();
       }, FLUSH_DELAY_MS);
     }
@@ -197,7 +211,7 @@ export class Wal implements WalPort {
       await nextTurn();
       clearTimeout(this.timer);
       this.timer = undefined;
-      this.isOverdue = false;
+      this.isDue = false;
       const callbacks = this.openCallbacks;
       this.openCallbacks = [];
       this.inFlight = callbacks;

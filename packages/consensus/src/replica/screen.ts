@@ -1,0 +1,32 @@
+import type { AgreementContext } from "../agreement/context.ts";
+import { isSameState } from "../agreement/state-split.ts";
+import type { Message } from "../protocol/messages.ts";
+
+/** M-4: removes the votes and certificates that cannot change anything, so that the host need not verify them. */
+export function screenMessage({ state, instances }: AgreementContext, message: Message): Message | undefined {
+  if (!("epoch" in message) || message.epoch !== state.committee.epoch) return message;
+  switch (message.kind) {
+    case "prepare":
+      return instances.find(message.height)?.certificates.forView(message.view) === undefined
+        ? message
+        : undefined;
+    case "commit":
+    case "committed":
+      return instances.find(message.height)?.committed === undefined ? message : undefined;
+    case "final": {
+      const finality =
+        message.height === state.finalHeight ? state.finality : instances.find(message.height)?.finality;
+      // P-3: a different result must be reported, even if it arrives late.
+      return finality !== undefined && isSameState(finality, message) ? undefined : message;
+    }
+    case "preprepare": {
+      const { height } = message.cut;
+      const isHeld =
+        height - 1 <= state.finalHeight ||
+        instances.find(height - 1)?.certificates.forView(message.view) !== undefined;
+      return isHeld ? { ...message, parentCertificate: undefined } : message;
+    }
+    default:
+      return message;
+  }
+}
