@@ -117,7 +117,7 @@ test("P-6 a replica counts COMMITs from a view it has left, so the others receiv
   // The others deliver W heights, which cannot become final without this replica.
   cluster.drops = (from, to, { kind }) =>
     kind === "committed" || (kind === "commit" && from === silent && to === leaver);
-  for (let i = 0; i < 8; i++) cluster.submit(T0 + BigInt(10 + 30 * i) * MS, `transaction ${i}`, i % 3);
+  for (let i = 0; i < 8; i++) cluster.submit(T0 + BigInt(10 + 80 * i) * MS, `transaction ${i}`, i % 3);
   cluster.run(T0 + 1_900n * MS);
   expect(eventsOf(leaver, "viewChange").length).toBe(1);
   expect(leaver.blocks.size).toBe(0);
@@ -135,7 +135,7 @@ test("P-6 a replica that missed a crashed validator's COMMITs receives the commi
   const others = [cluster.at(1), cluster.at(2)];
   // The others fill the window with heights that this replica never sees. None can become final without it.
   cluster.drops = (_, to, message) => to === excluded && message.kind !== "batch";
-  for (let i = 0; i < 8; i++) cluster.submit(T0 + BigInt(10 + 30 * i) * MS, `transaction ${i}`, i % 3);
+  for (let i = 0; i < 8; i++) cluster.submit(T0 + BigInt(10 + 80 * i) * MS, `transaction ${i}`, i % 3);
   cluster.execution = (node) => (node === leader ? undefined : 0n);
   cluster.run(T0 + 700n * MS);
   for (const node of others) expect(node.blocks.size).toBe(cluster.config.params.window);
@@ -160,7 +160,9 @@ test("P-6 a leader that excludes one validator and withholds FINAL barely slows 
   cluster.run(T0 + BigInt(1_000 * seconds) * MS);
   assertOneChain(cluster);
   for (const node of cluster.nodes) expect(eventsOf(node, "viewChange")).toEqual([]);
-  expect(excluded.finalAt.size).toBeGreaterThan(30 * seconds);
+  // P-10: the leader proposes at least once per batching delay.
+  expect(excluded.finalAt.size).toBeGreaterThan(10 * seconds);
+  expect(orderOf(excluded).length).toBeGreaterThan((1_000 * seconds - 500) / everyMs);
 });
 
 test("P-1 trace (t): restarted replicas do not vote below the finality certificate in NEW-VIEW", () => {

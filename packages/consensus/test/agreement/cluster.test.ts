@@ -38,9 +38,9 @@ describe("a reliable network", () => {
 
   test("P-1, P-2 heights overlap with W = 4 but not with W = 1", () => {
     const overlaps = [1, 4].map((window) => {
-      const cluster = new SmallCluster(4, { params: { window }, delay: 20n * MS });
-      submitMany(cluster, 40, T0 + 10n * MS, 5n * MS);
-      cluster.run(T0 + 1_000n * MS);
+      const cluster = new SmallCluster(4, { params: { window }, delay: 40n * MS });
+      submitMany(cluster, 40, T0 + 10n * MS, 15n * MS);
+      cluster.run(T0 + 2_000n * MS);
       assertOneChain(cluster);
       expect(orderOf(cluster.at(3)).length).toBe(40);
       const leader = cluster.at(0);

@@ -58,12 +58,13 @@ export class Rig {
   to(now: bigint): this {
     const { state } = this.context;
     for (;;) {
+      const count = this.batches.length;
       this.seal();
       const next = this.sightings.nextBatch(this.mode);
       if (next === undefined || next > at(now)) break;
-      // A wake that is not in the future would loop forever.
-      if (next <= state.now) throw new Error("the replica requested an immediate wake");
-      state.now = next;
+      // A wake that is not in the future would loop forever, unless another full batch is waiting.
+      if (next > state.now) state.now = next;
+      else if (this.batches.length === count) throw new Error("the replica requested an immediate wake");
     }
     state.now = at(now);
     this.seal();

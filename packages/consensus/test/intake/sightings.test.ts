@@ -156,15 +156,14 @@ describe("batch timing", () => {
     expect(rig.sighted.length).toBeGreaterThan(85);
   });
 
-  test("S-4, P-9 a lagging host sends batches less often", () => {
+  test("S-4, P-10 while a block is in flight, a batch waits for the batching delay", () => {
     const rig = new Rig().to(MS);
-    const { lag, now } = rig.context.state;
     rig.arrive("a");
     rig.to(2n * MS).arrive("b");
-    lag.onWake(core.Nanos.of(now + 40n * MS), now);
-    rig.to(MS + rig.params.batchInterval + 15n * MS - 1n);
+    rig.context.state.batching.onPrepare(1);
+    rig.to(MS + rig.params.batchingDelay - 1n);
     expect(rig.batches.length).toBe(1);
-    rig.to(MS + rig.params.batchInterval + 15n * MS);
+    rig.to(MS + rig.params.batchingDelay);
     expect(rig.batches.length).toBe(2);
   });
 
@@ -204,24 +203,6 @@ describe("batch timing", () => {
     rig.order("a");
     const count = rig.batches.length;
     expect(rig.to(30_000n * MS).batches.length).toBe(count);
-  });
-
-  test("S-4 while heartbeats are suppressed, sightings are still sent, and heartbeats resume δ later", () => {
-    const rig = new Rig().to(MS);
-    rig.mode = "never";
-    rig.arrive("a");
-    rig.to(500n * MS);
-    expect(rig.batches.length).toBe(1);
-    rig.arrive("b");
-    rig.to(600n * MS);
-    expect(rig.batches.map((it) => it.sightings.length)).toEqual([1, 1]);
-    // The height is delivered with only one of the two transactions.
-    rig.order("a");
-    rig.mode = "forTransactions";
-    rig.to(600n * MS + rig.params.batchInterval - 1n);
-    expect(rig.batches.length).toBe(2);
-    rig.to(600n * MS + rig.params.batchInterval);
-    expect(rig.batches.length).toBe(3);
   });
 
   test("S-4 the backoff resets on a new local sighting, and when f + 1 lanes carry a transaction", () => {

@@ -1,4 +1,4 @@
-import { Duration, Height, MILLISECOND } from "@touchmark/core";
+import { Height } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { IN_FLIGHT_MIN } from "../../src/mempool/in-flight-limit.ts";
 import { BOB, EVE, Rig, UNKNOWN } from "./rig.ts";

@@ -134,7 +134,7 @@ describe("restart from a checkpoint", () => {
     // Make the next own batch the last record in the WAL.
     let own = node.records.length;
     cluster.drops = (from) => from === node;
-    cluster.run(T0 + 52n * MS);
+    cluster.run(T0 + 45n * MS + cluster.config.params.batchingDelay);
     own = node.records.findIndex(
       (it, i) => i >= own && it.kind === "batch" && core.equalBytes(it.batch.lane, node.key),
     );
@@ -145,7 +145,7 @@ describe("restart from a checkpoint", () => {
     cluster.drops = () => false;
     const sent = node.sent.length;
     cluster.restart(node);
-    cluster.run(T0 + 53n * MS);
+    cluster.run(cluster.now + MS);
     const resent = node.sent
       .slice(sent)
       .flatMap(({ message }) => (message.kind === "batch" ? [message.batch] : []));

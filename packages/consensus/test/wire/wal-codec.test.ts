@@ -147,6 +147,7 @@ describe("WAL records", () => {
     const plan = { ...quiet, params: { ...quiet.params, snapshotEvery: 5 } };
     const cluster = new Cluster({ plan, createReplica: (config, rules) => new Replica(config, rules) });
     cluster.runToEnd();
+    const kinds = new Set<string>();
     const clusterCodec = new consensus.WalCodec(cluster.world.chain);
     for (const host of cluster.hosts) {
       const log = host.disk.read();
@@ -157,9 +158,11 @@ describe("WAL records", () => {
       const byDigest = new Map(chunks);
       const entries = encodedRecords.flatMap((it) => it.records);
       expect(clusterCodec.decode(entries, (digest) => byDigest.get(core.bytesToKey(digest)))).toEqual(log);
-      const kinds = new Set(log.map(({ kind }) => kind));
-      for (const kind of ["body", "batch", "cut", "sent", "checkpoint"] as const)
-        expect(kinds).toContain(kind);
+      for (const it of log.flatMap((record) =>
+        record.kind === "checkpoint" ? [record, ...record.checkpoint.retained] : record,
+      ))
+        kinds.add(it.kind);
     }
+    expect([...kinds]).toEqual(expect.arrayContaining(["body", "batch", "cut", "sent", "checkpoint"]));
   });
 });

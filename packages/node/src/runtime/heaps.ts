@@ -9,7 +9,6 @@ const GROWTH_PERCENT = 50;
 export function limitHeapGrowth(): void {
   setFlagsFromString(`--max-semi-space-size=${SEMI_SPACE_MIB}`);
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
-  for (const it of process.env["XWORKER"]?.split(" ") ?? []) setFlagsFromString(it);
 }
 
 /** Semi-space size of the main thread, in MiB. V8's default of 64 lets its two semi-spaces take 128 MiB. */
@@ -30,9 +29,5 @@ export function limitMainHeap(): void {
   const needsDescriptor = argv.some((it) => DESCRIPTOR_PATH.test(it));
   if (isLimited || needsDescriptor || platform === "win32") return;
   const flag = `--max-semi-space-size=${MAIN_SEMI_SPACE_MIB}`;
-  process.execve?.(
-    execPath,
-    [execPath, flag, ...(env["XFLAGS"]?.split(" ") ?? []), ...execArgv, ...argv.slice(1)],
-    { ...MALLOC_DEFAULTS, ...env },
-  );
+  process.execve?.(execPath, [execPath, flag, ...execArgv, ...argv.slice(1)], { ...MALLOC_DEFAULTS, ...env });
 }

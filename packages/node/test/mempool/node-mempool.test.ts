@@ -90,7 +90,7 @@ class Rig {
       clock: { now: () => Nanos.of(NOW) },
       wal: {
         storeBody: (bytes) => this.stored.set(bytesToKey(txidOf(bytes)), bytes),
-        whenDurable: (run) => this.durable.push(run),
+        afterNextWrite: (run) => this.durable.push(run),
       },
       verifier: {
         size: 1,

@@ -61,13 +61,13 @@ test("each transaction is measured once per stage", async () => {
   metrics.replicaEvent({ kind: "prepared", view: View.of(0), height: Height.of(1) });
   // The third transaction arrived through another validator's lane.
   metrics.delivered(blockOf(1, 3));
-  expect(await countsOf(metrics)).toEqual([2, 2, 1, 2, 3, 0, 0, 0]);
+  expect(await countsOf(metrics)).toEqual([2, 2, 1, 2, 2, 0, 0, 0]);
   for (let again = 0; again < 2; again++) {
     metrics.executed(Height.of(1), 2);
     metrics.final(Height.of(1));
-    expect(await countsOf(metrics)).toEqual([2, 2, 1, 2, 3, 3, 3, 3]);
+    expect(await countsOf(metrics)).toEqual([2, 2, 1, 2, 2, 2, 2, 2]);
   }
-  expect(await metrics.toText()).toContain('touchmark_stage_seconds_sum{stage="durable"} 0.006\n');
+  expect(await metrics.toText()).toContain('touchmark_stage_seconds_sum{stage="durable"} 0.004\n');
 });
 
 test("under load only a sample of transactions is measured, and all of them again afterwards", async () => {
@@ -87,7 +87,7 @@ test("under load only a sample of transactions is measured, and all of them agai
   };
   const measured: number[] = [];
   for (const perSecond of [1_000, 1_000, 10, 10]) measured.push(await measuredOf(perSecond));
-  expect(measured).toEqual([1_000, 200, 2, 10]);
+  expect(measured).toEqual([1_000, 10, 0, 10]);
 });
 
 test("a dropped transaction is no longer measured", async () => {

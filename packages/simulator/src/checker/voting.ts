@@ -204,6 +204,8 @@ class Voter {
       (vote && (this.againstNewView(vote) ?? this.unjustified(vote))) ??
       (message.kind === "viewChange" ? this.omission(message) : undefined);
     this.record(message, false);
+    // O-5: a leader votes for its own proposal without waiting for it to return.
+    if (message.kind === "preprepare") this.knowledge.learn(message);
     if (reason === undefined) return undefined;
     return `signed ${vote === undefined ? `its ${slot}` : describe(vote)} ${reason}`;
   }

@@ -201,8 +201,12 @@ export class Host implements Endpoint {
         rejection,
       });
     }
-    if (!isRejection(verified))
-      this.step({ kind: "message", now: this.time, from: from.key, message: verified });
+    if (isRejection(verified)) return;
+    // M-4: a real host screens first. The order does not matter to the replica, and the checkers need every result.
+    const needed =
+      from === this || this.replica?.screen === undefined ? verified : this.replica.screen(verified);
+    if (needed !== undefined)
+      this.step({ kind: "message", now: this.time, from: from.key, message: ownMessage(needed) });
   }
 
   /** Receives a transaction from a client. */

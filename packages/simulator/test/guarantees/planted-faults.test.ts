@@ -9,12 +9,12 @@ import { firstFailure } from "./plans.ts";
 
 /** Faults that random search detects within seconds, each with one of the properties that it then violates. */
 const BY_SEARCH = [
-  ["median-timestamp", "bounded-time"],
+  ["median-timestamp", "deterministic-order"],
   ["short-horizon-quorum", "deterministic-order"],
   ["short-vote-quorum", "voting"],
   ["any-view-parent", "voting"],
   ["unchained-votes", "voting"],
-  ["vote-before-persist", "lane-integrity"],
+  ["vote-before-persist", "voting"],
   ["certificates-not-persisted", "voting"],
   ["checkpoint-drops-records", "lane-integrity"],
   ["timestamp-after-verify", "ordering-linearizability-arrivals"],
