@@ -1,4 +1,4 @@
-import { type Figure, type FigureKind, isMet, type Target } from "./figure.ts";
+import { type Figure, type FigureKind, isMet, type Target, type Workload } from "./figure.ts";
 import type { HostInfo } from "./host.ts";
 import { NODES } from "./net/load.ts";
 
@@ -15,6 +15,7 @@ export interface RunInfo extends HostInfo {
   readonly repeats: number;
   readonly minutes: number;
   readonly rate: number;
+  readonly workload: Workload;
   readonly validators: number;
   /** False for a smoke run, which is too short to compare with targets. */
   readonly hasTargets: boolean;
@@ -26,15 +27,16 @@ function validatorsToText(validators: number): string {
 }
 
 export function runsToText({ runs, repeats, validators }: RunInfo): string {
-  const exception = runs === repeats ? "" : ` (${repeats} for net, fairness and soak)`;
+  const exception = runs === repeats ? "" : ` (${repeats} for network suites)`;
   return `medians of ${runs} runs${exception}${validatorsToText(validators)}`;
 }
 
 /** Figures are comparable only if they were measured with the same settings. */
-function settingsOf({ hasTargets, minutes, rate, validators }: RunInfo, { bench }: Figure): string {
+function settingsOf({ hasTargets, minutes, rate, workload, validators }: RunInfo, { bench }: Figure): string {
   if (!hasTargets) return "tiny";
-  if (bench.startsWith("soak.")) return `${minutes} min at ${rate}/s${validatorsToText(validators)}`;
-  return bench.startsWith("net.") ? `full${validatorsToText(validators)}` : "full";
+  if (bench.startsWith("soak."))
+    return `${minutes} min of ${workload} at ${rate}/s${validatorsToText(validators)}`;
+  return /^(?:net|manufacturing)\./.test(bench) ? `full${validatorsToText(validators)}` : "full";
 }
 
 type WriteLine = (line: string) => void;
