@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
-import type { Bench } from "./figure.ts";
+import { type Bench, WORKLOADS, type Workload } from "./figure.ts";
 import type { Plan } from "./harness.ts";
 import { NODES } from "./net/load.ts";
 import type { Part } from "./scale-plots.ts";
@@ -18,6 +18,7 @@ Suites:
   block           whole blocks, without a network
   scale           cost per transaction as the state, the validator set and the chain grow
   net             validator processes: idle, at peak throughput, overloaded and with delay
+  manufacturing   peak rate and latency of orders, jobs, seals and passport reads
   fairness        how often transactions are reordered, also with a Byzantine leader
   soak            memory, handles and disk under steady load
   search          latency of design search over 100,000 designs
@@ -40,15 +41,16 @@ Flags:
   --quick         only the headline figures of net: throughput, latency and memory
   --only PATTERN  only figures whose name contains PATTERN; * matches anything
   --html FILE     also write an HTML page with plots
-  --protocol FILE run the nodes of net, fairness and soak with this consensus fork
-  --validators N  validator processes of net and soak, 4 to 31 (default: 4)
+  --protocol FILE run the nodes of a network suite with this consensus fork
+  --validators N  validator processes of net, manufacturing and soak, 4 to 31 (default: 4)
   --program PATH  the binary that peer runs
   --out DIRECTORY where plot writes its files (default: out/scale)
   --json          print one JSON line per figure instead of a table
   --seed N        seed for the inputs (default: 1)
-  --runs N        runs per median (default: 5; 3 for peer; 1 for net, fairness, soak and search)
+  --runs N        runs per median (default: 5; 3 for peer; 1 for search and network suites)
   --minutes N     duration of a soak test (default: 2)
-  --rate N        transfers per second in a soak test (default: 50)
+  --rate N        transfers or requests per second in a soak test (default: 50)
+  --workload NAME load of a soak test: transfers (default) or manufacturing
   --tiny          smoke run with a few milliseconds per figure
   --help          show this help
 
@@ -82,6 +84,7 @@ export interface Options {
   readonly isTiny: boolean;
   readonly minutes: number;
   readonly rate: number;
+  readonly workload: Workload;
   readonly validators: number;
 }
 
@@ -103,6 +106,7 @@ const FLAGS = {
   runs: { type: "string" },
   minutes: { type: "string" },
   rate: { type: "string" },
+  workload: { type: "string" },
   tiny: { type: "boolean" },
   help: { type: "boolean" },
 } as const;
@@ -138,6 +142,12 @@ function toInteger(flag: string, text: string | boolean | undefined, fallback: n
   const value = typeof text === "string" && /^\d+$/.test(text) ? Number(text) : Number.NaN;
   if (value >= min && value <= max) return value;
   throw new UsageError(`--${flag} must be an integer from ${min} to ${max}.`);
+}
+
+function toWorkload(text: string | boolean = "transfers"): Workload {
+  const workload = WORKLOADS.find((it) => it === text);
+  if (workload !== undefined) return workload;
+  throw new UsageError(`--workload must be ${WORKLOADS.join(" or ")}.`);
 }
 
 function pickBenches(suites: Suites, positionals: readonly string[]): readonly Bench[] {
@@ -250,6 +260,7 @@ function parse(args: readonly string[], suites: Suites, parts: readonly Part[]):
     isTiny,
     minutes: toInteger("minutes", values.minutes, isTiny ? MINUTES_TINY : MINUTES, MINUTES_MAX),
     rate: toInteger("rate", values.rate, RATE, RATE_MAX),
+    workload: toWorkload(values.workload),
     validators: toInteger("validators", values.validators, NODES, VALIDATORS_MAX),
   };
 }

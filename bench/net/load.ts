@@ -17,6 +17,7 @@ import { nativeHasher } from "@touchmark/core/native";
 import { TestNetwork } from "../../test/support/network.ts";
 import { claimPorts } from "../../test/support/ports.ts";
 import { drawSigner } from "../micro/signed.ts";
+import { FACTORY_PARTICIPANTS } from "./factory-participants.ts";
 
 /** The default number of validators. */
 export const NODES = 4;
@@ -83,7 +84,12 @@ export class Load {
   }
 
   static async start({ proxy, nodes = NODES }: { proxy?: NetworkProxy; nodes?: number } = {}): Promise<Load> {
-    const load = new Load(new TestNetwork(nodes, PARTIES, await claimPorts(nodes * PORTS_PER_NODE)), nodes);
+    const load = new Load(
+      new TestNetwork(nodes, PARTIES, await claimPorts(nodes * PORTS_PER_NODE), {
+        others: FACTORY_PARTICIPANTS,
+      }),
+      nodes,
+    );
     try {
       await load.launch(proxy);
       return load;
