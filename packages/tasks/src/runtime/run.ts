@@ -14,7 +14,7 @@ type Operations = Op | readonly Op[];
  * Is called for the preview and the review, and again after the user's last answer, just before signing. It can
  * throw if a price has changed since. Its two results may differ only in deadlines that start at the current time.
  */
-export type FinishStep = () => Operations | Promise<Operations>;
+type FinishStep = () => Operations | Promise<Operations>;
 
 /** Checks the preconditions, asks for confirmation and returns the operations of one transaction. */
 export type BuildStep = () => Operations | FinishStep | Promise<Operations | FinishStep>;
