@@ -20,8 +20,8 @@ async function measureStage(
 ): Promise<Measurements> {
   const run = new Measurements([stage]);
   run.addSummary(await runLoad({ stages: [stage], concurrency }, (seq) => workload.request(seq), run.record));
-  const warning = await workload.finish();
-  if (warning !== undefined) process.stderr.write(`${warning}\n`);
+  const open = await workload.finish();
+  if (open > 0) process.stderr.write(`Orders not completed so far: ${open}\n`);
   const results = [...run.results].map(([code, count]) => `${count} ${code}`).join(", ");
   const load =
     stage.rates === undefined ? `${concurrency} in flight` : `target ${stage.rates.to.toFixed(0)}/s`;

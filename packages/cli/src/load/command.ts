@@ -9,7 +9,7 @@ import { generate, type WorkloadPlan, workloadOf } from "./generator.ts";
 import { htmlReport, type ReportContext } from "./html-report.ts";
 import { Measurements } from "./measurements.ts";
 import { prepareWorkload, readerOf } from "./prepare.ts";
-import { generatorWarnings, missedTargets, printReport, progressOf } from "./report.ts";
+import { missedTargets, printReport, progressOf, warningsOf } from "./report.ts";
 import {
   CONCURRENCY,
   CONCURRENCY_AT_RATE,
@@ -90,11 +90,11 @@ async function measure({ io }: Session, workload: WorkloadPlan, settings: Settin
     }, PROGRESS_MS);
   };
   try {
-    const warnings = await generate(
+    const openOrders = await generate(
       { workload, concurrency, processes, stopped: io.interrupted, onStart },
       run,
     );
-    return { run, missed: missedTargets(run, targets), warnings: [...generatorWarnings(run), ...warnings] };
+    return { run, missed: missedTargets(run, targets), warnings: warningsOf(run, openOrders) };
   } finally {
     clearInterval(timer);
   }

@@ -21,7 +21,7 @@ export type ChildMessage =
 
 interface GeneratorResult {
   readonly summary: RunSummary;
-  readonly warning: string | undefined;
+  readonly openOrders: number;
 }
 
 export function workloadOf(plan: WorkloadPlan, stopped: AbortSignal): Workload {
@@ -36,7 +36,7 @@ export async function runWorkload(
 ): Promise<GeneratorResult> {
   const workload = workloadOf(workloadPlan, stopped);
   const summary = await runLoad(plan, (seq) => workload.request(seq), record, stopped);
-  return { summary, warning: await workload.finish() };
+  return { summary, openOrders: await workload.finish() };
 }
 
 function startChild(record: (sample: Sample) => void) {
@@ -77,11 +77,11 @@ export interface Generation extends Pick<LoadPlan, "concurrency"> {
   readonly onStart: () => void;
 }
 
-/** Runs the stages of `measurements`. Returns the warnings of the workload. */
+/** Runs the stages of `measurements`. Returns the number of orders that remain open. */
 export async function generate(
   { workload, concurrency, processes: count, stopped, onStart }: Generation,
   measurements: Measurements,
-): Promise<readonly string[]> {
+): Promise<number> {
   const { stages, record } = measurements;
   const children = Array.from({ length: count === 1 ? 0 : count }, () => startChild(record));
   const ended = new AbortController();
@@ -107,7 +107,7 @@ export async function generate(
       count === 1 ? [runWorkload(workload, { stages, concurrency }, record, stopped)] : running,
     );
     for (const { summary } of results) measurements.addSummary(summary);
-    return results.flatMap((it) => it.warning ?? []);
+    return results.reduce((sum, it) => sum + it.openOrders, 0);
   } finally {
     ended.abort();
     for (const child of children) child.kill();

@@ -85,13 +85,10 @@ export class Manufacturing implements Workload {
     return { action: step.action, isRead: !("by" in step), result };
   }
 
-  async finish(): Promise<string | undefined> {
+  async finish(): Promise<number> {
     const unsettled = this.ready.splice(0).filter((it) => it.step?.action !== "passport");
     await Promise.all(unsettled.map((order) => this.complete(order, "passport")));
-    const open = this.refused + unsettled.filter(({ step }) => step !== undefined && "by" in step).length;
-    return open === 0
-      ? undefined
-      : `${open} orders were not completed. Their escrow is held until they expire.`;
+    return this.refused + unsettled.filter(({ step }) => step !== undefined && "by" in step).length;
   }
 
   private newOrder(choose: (dimension: 0 | 1 | 2, count: number) => number): OpenOrder {

@@ -84,8 +84,8 @@ export class Payments implements Workload {
   }
 
   /** Holds end by themselves. */
-  finish(): Promise<undefined> {
-    return Promise.resolve(undefined);
+  finish(): Promise<number> {
+    return Promise.resolve(0);
   }
 
   async preflight(): Promise<void> {

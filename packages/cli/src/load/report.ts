@@ -33,8 +33,11 @@ export function missedTargets(run: Measurements, { p50, p99, failedPercent }: Ta
   ];
 }
 
-/** Reasons why the figures may describe the generator rather than the network. */
-export function generatorWarnings({ clientCpuPercent, delayed, late }: Measurements): readonly string[] {
+/** Reasons why the figures may describe the generator rather than the network, and money that is still held. */
+export function warningsOf(
+  { clientCpuPercent, delayed, late }: Measurements,
+  openOrders: number,
+): readonly string[] {
   return [
     ...(clientCpuPercent > BUSY_CPU_PERCENT
       ? [`A generator process used ${clientCpuPercent}% of a core. Raise --processes.`]
@@ -43,6 +46,9 @@ export function generatorWarnings({ clientCpuPercent, delayed, late }: Measureme
       ? [`${late} requests were sent over ${LATE_MS} ms late, because the generator or its host was busy.`]
       : []),
     ...(delayed > 0 ? [`${delayed} requests waited because of the concurrency limit.`] : []),
+    ...(openOrders > 0
+      ? [`Orders not completed: ${openOrders}. Their escrow is held until they expire.`]
+      : []),
   ];
 }
 

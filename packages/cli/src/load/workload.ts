@@ -22,8 +22,8 @@ export interface Workload {
   preflight(): Promise<void>;
   /** Sends a request. */
   request(seq: number): Request;
-  /** Completes work that the test left open. Returns a warning if some remains. */
-  finish(): Promise<string | undefined>;
+  /** Completes the orders that the test left open. Returns how many remain open. */
+  finish(): Promise<number>;
 }
 
 /** A client for each node. It signs in as `reader` if the node asks for that. */
