@@ -82,6 +82,25 @@ export class FairQueue<T extends Queued<T>> {
     return item;
   }
 
+  /** Like `take`, but only queues with at most `sizeMax` items get a turn. The others keep their position. */
+  takeFromShort(sizeMax: number): T | undefined {
+    if (this.children === undefined) return this.items.size <= sizeMax ? this.take() : undefined;
+    const { fresh, served } = this;
+    for (const list of this.nextList === fresh ? [fresh, served] : [served, fresh]) {
+      const child = list.find((it) => it.hasShort(sizeMax));
+      if (child === undefined) continue;
+      this.giveTurn(list, child);
+      return child.takeFromShort(sizeMax);
+    }
+    return undefined;
+  }
+
+  private hasShort(sizeMax: number): boolean {
+    if (this.children === undefined) return this.items.size <= sizeMax;
+    for (const child of this.children.values()) if (child.hasShort(sizeMax)) return true;
+    return false;
+  }
+
   /** Treats the child as if it had not had a turn yet. */
   refundTurn(name: string): void {
     const child = this.find(name);
@@ -95,15 +114,23 @@ export class FairQueue<T extends Queued<T>> {
    * Fresh children get turns in proportion to their number, and at least every second turn. A light sender is
    * therefore served soon, however many heavy senders there are.
    */
-  private nextTurn(): FairQueue<T> {
+  private get nextList(): LinkedList<FairQueue<T>> {
     const { fresh, served } = this;
-    const list = this.freshInARow * served.size < fresh.size ? fresh : served;
-    this.freshInARow = list === fresh ? this.freshInARow + 1 : 0;
+    return this.freshInARow * served.size < fresh.size ? fresh : served;
+  }
+
+  private nextTurn(): FairQueue<T> {
+    const list = this.nextList;
     const child = must(list.first, "a child of a non-empty queue");
-    list.remove(child);
-    served.push(child);
-    child.markServed();
+    this.giveTurn(list, child);
     return child;
+  }
+
+  private giveTurn(list: LinkedList<FairQueue<T>>, child: FairQueue<T>): void {
+    this.freshInARow = list === this.fresh ? this.freshInARow + 1 : 0;
+    list.remove(child);
+    this.served.push(child);
+    child.markServed();
   }
 
   private markFresh(): void {

@@ -1,4 +1,5 @@
 import { type Height, MILLISECOND } from "@touchmark/core";
+import { maxTime } from "../protocol/time.ts";
 
 /** The limit of an idle validator. It also lets a validator whose clients start late claim its share. */
 export const IN_FLIGHT_MIN = 256;
@@ -8,6 +9,11 @@ const THROUGHPUT_WINDOW = 1_500n * MILLISECOND;
 const TARGET_FRACTION = 0.5;
 /** A transaction that is not in a block after this time no longer counts as in flight. */
 const STALE_AFTER = 4_000n * MILLISECOND;
+/** N-69: the reserve admits one transaction per interval. It is a rate, so no client can keep it occupied. */
+const RESERVE_INTERVAL = 20n * MILLISECOND;
+const RESERVE_BURST = 16n;
+/** More than the reserve admits within `STALE_AFTER`, so only a backlog of unexecuted blocks closes it. */
+const RESERVE_MAX = 256;
 
 /**
  * N-68: limits the client transactions between admission and execution to recent throughput times the target
@@ -21,6 +27,10 @@ export class InFlightLimit<T> {
   private readonly unexecuted: { readonly height: Height; readonly count: number }[] = [];
   /** Recent executions, oldest first. */
   private readonly executions: { readonly at: bigint; readonly count: number }[] = [];
+  /** The limit when it last had capacity. Throughput may have collapsed since, and the limit with it. */
+  private lastOpenLimit = IN_FLIGHT_MIN;
+  /** N-69: the time from which the reserve has a turn. */
+  reserveAt = 0n;
 
   /** How many more transactions may be admitted. */
   available(now: bigint): number {
@@ -31,7 +41,23 @@ export class InFlightLimit<T> {
     }
     while (now - (executions[0]?.at ?? now) > THROUGHPUT_WINDOW) executions.shift();
     const limit = IN_FLIGHT_MIN + Math.floor(total(executions) * TARGET_FRACTION);
-    return limit - unordered.size - total(this.unexecuted);
+    const available = limit - this.count;
+    if (available > 0) this.lastOpenLimit = limit;
+    return available;
+  }
+
+  private get count(): number {
+    return this.unordered.size + total(this.unexecuted);
+  }
+
+  /** N-69: whether a light sender's transaction may be admitted beyond the limit. */
+  hasReserve(now: bigint): boolean {
+    return now >= this.reserveAt && this.count < this.lastOpenLimit + RESERVE_MAX;
+  }
+
+  useReserve(now: bigint): void {
+    this.reserveAt =
+      maxTime(this.reserveAt, now - (RESERVE_BURST - 1n) * RESERVE_INTERVAL) + RESERVE_INTERVAL;
   }
 
   add(transaction: T, now: bigint): void {

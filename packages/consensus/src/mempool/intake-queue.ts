@@ -16,7 +16,7 @@ const MIB = 1_024 * 1_024;
 const PEER_BYTES_MAX = MIB;
 const CLIENT_BYTES_MAX = 2 * MIB;
 const ALL_CLIENTS_BYTES_MAX = 8 * MIB;
-/** A sender with fewer transactions queued may add small ones up to twice the limits on bytes. */
+/** A light sender has at most this many transactions queued. Its small ones may use twice the limits on bytes. */
 const LIGHT_SENDER_MAX = 4;
 const SMALL_BYTES_MAX = 4_096;
 /** A transaction is rejected at once if its sender's oldest queued transaction has waited this long. */
@@ -98,6 +98,11 @@ export class IntakeQueue<Body> {
   /** The next transaction from a known sender, or one that the replica requested. */
   take(admitsClients: boolean): Arrival<Body> | undefined {
     return this.root.take(admitsClients ? undefined : CLIENTS);
+  }
+
+  /** N-69: the next client transaction of a light sender. */
+  takeLight(): Arrival<Body> | undefined {
+    return this.root.find(CLIENTS)?.takeFromShort(LIGHT_SENDER_MAX);
   }
 
   /** The next transaction from an unknown sender that the rate limit allows. */

@@ -17,6 +17,12 @@ export class LinkedList<T extends Linked<T>> {
     this.size++;
   }
 
+  find(matches: (item: T) => boolean): T | undefined {
+    let item = this.first;
+    while (item !== undefined && !matches(item)) item = item.next;
+    return item;
+  }
+
   remove(item: T): void {
     const { previous, next } = item;
     if (previous === undefined) this.first = next;

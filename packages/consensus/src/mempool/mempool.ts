@@ -284,6 +284,8 @@ export class Mempool<Body> {
     this.queue.resumeDrained();
     this.wakeAt(this.expireSubmissions(now), now);
     if (this.canVerify) this.wakeAt(this.queue.nextUnknownAt, now);
+    const { reserveAt } = this.inFlight;
+    if (this.submissions.size > 0 && reserveAt > now) this.wakeAt(reserveAt, now);
   }
 
   private wakeAt(at: bigint | undefined, now: bigint): void {
@@ -320,12 +322,15 @@ export class Mempool<Body> {
   private takeTurns(now: bigint): readonly Entry<Body>[] {
     const entries: Entry<Body>[] = [];
     let available = this.submissions.size === 0 ? 0 : this.inFlight.available(now);
-    let hasUnknown = true;
+    let [hasUnknown, hasLight] = [true, true];
     while (this.canVerify) {
       // Unknown senders go first, or a queue that is never empty would starve them.
       const unknown: Arrival<Body> | undefined = hasUnknown ? this.queue.takeUnknown(now) : undefined;
       hasUnknown = unknown !== undefined;
-      const arrival = unknown ?? this.queue.take(available > 0);
+      const isReserveTurn: boolean = hasLight && !hasUnknown && available <= 0;
+      const light: Arrival<Body> | undefined = isReserveTurn ? this.takeLight(now) : undefined;
+      if (isReserveTurn) hasLight = light !== undefined;
+      const arrival = unknown ?? light ?? this.queue.take(available > 0);
       if (arrival === undefined) break;
       const { entry } = arrival;
       for (let it = entry.arrival; it !== undefined; it = it.earlier) it.queue?.remove(it);
@@ -339,6 +344,13 @@ export class Mempool<Body> {
       entries.push(entry);
     }
     return entries;
+  }
+
+  /** N-69: takes a light sender's transaction although the in-flight limit is reached. */
+  private takeLight(now: bigint): Arrival<Body> | undefined {
+    const arrival = this.inFlight.hasReserve(now) ? this.queue.takeLight() : undefined;
+    if (arrival !== undefined) this.inFlight.useReserve(now);
+    return arrival;
   }
 
   private verify(entries: readonly Entry<Body>[]): void {

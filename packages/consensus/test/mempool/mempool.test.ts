@@ -1,7 +1,7 @@
 import { Duration, Height, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { IN_FLIGHT_MIN } from "../../src/mempool/in-flight-limit.ts";
-import { BOB, EVE, Rig, UNKNOWN } from "./rig.ts";
+import { BOB, EVE, Rig, type TestTransaction, UNKNOWN } from "./rig.ts";
 
 /** A rig that has reached its in-flight limit. */
 function fullRig(): Rig {
@@ -10,6 +10,11 @@ function fullRig(): Rig {
   rig.run(50);
   rig.timestamped.length = 0;
   return rig;
+}
+
+/** Submits a transaction with four more of its sender, so that the reserve (N-69) does not admit it. */
+function submitAsHeavy(rig: Rig, transaction: TestTransaction) {
+  return rig.submit([transaction, ...rig.createMany(4, () => transaction.body.sender)]);
 }
 
 test("N-412 a new or repeated submission is acknowledged only after the WAL has synced", () => {
@@ -28,13 +33,13 @@ test("N-412 a new or repeated submission is acknowledged only after the WAL has 
 test("N-68 a queued transaction gets busy after 1.5 s and is forgotten, and its sender is rejected at once after 1 s", () => {
   const rig = fullRig();
   const transaction = rig.create(1);
-  const waiting = rig.submit([transaction]);
+  const waiting = submitAsHeavy(rig, transaction);
   rig.run(1_001);
   expect([rig.submit([rig.create(1)]), rig.submit([rig.create(2)])]).toEqual([["busy"], []]);
   rig.run(498);
   expect(waiting).toEqual([]);
   rig.run(2);
-  expect(waiting).toEqual(["busy"]);
+  expect(waiting).toEqual(Array(5).fill("busy"));
   expect(rig.mempool.has(transaction.txid)).toBe(false);
 });
 
@@ -105,12 +110,12 @@ test("N-410 a flooding validator cannot delay a transaction by sending it first"
 test("N-410 a timeout in one client's queue leaves another's copy waiting, and at most 16 copies wait", () => {
   const rig = fullRig();
   const transaction = rig.create(1);
-  const early = rig.submit([transaction]);
+  const early = submitAsHeavy(rig, transaction);
   rig.run(700);
   const late = Array.from({ length: 16 }, () => rig.submit([transaction], "b"));
   expect(late.flat()).toEqual(["busy"]);
   rig.run(900);
-  expect(early).toEqual(["busy"]);
+  expect(early).toEqual(Array(5).fill("busy"));
   rig.executeBlock(1);
   rig.run(5);
   expect(late.flat()).toEqual([...Array(15).fill("received"), "busy"]);

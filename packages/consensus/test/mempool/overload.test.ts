@@ -1,4 +1,6 @@
+import { Height } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { IN_FLIGHT_MIN } from "../../src/mempool/in-flight-limit.ts";
 import { BOB, EVE, Rig, type TestTransaction, UNKNOWN } from "./rig.ts";
 
 const BLOCK_INTERVAL = 200;
@@ -12,10 +14,12 @@ const CAPACITY = 750;
 class Network extends Rig {
   executed = 0;
   backlogMax = 0;
+  isStalled = false;
 
   constructor(capacity = CAPACITY, latency = 400) {
     super();
     this.every(BLOCK_INTERVAL, () => {
+      if (this.isStalled) return;
       this.backlogMax = Math.max(this.backlogMax, this.unordered.length);
       this.executed += this.executeBlock((capacity * BLOCK_INTERVAL) / 1_000, latency);
     });
@@ -154,4 +158,65 @@ test("N-410, S-2 validators get equal shares of bytes, and followers together ge
   // A transaction of 10,000 bytes costs ten turns.
   expect(countOf(1)).toBeLessThanOrEqual(13);
   for (const sender of [2, 3]) expect(Math.abs(countOf(sender) - 120)).toBeLessThanOrEqual(2);
+});
+
+/** Floods a network that then executes nothing for 5 s. Returns what happens during those seconds. */
+function stall(flood: (network: Network) => void, lightClient: string) {
+  const network = new Network();
+  flood(network);
+  network.run(WARM_UP);
+  network.isStalled = true;
+  network.run(BLOCK_INTERVAL);
+  const before = network.timestamped.length;
+  const statuses: (readonly string[])[] = [];
+  for (let i = 0; i < 14; i++) {
+    statuses.push(network.submit([network.create(LIGHT_SENDER)], lightClient));
+    network.run(250);
+  }
+  const others = network.timestamped.slice(before).filter((it) => it.sender !== LIGHT_SENDER).length;
+  network.run(1_500);
+  return { statuses: statuses.flat(), others };
+}
+
+test.each([
+  { flood: "64 senders at its address", senders: 64, addresses: 1, lightClient: "0" },
+  { flood: "a new key per transaction at another address", senders: 100_000, addresses: 1, lightClient: "a" },
+  { flood: "new keys at 45 other addresses", senders: 100_000, addresses: 45, lightClient: "a" },
+])("N-69 while nothing is executed, a light sender is admitted despite $flood", (it) => {
+  const { statuses, others } = stall((network) => {
+    let index = 0;
+    for (let address = 0; address < it.addresses; address++)
+      network.flood((3 * CAPACITY) / it.addresses, () => network.create(index++ % it.senders), `${address}`);
+  }, it.lightClient);
+  expect(statuses).toEqual(Array(14).fill("received"));
+  // The reserve admits 50 per second, after a burst of 16.
+  expect(others).toBeLessThanOrEqual(3.5 * 50 + 16);
+});
+
+test("N-69 addresses get equal shares of the reserve, whatever their number of keys", () => {
+  const rig = new Rig();
+  rig.submit(rig.createMany(IN_FLIGHT_MIN, () => 0));
+  rig.run(500);
+  rig.submit(
+    rig.createMany(2_000, (index) => 1_000 + index),
+    "many keys",
+  );
+  rig.submit(
+    rig.createMany(40, (index) => 1 + (index % 10)),
+    "few keys",
+  );
+  rig.run(1_000);
+  const admitted = rig.timestamped.slice(IN_FLIGHT_MIN);
+  const few = admitted.filter((it) => it.sender < 1_000).length;
+  expect(few).toBeGreaterThan(30);
+  expect(Math.abs(admitted.length - 2 * few)).toBeLessThanOrEqual(2);
+});
+
+test("N-69 the reserve closes at 256 transactions beyond the limit while blocks are ordered but not executed", () => {
+  const rig = new Rig();
+  let [sender, height] = [0, 0];
+  rig.every(10, () => rig.submit([rig.create(sender++)]));
+  rig.every(100, () => rig.mempool.ordered(Height.of(++height), rig.unordered.splice(0)));
+  rig.run(20_000);
+  expect(rig.timestamped).toHaveLength(IN_FLIGHT_MIN + 256);
 });
