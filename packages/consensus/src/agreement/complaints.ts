@@ -10,6 +10,12 @@ import type { ReplicaContext } from "../state/replica-state.ts";
 const SLOW_HEIGHTS = 3;
 const SLOW_WINDOW = 40n;
 
+/** A complaint counts for as long as a slow height does. */
+interface Complaint {
+  readonly view: View;
+  readonly expiresAt: bigint;
+}
+
 interface DueGroup {
   /** When the transactions reached f + 1 lanes, or the start of this view if that is later. */
   since: bigint;
@@ -26,11 +32,10 @@ export class Complaints {
   private readonly context: ReplicaContext;
   /** The pending transactions that f + 1 lanes carry. */
   private due: DueGroup[] = [];
-  private readonly complainers = new Map<ValidatorIndex, View>();
+  private readonly complainers = new Map<ValidatorIndex, Complaint>();
   /** Delivery times of the most recent slow heights, oldest first. */
   private slowAt: readonly Nanos[] = [];
-  private complainedIn: View | undefined;
-  private own: MessageOf<"complaint"> | undefined;
+  private own: { readonly message: MessageOf<"complaint">; readonly expiresAt: bigint } | undefined;
   private lastDelivery: Nanos;
   private closedAt: Nanos | undefined;
   private lastClosed: Nanos;
@@ -77,21 +82,30 @@ export class Complaints {
 
   /**
    * Evaluates the leader after a delivery. `completedAt` is when the PRE-PREPARE and all data it depends on
-   * had arrived, so withholding batches counts the same as proposing late.
+   * had arrived, so withholding batches counts the same as proposing late. A cut that works off a backlog
+   * of batches is passed as full.
    */
-  onDelivered(isFull: boolean, completedAt: Nanos | undefined, inclusionDelay: Duration): void {
+  onDelivered(isFull: boolean, completedAt: Nanos | undefined, baseDelay: Duration): void {
     const { state } = this.context;
+    const inclusionDelay = baseDelay + state.lag.grace(state.now);
     const { countsAgainstLeader, resetsAfterFastHeight } = state.rules.agreement;
     const oldest = this.oldest();
     const isLate = oldest !== undefined && state.now - oldest > 2n * inclusionDelay;
-    if (isLate && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay)))
-      this.slowAt = [...this.slowAt, state.now].slice(-SLOW_HEIGHTS);
+    // One stall delays several heights in quick succession, and counts once.
+    const last = this.slowAt.at(-1);
+    const isNewStall = isLate && (last === undefined || state.now - last > 2n * inclusionDelay);
+    if (isNewStall && countsAgainstLeader(isFull, this.isLateProposal(completedAt, inclusionDelay)))
+      this.onSlowHeight(SLOW_WINDOW * baseDelay);
     else if (!isLate && resetsAfterFastHeight) this.slowAt = [];
     this.forgetResolved();
     this.lastDelivery = state.now;
-    // Slow heights are forgotten only with age. Otherwise a leader could alternate slow and fast heights.
-    const since = state.now - SLOW_WINDOW * inclusionDelay;
-    if (this.slowAt.filter((at) => at >= since).length === SLOW_HEIGHTS) this.complain();
+  }
+
+  /** Slow heights are forgotten only with age. Otherwise a leader could alternate slow and fast heights. */
+  private onSlowHeight(period: bigint): void {
+    const { now } = this.context.state;
+    this.slowAt = [...this.slowAt.filter((at) => at >= now - period), now];
+    if (this.slowAt.length >= SLOW_HEIGHTS) this.complain(now + period);
   }
 
   /** Whether the transaction is ordered, expired or unreferenced, and so not delayed by the leader. */
@@ -99,7 +113,7 @@ export class Complaints {
     return record.refCount === 0 || this.context.state.isFinished(record);
   }
 
-  private isLateProposal(completedAt: Nanos | undefined, inclusionDelay: Duration): boolean {
+  private isLateProposal(completedAt: Nanos | undefined, inclusionDelay: bigint): boolean {
     const since = maxTime(this.lastDelivery, this.lastClosed);
     return completedAt !== undefined && completedAt - since > inclusionDelay;
   }
@@ -110,37 +124,47 @@ export class Complaints {
     return oldest;
   }
 
-  private complain(): void {
+  /** A correct leader knows that it did not cause the delay, so it never complains about its own view. */
+  private complain(expiresAt: bigint): void {
     const { state } = this.context;
     const { view } = state;
-    if (state.self === undefined || this.complainedIn === view || !state.viewActive) return;
-    this.complainedIn = view;
+    if (state.self === undefined || state.isLeader || !state.viewActive) return;
+    const sent = this.ownComplaint;
+    if (sent !== undefined) {
+      this.own = { message: sent, expiresAt };
+      return;
+    }
     const { epoch } = state.committee;
     const signature = state.signer.sign(complaintDigest(state.chain, epoch, view));
     state.out.observe({ kind: "complained", view });
-    this.own = { kind: "complaint", epoch, view, validator: state.self, signature };
-    state.out.broadcast(this.own);
+    this.own = { message: { kind: "complaint", epoch, view, validator: state.self, signature }, expiresAt };
+    state.out.broadcast(this.own.message);
   }
 
-  /** Returns true once f + 1 validators have complained about the current view. */
-  onComplaint(message: MessageOf<"complaint">): boolean {
-    const { state } = this.context;
+  /**
+   * Returns true once f + 1 validators have recently complained about the current view. Complaints expire, or
+   * unrelated stalls that are hours apart would add up to a view change.
+   */
+  onComplaint(message: MessageOf<"complaint">, inclusionDelay: Duration): boolean {
+    const { now, view, committee } = this.context.state;
     const known = this.complainers.get(message.validator);
-    if (known === undefined || message.view > known) this.complainers.set(message.validator, message.view);
+    const expiresAt = now + SLOW_WINDOW * inclusionDelay;
+    if (known === undefined || message.view >= known.view)
+      this.complainers.set(message.validator, { view: message.view, expiresAt });
     let count = 0;
-    for (const view of this.complainers.values()) if (view === state.view) count++;
-    return count > state.committee.f;
+    for (const it of this.complainers.values()) if (it.view === view && now <= it.expiresAt) count++;
+    return count > committee.f;
   }
 
-  /** P-6: this replica's complaint about the current view, for retransmission. */
+  /** P-6: this replica's unexpired complaint about the current view, for retransmission. */
   get ownComplaint(): MessageOf<"complaint"> | undefined {
-    return this.own?.view === this.context.state.view ? this.own : undefined;
+    const { now, view } = this.context.state;
+    return this.own?.message.view === view && now <= this.own.expiresAt ? this.own.message : undefined;
   }
 
   reset(): void {
     this.enterView();
     this.complainers.clear();
-    this.complainedIn = undefined;
     this.own = undefined;
   }
 }

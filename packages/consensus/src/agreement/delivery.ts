@@ -7,7 +7,7 @@ import { blockHash, finalDigest, validatorsHash } from "../protocol/signing.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
 import type { AgreementContext } from "./context.ts";
 import type { Instance } from "./instance.ts";
-import type { OpenCut } from "./open-chain.ts";
+import { coversBacklog, type OpenCut } from "./open-chain.ts";
 import { isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
 
 /** Y-1: finality certificates are stored this many heights ahead. Of later ones, only the highest is kept. */
@@ -16,7 +16,8 @@ const CERTIFICATES_AHEAD = 64;
 const COMPACT_EVERY = 4;
 
 export interface DeliveryListener {
-  delivered(height: Height, point: OrderPoint): void;
+  /** `isBacklog` is true if the cut works off a backlog of batches (P-8). */
+  delivered(height: Height, point: OrderPoint, isBacklog: boolean): void;
   /** Called when a higher finality certificate arrives or a height becomes final. */
   progressed(): void;
   /** Y-1: called when a snapshot becomes final, so that a replica can start from it. */
@@ -138,7 +139,7 @@ export class Delivery {
     state.out.push({ kind: "deliver", block });
     state.out.observe({ kind: "delivered", height, transactions: block.transactions.length });
     this.advanceFinalHeight();
-    this.listener.delivered(height, point);
+    this.listener.delivered(height, point, coversBacklog(state, open));
   }
 
   blockAt(height: number): Block | undefined {

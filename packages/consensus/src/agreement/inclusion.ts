@@ -1,4 +1,4 @@
-import { bytesToKey, Duration, Nanos } from "@touchmark/core";
+import { bytesToKey, Duration, Nanos, SECOND } from "@touchmark/core";
 import type { HeldBatch, Lane, LanePosition } from "../lanes/lane.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
@@ -11,6 +11,16 @@ import type { OpenCut } from "./open-chain.ts";
 const NO_SEQ = -1;
 /** V-2: a validator offers only the batches that this many cuts can add to the delivered ones. */
 const OFFERED_CUTS = 2;
+/** V-2: the most that a pause of the leader adds to the inclusion delay. It equals the limit for local lag (P-9). */
+const PAUSE_MAX = SECOND;
+/** A pause is longer than Λ/4 and counts for 2Λ, so no more than this many count at once. */
+const PAUSES_MAX = 8;
+
+/** The time between two consecutive proposals. */
+interface Pause {
+  readonly length: bigint;
+  readonly endedAt: Nanos;
+}
 
 interface Offered {
   readonly seq: number;
@@ -53,6 +63,8 @@ export class Inclusion {
   /** Cached because `nextOffer` is read after every input. */
   private nextOfferCache: NextOffer | undefined;
   private lastOfferAt = 0n;
+  private lastProposalAt: Nanos;
+  private pauses: readonly Pause[] = [];
   private lastDelayChangeHeight = 0;
   private failedViews = 0;
   /** After 2n failed views at one height, the inclusion rule is waived until this height. */
@@ -61,16 +73,17 @@ export class Inclusion {
   constructor(context: ReplicaContext) {
     this.context = context;
     this.delay = context.state.params.inclusionDelay;
+    this.lastProposalAt = context.state.now;
   }
 
-  /** P-9: the inclusion delay, extended while this replica's host is overloaded. */
   get inclusionDelay(): Duration {
-    const { lag, now } = this.context.state;
-    return Duration.of(this.delay + lag.grace(now));
+    return this.delay;
   }
 
   enterView(): void {
     this.version++;
+    this.lastProposalAt = this.context.state.now;
+    this.pauses = [];
     this.offersByLane.clear();
   }
 
@@ -118,6 +131,10 @@ export class Inclusion {
   onProposal(cut: Cut): void {
     this.version++;
     const { state, lanes } = this.context;
+    const length = minTime(state.now - this.lastProposalAt, PAUSE_MAX);
+    if (length > this.delay / 4n)
+      this.pauses = [...this.pauses, { length, endedAt: state.now }].slice(-PAUSES_MAX);
+    this.lastProposalAt = state.now;
     state.rosterAt(cut.height).forEach((key, i) => {
       const tip = cut.tips[i];
       const lane = lanes.get(key);
@@ -232,7 +249,7 @@ export class Inclusion {
   findOmittedLane(open: OpenCut, point: OrderPoint, arrivedAt: Nanos): ValidatorKey | undefined {
     const { state, lanes } = this.context;
     if (point.full || state.delivered.height < this.waivedUntil) return undefined;
-    const before = arrivedAt - this.inclusionDelay;
+    const before = arrivedAt - this.delay - this.graceAt(arrivedAt);
     return state.rosterAt(open.cut.height).find((key, i) => {
       const lane = lanes.get(key);
       const tip = open.cut.tips[i];
@@ -243,6 +260,17 @@ export class Inclusion {
       if (this.highestRequiredSeq(lane, before) <= tip.seq) return false;
       return !this.isAtLimit(lane, from, tip, point.liveBefore[i] ?? 0);
     });
+  }
+
+  /**
+   * V-2, P-9: the extension of the inclusion delay. A leader that has stalled proposes before it has read all
+   * its queued messages. A rejection would add a view timeout to the stall, and P-8 already limits stalls.
+   */
+  private graceAt(arrivedAt: Nanos): bigint {
+    const { lag, now } = this.context.state;
+    return this.pauses
+      .filter(({ endedAt }) => endedAt <= arrivedAt && arrivedAt - endedAt <= 2n * this.delay)
+      .reduce((grace, { length }) => maxTime(grace, length), lag.grace(now));
   }
 
   /** The highest sequence number that was both held locally and known to the leader at time `before`. */

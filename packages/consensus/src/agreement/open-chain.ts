@@ -11,7 +11,7 @@ import { type HeldBatch, type Lane, type LanePosition, positionOf } from "../lan
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderEngine } from "../order/order-engine.ts";
 import type { Extension, LaneAdvance, OrderPoint } from "../order/point.ts";
-import { isBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
+import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { BatchId, Cut, Tip } from "../protocol/messages.ts";
 import { cutDigest } from "../protocol/signing.ts";
@@ -142,7 +142,7 @@ export class OpenChain {
     if (open.missing?.since === since) return open.missing.evaluation;
     // Recompute the order only when all missing bodies have arrived, not after each one.
     const known = open.missing?.evaluation;
-    if (known?.kind === "needsBodies" && known.records.some(isBodyMissing)) return known;
+    if (known?.kind === "needsBodies" && isAnyBodyMissing(known.records)) return known;
     const evaluation = this.validate(open);
     const isMissing = evaluation.kind !== "ready" && evaluation.kind !== "invalid";
     open.missing = isMissing ? { since, evaluation } : undefined;
@@ -397,6 +397,13 @@ interface Advances {
 
 /** V-3: an empty block is allowed if it advances some lane by this fraction of the per-cut limit. */
 const CATCH_UP_FRACTION = 1 / 4;
+
+/** P-8: whether the cut works off a backlog in f + 1 lanes. Byzantine lanes alone cannot make it so. */
+export function coversBacklog({ committee, params }: ReplicaState, { cut, from }: OpenCut): boolean {
+  const batchesMin = CATCH_UP_FRACTION * params.laneAheadBatches;
+  const tips = cut.tips.slice(0, committee.n);
+  return tips.filter(({ seq }, i) => seq - (from[i]?.seq ?? seq) >= batchesMin).length > committee.f;
+}
 
 /** V-3: whether a ledger timer is due in (from, to], after the last final block or any later one. */
 function timerDue(state: ReplicaState, parentHeight: number, from: bigint, to: bigint): boolean {

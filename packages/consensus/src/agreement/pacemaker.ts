@@ -1,5 +1,5 @@
 import { type Digest, Duration, Height, Nanos } from "@touchmark/core";
-import { isBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
+import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
 import type { Instances } from "./instance.ts";
@@ -49,6 +49,8 @@ export class Pacemaker {
   private readonly instances: Instances;
   private timeout: Duration;
   private deadline: Nanos | undefined;
+  /** P-9: the part of the deadline that is due to local lag. */
+  private grace = 0n;
   private lastTimeoutChangeHeight = 0;
   private prospect: (Prospect & { readonly versions: Versions }) | undefined;
   /** The prospect is not recomputed before this time. */
@@ -79,7 +81,16 @@ export class Pacemaker {
   /** P-9: the timeout is extended while this replica's host is overloaded. */
   private newDeadline(): Nanos {
     const { lag, now } = this.context.state;
-    return Nanos.of(now + this.timeout + lag.grace(now));
+    this.grace = lag.grace(now);
+    return Nanos.of(now + this.timeout + this.grace);
+  }
+
+  /** P-9: lag that began after the timer started counts too, because the awaited messages may be queued. */
+  private extended(deadline: Nanos): Nanos {
+    const { lag, now } = this.context.state;
+    const added = maxTime(lag.grace(now) - this.grace, 0n);
+    this.grace += added;
+    return Nanos.of(deadline + added);
   }
 
   viewLeft(): void {
@@ -114,6 +125,7 @@ export class Pacemaker {
       return false;
     }
     this.deadline ??= this.newDeadline();
+    if (state.now >= this.deadline) this.deadline = this.extended(this.deadline);
     return state.now >= this.deadline;
   }
 
@@ -187,7 +199,7 @@ export class Pacemaker {
     const { state, lanes } = this.context;
     if (state.committee.epoch !== cached.epoch || state.delivered.height !== cached.delivered) return false;
     if (until === "delivery") return true;
-    if (typeof until === "object") return until.some(isBodyMissing);
+    if (typeof until === "object") return isAnyBodyMissing(until);
     const sameBodies = state.table.bodyVersion === cached.bodies;
     const sameStates = state.executedHeight === cached.executed && state.finalHeight === cached.final;
     return sameStates && (until === "states" || (sameBodies && lanes.version === cached.lanes));

@@ -1,5 +1,5 @@
 import { type Digest, equalBytes, Height, Nanos } from "@touchmark/core";
-import { isBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
+import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import type { Cut, MessageOf, PrepareCertificate } from "../protocol/messages.ts";
 import { cutDigest, voteDigest } from "../protocol/signing.ts";
 import { minTime } from "../protocol/time.ts";
@@ -109,7 +109,7 @@ export class Proposer {
   private isWaitingForBodies({ parent }: Slot): boolean {
     const missing = this.missingBodies;
     if (missing === undefined || !equalBytes(missing.parent, parent)) return false;
-    return this.context.state.now < missing.until && missing.records.some(isBodyMissing);
+    return this.context.state.now < missing.until && isAnyBodyMissing(missing.records);
   }
 
   /** P-10: under load, the leader pauses between proposals until this time, except after a full block. */

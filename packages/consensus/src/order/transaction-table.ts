@@ -52,8 +52,13 @@ export class TransactionRecord {
 }
 
 /** Whether the transaction's body (its signed bytes) has not arrived and is still needed. */
-export function isBodyMissing({ metadata, refCount }: TransactionRecord): boolean {
+function isBodyMissing({ metadata, refCount }: TransactionRecord): boolean {
   return metadata === undefined && refCount > 0;
+}
+
+/** Searches from the end, because bodies arrive in the order of the list and this runs after every input. */
+export function isAnyBodyMissing(records: readonly TransactionRecord[]): boolean {
+  return records.findLastIndex(isBodyMissing) >= 0;
 }
 
 export class TransactionTable {

@@ -1,5 +1,6 @@
 import { bytesToKey, equalBytes, type Nanos, Seq } from "@touchmark/core";
-import type { FinalityCertificate, LaneBatch, Message, MessageOf, Verified } from "../protocol/messages.ts";
+import { type Lane, positionOf } from "../lanes/lane.ts";
+import type { FinalityCertificate, LaneBatch, Message, MessageOf, Tip, Verified } from "../protocol/messages.ts";
 import { pongDigest } from "../protocol/signing.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
@@ -21,6 +22,18 @@ const PONGS_PER_SECOND = 4;
 const BLOCKS_ACCEPTED_AHEAD = 2 * BLOCKS_AHEAD;
 
 type WantedBatch = MessageOf<"getBatches">["batches"][number];
+
+/**
+ * S-3: the newest batch to send for a request. A long gap is served from its lowest batch, so that the requester
+ * can link every batch that it receives. It would discard most batches from the far end, and request them again.
+ */
+function lastToServe(lane: Lane | undefined, { above, id }: WantedBatch): Tip {
+  const seq = above + SERVED_BATCHES_MAX;
+  if (lane === undefined || lane.forked || id.seq <= Math.max(seq, lane.settled.seq)) return id;
+  if (lane.find(bytesToKey(id.digest)) === undefined) return id;
+  const held = lane.firstAt(seq);
+  return held === undefined ? lane.settled : positionOf(held);
+}
 
 /** Routes each verified message to the component that handles it, and responds to peers that are behind. */
 export class Inbox {
@@ -91,9 +104,9 @@ export class Inbox {
         if (message.epoch === this.state.committee.epoch) this.parts.views.onNewView(message);
         break;
       case "complaint":
-        if (message.epoch === this.state.committee.epoch && this.parts.complaints.onComplaint(message)) {
+        if (message.epoch !== this.state.committee.epoch) break;
+        if (this.parts.complaints.onComplaint(message, this.parts.inclusion.inclusionDelay))
           this.parts.leaveView("P-8 COMPLAINTS");
-        }
         break;
       case "evidence":
         this.parts.lanes.addEvidence(message);
@@ -225,8 +238,9 @@ export class Inbox {
   private runInMemory({ above, id }: WantedBatch, served: Set<string>, onDisk: WantedBatch[]): LaneBatch[] {
     const lane = this.parts.lanes.get(id.lane);
     const run: LaneBatch[] = [];
-    let { digest } = id;
-    for (let seq = id.seq; seq > above && run.length < SERVED_WALK_MAX; seq = Seq.of(seq - 1)) {
+    const last = lastToServe(lane, { above, id });
+    let { digest } = last;
+    for (let { seq } = last; seq > above && run.length < SERVED_WALK_MAX; seq = Seq.of(seq - 1)) {
       const key = bytesToKey(digest);
       if (served.has(key)) break;
       served.add(key);

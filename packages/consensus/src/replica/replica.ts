@@ -143,7 +143,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     this.checkpoints = new Checkpoints(this);
     this.delivery = new Delivery(this, {
       checkpoint: (snapshot) => this.persistCheckpoint(snapshot),
-      delivered: (height, point) => this.onDelivered(height, point),
+      delivered: (height, point, isBacklog) => this.onDelivered(height, point, isBacklog),
       progressed: () => this.onProgress(),
     });
     this.views = new ViewChanger(this, {
@@ -272,7 +272,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     if (this.state.self !== undefined) this.state.out.broadcast(message);
   }
 
-  private onDelivered(height: Height, point: OrderPoint): void {
+  private onDelivered(height: Height, point: OrderPoint, isBacklog: boolean): void {
     const { state } = this;
     const instance = this.instances.find(height);
     const proposal = instance?.proposalOf(state.committee.leaderOf(state.view), state.view);
@@ -293,7 +293,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       return;
     }
     const completedAt = proposal?.incompleteAt ?? proposal?.arrivedAt;
-    this.complaints.onDelivered(point.full, completedAt, this.inclusion.inclusionDelay);
+    this.complaints.onDelivered(point.full || isBacklog, completedAt, this.inclusion.inclusionDelay);
   }
 
   private hasDecidedCut(height: number): boolean {

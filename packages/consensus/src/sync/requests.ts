@@ -23,6 +23,10 @@ const RETRY_DOUBLINGS_MAX = 4;
 const OFFERED_ATTEMPTS_MAX = 2;
 /** The first timeout for data that a vote is waiting for. After it, f + 1 peers are tried at once. */
 const URGENT_TIMEOUT = 50_000_000n;
+/** A response contains a batch's missing ancestors too. Up to this many batches, it counts as small. */
+const SHORT_RUN_MAX = 32;
+/** A list of missing bodies is processed again after this time per body, if that exceeds the batch interval. */
+const RESCAN_TIME_PER_BODY = 20_000n;
 /** The limit on pending requests caused by one validator's offers, or by one lane's sightings. */
 const PENDING_PER_VALIDATOR_MAX = 1_024;
 /** Attempts for a speculative request for a block that may not exist yet. */
@@ -61,6 +65,7 @@ interface PendingRequest {
   /** The number of completed rounds over all peers. */
   rounds: number;
   sendAt: bigint;
+  sentAt: bigint | undefined;
 }
 
 function roundUpSendTime(at: bigint): bigint {
@@ -266,7 +271,7 @@ export class Requests {
 
   /**
    * V-1: requests all bodies that a cut needs. Callers pass the same list, possibly of thousands, after every
-   * input, so each list is processed at most once per batch interval.
+   * input, so each list is processed at most once per batch interval, and a long one less often.
    */
   bodies(
     records: readonly TransactionRecord[],
@@ -277,8 +282,9 @@ export class Requests {
     const { now, params } = this.context.state;
     const scanAt = this.nextScanAt.get(records);
     if (scanAt !== undefined && now < scanAt) return;
-    this.nextScanAt.set(records, now + params.batchInterval);
-    for (const record of records) this.body(record, sourcesOf(record), delay, isFinalData);
+    this.nextScanAt.set(records, now + maxTime(params.batchInterval, BigInt(records.length) * RESCAN_TIME_PER_BODY));
+    for (const record of records)
+      if (record.metadata === undefined) this.body(record, sourcesOf(record), delay, isFinalData);
   }
 
   private add(
@@ -302,7 +308,8 @@ export class Requests {
     const count = this.counts.get(budget.name) ?? 0;
     if (count >= budget.max) return;
     this.counts.set(budget.name, count + 1);
-    const request = { target, peers, isFinalData, tried: [], attempts: 0, rounds: 0, sendAt };
+    const unsent = { tried: [], attempts: 0, rounds: 0, sentAt: undefined };
+    const request = { target, peers, isFinalData, sendAt, ...unsent };
     this.pending.set(key, request);
     this.schedule(request, sendAt);
   }
@@ -372,12 +379,14 @@ export class Requests {
         it.sendAt = roundUpSendTime(now + RETRY_TIMEOUT);
         continue;
       }
+      if (this.postponeForLag(it)) continue;
       const peers = this.nextPeers(it);
       if (peers.length === 0) {
         this.close(key);
         continue;
       }
       it.sendAt = roundUpSendTime(now + timeoutOf(it));
+      it.sentAt = now;
       for (const to of peers) this.send(it.target, to, batches, bodies);
     }
     this.earliest = undefined;
@@ -390,6 +399,23 @@ export class Requests {
     }
     for (const { to, items: txids } of bodies.values())
       for (const part of splitInto(txids, TXIDS_PER_FETCH_MAX)) out.fetch(part, [to]);
+  }
+
+  /**
+   * P-9: postpones a retry while the host lags. The response is probably in a local queue, and a second copy would
+   * add to the lag. Small responses that a vote or a proposal is waiting for are requested again at once.
+   */
+  private postponeForLag(it: PendingRequest): boolean {
+    const { lag, now } = this.context.state;
+    if (it.sentAt === undefined || (isUrgent(it.target) && !this.isLongRun(it.target))) return false;
+    const retryAt = it.sentAt + lag.grace(now);
+    if (retryAt > now) it.sendAt = roundUpSendTime(retryAt);
+    return retryAt > now;
+  }
+
+  private isLongRun(target: RequestTarget): boolean {
+    const id = batchOf(target);
+    return id !== undefined && id.seq - this.heldUpTo(id) > SHORT_RUN_MAX;
   }
 
   /** S-3, Y-1: whether to request a lane's missing batches. A replica far behind gets them with blocks. */

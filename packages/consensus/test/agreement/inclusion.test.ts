@@ -134,6 +134,24 @@ describe("inclusion rule", () => {
     expect(rig.at(LAMBDA / 4n + LAMBDA + 120n * MS).fallsShort(0)).toBe(true);
   });
 
+  test("V-2 a pause between proposals extends Λ for the next 2Λ, by at most 1 s", () => {
+    const afterPause = (length: bigint) => {
+      const rig = new Rig().at(0n).hold(2);
+      rig.at(LAMBDA / 4n).offered();
+      rig.at(length).inclusion.onProposal(rig.cut(0));
+      return rig;
+    };
+    const rig = afterPause(900n * MS);
+    expect(rig.fallsShort(0)).toBe(false);
+    expect(rig.at(900n * MS + LAMBDA).fallsShort(0)).toBe(false);
+    expect(rig.at(900n * MS + LAMBDA + LAMBDA / 4n).fallsShort(0)).toBe(true);
+    expect(afterPause(1_400n * MS).fallsShort(0)).toBe(true);
+    const later = afterPause(900n * MS).hold(3);
+    later.at(900n * MS + LAMBDA / 4n).offered();
+    expect(later.at(900n * MS + 2n * LAMBDA).fallsShort(2)).toBe(false);
+    expect(later.at(900n * MS + 2n * LAMBDA + 1n).fallsShort(2)).toBe(true);
+  });
+
   test("V-2 trace (e): a cut may omit batches that were never offered to this view's leader", () => {
     const rig = new Rig().at(0n).hold(2);
     expect(rig.at(20n * LAMBDA).fallsShort(0)).toBe(false);

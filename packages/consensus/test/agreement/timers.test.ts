@@ -29,7 +29,7 @@ class Rig {
     const validators = SIGNERS.map(keyOf);
     const timer = nextTimerDue === undefined ? {} : { nextTimerDue };
     const genesis = { digest: core.ZERO_DIGEST, time: T0, stateRoot: core.ZERO_DIGEST, validators, ...timer };
-    const signer = core.must(SIGNERS[0], "signer");
+    const signer = core.must(SIGNERS[1], "signer");
     const state = new ReplicaState({ chain: CHAIN, params: PARAMS, genesis, signer });
     const lanes = new LaneSet(CHAIN, state.table, laneCapacity(state.params), {
       held: () => undefined,
@@ -103,6 +103,16 @@ describe("the view timer", () => {
     expect(rig.pacemaker.deadlineAt).toBe(at(6_000n * MS));
     expect(rig.at(6_000n * MS - 1n).tick()).toBe(false);
     expect(rig.at(6_000n * MS).tick()).toBe(true);
+  });
+
+  test("P-5, P-9 lag that begins while the timer runs extends it, by at most 1 s", () => {
+    const rig = new Rig().at(0n).due(1);
+    rig.tick();
+    const { lag } = rig.context.state;
+    lag.onWake(at(1_500n * MS), at(100n * MS));
+    expect(rig.at(1_500n * MS).tick()).toBe(false);
+    lag.onWake(at(2_000n * MS), at(1_600n * MS));
+    expect(rig.at(2_000n * MS).tick()).toBe(true);
   });
 
   test("P-5 restarts on every delivery and every new finality certificate", () => {
@@ -307,21 +317,54 @@ describe("complaints", () => {
     rig.deliver(height);
     rig.complaints.onDelivered(isFull, arrivedAt === undefined ? undefined : at(arrivedAt), LAMBDA);
   };
+  /** Delivers a height late enough that it does not belong to the previous stall. */
+  const stall = (rig: Rig, height: number) => slow(rig.at(rig.context.state.now - T0 + 2n * LAMBDA + 1n), height);
 
   test("P-8 three heights with a transaction due for over 2Λ cause exactly one complaint", () => {
-    const rig = waiting().at(2n * LAMBDA + 1n);
-    slow(rig, 1);
-    slow(rig, 2);
+    const rig = waiting();
+    stall(rig, 1);
+    stall(rig, 2);
     expect(rig.complained).toEqual([]);
-    slow(rig, 3);
+    stall(rig, 3);
     expect(rig.complained.map((it) => it.view)).toEqual([0]);
-    for (const height of [4, 5, 6, 7]) slow(rig, height);
+    for (const height of [4, 5, 6, 7]) stall(rig, height);
     expect(rig.complained).toEqual([]);
+  });
+
+  test("P-8 slow heights within 2Λ count once", () => {
+    const rig = waiting();
+    for (const height of [1, 4]) {
+      stall(rig, height);
+      slow(rig, height + 1);
+      slow(rig.at(rig.context.state.now - T0 + 2n * LAMBDA), height + 2);
+    }
+    expect(rig.complained).toEqual([]);
+  });
+
+  test("P-8, P-9 local lag does not lengthen the period in which slow heights add up", () => {
+    const rig = waiting();
+    stall(rig, 1);
+    stall(rig, 2);
+    const { state } = rig.at(80n * LAMBDA).context;
+    state.lag.onWake(state.now, at(79n * LAMBDA));
+    slow(rig, 3);
+    expect(rig.complained).toEqual([]);
+  });
+
+  test("P-8 a complaint is resent for 40Λ after the last slow height, and sent again after three more", () => {
+    const rig = waiting();
+    for (const height of [1, 2, 3]) stall(rig, height);
+    expect(rig.complained).toHaveLength(1);
+    expect(rig.at(46n * LAMBDA).complaints.ownComplaint).toBeDefined();
+    expect(rig.at(47n * LAMBDA).complaints.ownComplaint).toBeUndefined();
+    for (const height of [4, 5, 6]) stall(rig, height);
+    expect(rig.complained).toHaveLength(1);
   });
 
   test("P-8 a transaction due for at most 2Λ does not make a height slow", () => {
     const rig = waiting().at(2n * LAMBDA);
-    for (const height of [1, 2, 3, 4]) slow(rig, height);
+    slow(rig, 1);
+    for (const height of [2, 3]) stall(rig, height);
     expect(rig.complained).toEqual([]);
   });
 
@@ -346,10 +389,10 @@ describe("complaints", () => {
   test("P-8 trace (o): a full block does not count as slow", () => {
     const rig = waiting().at(2n * LAMBDA + 1n);
     slow(rig, 1);
-    for (const height of [2, 3, 4, 5]) slow(rig, height, true, 2n * LAMBDA);
-    slow(rig, 6);
+    for (const height of [2, 3, 4, 5]) slow(rig.at(BigInt(height) * 3n * LAMBDA), height, true, 2n * LAMBDA);
+    stall(rig, 6);
     expect(rig.complained).toEqual([]);
-    slow(rig, 7);
+    stall(rig, 7);
     expect(rig.complained.length).toBe(1);
   });
 
@@ -357,7 +400,7 @@ describe("complaints", () => {
     const rig = waiting().at(3n * LAMBDA);
     for (const height of [1, 2, 3]) {
       const before = rig.context.state.now - T0;
-      rig.at(before + LAMBDA + 2n);
+      rig.at(before + 2n * LAMBDA + 1n);
       slow(rig, height, true, before + LAMBDA + 1n);
     }
     expect(rig.complained.length).toBe(1);
@@ -373,29 +416,30 @@ describe("complaints", () => {
     state.executedHeight = core.Height.of(PARAMS.window);
     state.finalHeight = core.Height.of(PARAMS.window);
     rig.complaints.tick();
-    for (const height of [5, 6, 7, 8]) slow(rig, height);
+    slow(rig, 5);
+    stall(rig, 6);
+    stall(rig, 7);
     expect(rig.complained).toEqual([]);
-    rig.at(22n * LAMBDA + 2n);
-    for (const height of [9, 10, 11]) slow(rig, height);
+    stall(rig, 8);
     expect(rig.complained.length).toBe(1);
   });
 
   test("P-8 a transaction that is no longer referenced does not count against the leader", () => {
     const rig = waiting().at(9n * LAMBDA);
     rig.context.state.table.release(core.must(rig.context.state.table.find(txidOf("old")), "record"));
-    for (const height of [1, 2, 3, 4]) slow(rig, height);
+    for (const height of [1, 2, 3, 4]) stall(rig, height);
     expect(rig.complained.length).toBe(0);
   });
 
   test("P-8 a new view resets the due transactions", () => {
     const rig = waiting().at(9n * LAMBDA);
     rig.complaints.enterView();
-    for (const height of [1, 2, 3]) slow(rig, height);
+    for (const height of [1, 2, 3]) stall(rig, height);
     expect(rig.complained).toEqual([]);
   });
 
-  test("P-8 only f + 1 complaints about the current view trigger a view change", () => {
-    const rig = new Rig();
+  test("P-8 only f + 1 recent complaints about the current view trigger a view change", () => {
+    const rig = new Rig().at(0n);
     const complain = (validator: number, view: number) =>
       rig.complaints.onComplaint({
         kind: "complaint",
@@ -403,7 +447,9 @@ describe("complaints", () => {
         view: core.View.of(view),
         validator: core.must(rig.context.state.committee.indexes[validator], "index"),
         signature: new Uint8Array(64),
-      });
+      }, LAMBDA);
+    expect(complain(3, 0)).toBe(false);
+    rig.at(40n * LAMBDA + 1n);
     expect(complain(1, 0)).toBe(false);
     expect(complain(1, 0)).toBe(false);
     expect(complain(2, 3)).toBe(false);

@@ -83,6 +83,10 @@ export interface SmallNode {
   crashAt: number | undefined;
   /** Execution cannot start before this time, because an adopted state is being installed. */
   installsUntil: bigint;
+  /** P-9: the node's event loop is blocked until this time. */
+  busyUntil: bigint;
+  /** The events that arrived while the node was busy, oldest first. */
+  readonly backlog: EventQueue<Event>;
   readonly blocks: Map<number, consensus.Block>;
   /** Execution results by height. They survive crashes. */
   readonly executed: Map<number, consensus.ExecutionResult>;
@@ -105,7 +109,7 @@ function createNode(index: number, key: consensus.ValidatorKey, config: consensu
   const history = { records: [], blocks: new Map(), deliveredAt: new Map(), finalAt: new Map() };
   const execution = { executed: new Map<number, consensus.ExecutionResult>(), adopted: [] };
   const state = { incarnation: 0, isDown: false, wakeAt: undefined, steps: 0, halted: undefined };
-  const faults = { crashAt: undefined, installsUntil: 0n };
+  const faults = { crashAt: undefined, installsUntil: 0n, busyUntil: 0n, backlog: new EventQueue<Event>() };
   return {
     index,
     signer,
@@ -152,7 +156,10 @@ export class SmallCluster {
   drops: (from: SmallNode, to: SmallNode, message: consensus.Message) => boolean = () => false;
   /** The execution time of a block on a node. Undefined means that execution never finishes. */
   execution: (node: SmallNode, height: number) => bigint | undefined;
-  private readonly queue = new EventQueue<Event>();
+  /** The time for which a node is busy after an input. */
+  cost: (node: SmallNode, input: consensus.Input) => bigint = () => 0n;
+  /** A node in place of an event means that the node handles the oldest event of its backlog. */
+  private readonly queue = new EventQueue<Event | SmallNode>();
   private readonly verifier: consensus.MessageVerifier;
   /** All recipients share one message object, so it is verified once. */
   private readonly verified = new WeakMap<consensus.Message, consensus.Verified>();
@@ -251,9 +258,32 @@ export class SmallCluster {
   run(until: bigint): void {
     for (let at = this.queue.nextAt; at !== undefined && at <= until; at = this.queue.nextAt) {
       this.now = at;
-      this.handle(this.queue.take());
+      const next = this.queue.take();
+      if ("backlog" in next) this.resume(next);
+      else this.receive(next);
     }
     this.now = until;
+  }
+
+  private receive(event: Event): void {
+    const { to } = event;
+    const isFirst = to.backlog.nextAt === undefined;
+    if (isFirst && to.busyUntil <= this.now) this.handle(event);
+    else {
+      to.backlog.put(this.now, event);
+      if (isFirst) this.queue.put(to.busyUntil, to);
+    }
+  }
+
+  private resume(node: SmallNode): void {
+    if (node.busyUntil <= this.now) this.handle(node.backlog.take());
+    if (node.backlog.nextAt !== undefined)
+      this.queue.put(node.busyUntil > this.now ? node.busyUntil : this.now, node);
+  }
+
+  private step(node: SmallNode, input: consensus.Input): void {
+    this.perform(node, node.replica.step(input));
+    node.busyUntil = this.now + this.cost(node, input);
   }
 
   private handle(event: Event): void {
@@ -262,9 +292,9 @@ export class SmallCluster {
     const now = core.Nanos.of(this.now);
     if ("message" in event) {
       const message = this.verify(event.message);
-      this.perform(to, to.replica.step({ now, kind: "message", from: event.from, message }));
+      this.step(to, { now, kind: "message", from: event.from, message });
     } else if (event.wakeFor === undefined || event.wakeFor === to.wakeAt) {
-      this.perform(to, to.replica.step({ now, ...event.input } as consensus.Input));
+      this.step(to, { now, ...event.input } as consensus.Input);
     }
     to.steps++;
   }
