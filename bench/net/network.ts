@@ -1,16 +1,18 @@
-/** Measures four validator processes on this host: throughput, latency, memory and CPU time. */
+/** Measures validator processes on this host: throughput, latency, memory and CPU time. */
 import { must } from "@touchmark/core";
 import type { Bench, FigureKind, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import { until } from "../until.ts";
 import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./baselines.ts";
+import { breakdown, scrape } from "./breakdown.ts";
 import { delayBench } from "./delay.ts";
-import { NODES } from "./load.ts";
 import { quantile, readNodes, threadSecondsOf, WORKERS } from "./node-figures.ts";
 import { saturationBenches } from "./saturation.ts";
 import { singleNodeBench } from "./single-node.ts";
 
 const NS_PER_SECOND = 1e9;
+/** The time allowed for one scrape of all nodes. */
+const SCRAPE_MS = 500;
 const [IDLE_MS, IDLE_MS_TINY] = [8_000, 100];
 
 async function measurePeak({ load, baselines, method }: MethodSetup): Promise<readonly Measured[]> {
@@ -18,12 +20,12 @@ async function measurePeak({ load, baselines, method }: MethodSetup): Promise<re
   const count = signed.flat().length;
   const rates = [await baselines.verified()];
   await baselines.delay();
-  const before = await readNodes(load.network, NODES);
+  const before = await readNodes(load);
   const pids = before.map((_, i) => load.network.pidOf(i));
   const [threadsBefore, clientBefore] = [pids.map(threadSecondsOf), process.cpuUsage()];
   const rate = await method.peak(signed);
   const [threadsAfter, client] = [pids.map(threadSecondsOf), process.cpuUsage(clientBefore)];
-  const after = await readNodes(load.network, NODES);
+  const after = await readNodes(load);
   const idleDelay = await baselines.delay();
   rates.push(await baselines.verified());
   const signature = await baselines.signatureNanos();
@@ -45,18 +47,33 @@ async function measurePeak({ load, baselines, method }: MethodSetup): Promise<re
   ];
 }
 
-async function measureLatency({ baselines, method }: MethodSetup): Promise<readonly Measured[]> {
-  const samples = [await method.latenciesAt100(), await method.latenciesAtRest()];
+/** Prints the breakdown of the phase. No scrape overlaps a measured transfer. */
+async function latenciesAt100({ load, method, sizes }: MethodSetup): Promise<readonly number[]> {
+  const first = await scrape(load);
+  // The method pauses first. A scrape near the end of the pause excludes the work left over from the peak.
+  const scrapeAfterPause = async () => {
+    if (sizes.settleMs < SCRAPE_MS) return first;
+    await until(performance.now() + sizes.settleMs - SCRAPE_MS);
+    return await scrape(load);
+  };
+  const [latencies, before] = await Promise.all([method.latenciesAt100(), scrapeAfterPause()]);
+  process.stderr.write(`\n${breakdown(before, await scrape(load))}\n\n`);
+  return latencies;
+}
+
+async function measureLatency(setup: MethodSetup): Promise<readonly Measured[]> {
+  const { baselines, method } = setup;
+  const samples = [await latenciesAt100(setup), await method.latenciesAtRest()];
   const baseline = await baselines.medianFinality();
   return samples.flatMap((it) => [0.5, 0.99].map((share) => ({ value: quantile(it, share), baseline })));
 }
 
 async function measureIdle({ load, baselines }: MethodSetup, ms: number): Promise<readonly Measured[]> {
-  const [before, startedAt] = [await readNodes(load.network, NODES), performance.now()];
+  const [before, startedAt] = [await readNodes(load), performance.now()];
   const baselineBefore = await baselines.cpuSeconds();
   await until(startedAt + ms);
   const seconds = (performance.now() - startedAt) / 1_000;
-  const after = await readNodes(load.network, NODES);
+  const after = await readNodes(load);
   const shares = after.map(
     (it, i) => (100 * (it.cpuSeconds - must(before[i], "a node").cpuSeconds)) / seconds,
   );
@@ -69,7 +86,7 @@ function cpuKind(bench: string): FigureKind {
 }
 
 /** The headline figures. `pnpm bench net --quick` runs only this benchmark. */
-const headlineBench: Bench = {
+export const headlineBench: Bench = {
   isOnce: true,
   isQuick: true,
   kinds: [
