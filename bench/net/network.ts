@@ -7,6 +7,7 @@ import { type MethodSetup, SIX_MESSAGES, VERIFIED_BY_TWO, withNetwork } from "./
 import { breakdown, scrape } from "./breakdown.ts";
 import { delayBench } from "./delay.ts";
 import { quantile, readNodes, threadSecondsOf, WORKERS } from "./node-figures.ts";
+import { outageBench } from "./outage.ts";
 import { saturationBenches } from "./saturation.ts";
 import { singleNodeBench } from "./single-node.ts";
 
@@ -121,6 +122,7 @@ export const netBenches: readonly Bench[] = [
   headlineBench,
   idleBench,
   ...saturationBenches,
+  outageBench,
   delayBench,
   singleNodeBench,
 ];

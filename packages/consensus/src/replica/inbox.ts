@@ -1,6 +1,13 @@
 import { bytesToKey, equalBytes, type Nanos, Seq } from "@touchmark/core";
 import { type Lane, positionOf } from "../lanes/lane.ts";
-import type { FinalityCertificate, LaneBatch, Message, MessageOf, Tip, Verified } from "../protocol/messages.ts";
+import type {
+  FinalityCertificate,
+  LaneBatch,
+  Message,
+  MessageOf,
+  Tip,
+  Verified,
+} from "../protocol/messages.ts";
 import { pongDigest } from "../protocol/signing.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaState } from "../state/replica-state.ts";

@@ -282,7 +282,10 @@ export class Requests {
     const { now, params } = this.context.state;
     const scanAt = this.nextScanAt.get(records);
     if (scanAt !== undefined && now < scanAt) return;
-    this.nextScanAt.set(records, now + maxTime(params.batchInterval, BigInt(records.length) * RESCAN_TIME_PER_BODY));
+    this.nextScanAt.set(
+      records,
+      now + maxTime(params.batchInterval, BigInt(records.length) * RESCAN_TIME_PER_BODY),
+    );
     for (const record of records)
       if (record.metadata === undefined) this.body(record, sourcesOf(record), delay, isFinalData);
   }

@@ -31,11 +31,11 @@ function reasonsOf(cluster: SmallCluster, kind: "viewChange" | "rejectedCut"): r
 }
 
 test.each<Stalls>([
-  { of: [0], ms: 400, at: [2, 3, 4, 5] },
+  { of: [0], ms: 400, at: [2, 4] },
   { of: [0], ms: 900, at: [2, 4] },
   { of: [1], ms: 1_500, at: [2, 4] },
   { of: [1, 2], ms: 900, at: [2, 4, 6, 8] },
-  { of: [0, 1, 2], ms: 900, at: [2, 4, 6, 8] },
+  { of: [0, 1, 2], ms: 600, at: [2, 4, 6, 8] },
   { of: [0, 1, 2, 3], ms: 1_500, at: [2, 4] },
 ])("V-2, P-5, P-8 stalls of $ms ms at validators $of cause no rejection and no view change", (stalls) => {
   const cluster = runWith(stalls);

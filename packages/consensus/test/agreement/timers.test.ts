@@ -318,7 +318,8 @@ describe("complaints", () => {
     rig.complaints.onDelivered(isFull, arrivedAt === undefined ? undefined : at(arrivedAt), LAMBDA);
   };
   /** Delivers a height late enough that it does not belong to the previous stall. */
-  const stall = (rig: Rig, height: number) => slow(rig.at(rig.context.state.now - T0 + 2n * LAMBDA + 1n), height);
+  const stall = (rig: Rig, height: number) =>
+    slow(rig.at(rig.context.state.now - T0 + 2n * LAMBDA + 1n), height);
 
   test("P-8 three heights with a transaction due for over 2Λ cause exactly one complaint", () => {
     const rig = waiting();
@@ -441,13 +442,16 @@ describe("complaints", () => {
   test("P-8 only f + 1 recent complaints about the current view trigger a view change", () => {
     const rig = new Rig().at(0n);
     const complain = (validator: number, view: number) =>
-      rig.complaints.onComplaint({
-        kind: "complaint",
-        epoch: core.Epoch.of(0),
-        view: core.View.of(view),
-        validator: core.must(rig.context.state.committee.indexes[validator], "index"),
-        signature: new Uint8Array(64),
-      }, LAMBDA);
+      rig.complaints.onComplaint(
+        {
+          kind: "complaint",
+          epoch: core.Epoch.of(0),
+          view: core.View.of(view),
+          validator: core.must(rig.context.state.committee.indexes[validator], "index"),
+          signature: new Uint8Array(64),
+        },
+        LAMBDA,
+      );
     expect(complain(3, 0)).toBe(false);
     rig.at(40n * LAMBDA + 1n);
     expect(complain(1, 0)).toBe(false);

@@ -1,0 +1,38 @@
+import { bytesToKey, SECOND } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { eventsOf, MS, orderOf, submitMany } from "../support/cluster-checks.ts";
+import { SmallCluster, T0 } from "../support/small-cluster.ts";
+
+const OUTAGE_SECONDS = 26;
+const PER_SECOND = 100;
+
+test("S-3, P-8, P-9 after an outage, the backlog is fetched about once and is ordered in half of the time", () => {
+  const cluster = new SmallCluster(4, { delay: 2n * MS });
+  const stopped = [cluster.at(2), cluster.at(3)];
+  const count = OUTAGE_SECONDS * PER_SECOND;
+  cluster.run(T0 + SECOND);
+  for (const node of stopped) cluster.crash(node);
+  submitMany(cluster, count, cluster.now, SECOND / BigInt(PER_SECOND));
+  cluster.run(cluster.now + BigInt(OUTAGE_SECONDS + 1) * SECOND);
+
+  const received = { batches: 0, bodies: 0 };
+  const batches = new Set<string>();
+  // A saturated host: a backlog of 512 batches takes longer than any request's first timeout.
+  cluster.cost = (node, input) => {
+    const message = input.kind === "message" ? input.message : undefined;
+    if (node.index === 2 && input.kind === "checked") received.bodies++;
+    if (node.index === 2 && message?.kind === "batch") {
+      received.batches++;
+      batches.add(bytesToKey(message.batch.signature));
+    }
+    return message !== undefined || input.kind === "checked" ? MS / 2n : 0n;
+  };
+  for (const node of stopped) cluster.restart(node);
+  cluster.run(cluster.now + (BigInt(OUTAGE_SECONDS) * SECOND) / 2n);
+
+  expect(cluster.nodes.map((node) => orderOf(node).length)).toEqual(Array(4).fill(count));
+  expect(received.batches).toBeLessThan(1.5 * batches.size);
+  expect(received.bodies).toBeLessThan(1.5 * count);
+  // The only view change is the one that the outage caused.
+  expect(cluster.nodes.map((node) => eventsOf(node, "viewChange").length)).toEqual([1, 1, 1, 1]);
+});
