@@ -81,12 +81,12 @@ export function runChecked(plan: Plan, options: Omit<RunOptions, "protocol"> = {
 
 const SEARCH_RUNS_MAX = 5_000;
 
-/** Searches until a run with this planted fault fails. */
-export function firstFailure(name: string): RandomRun {
+/** Searches until a run with this planted fault fails. With `property`, the run must violate that property. */
+export function firstFailure(name: string, property?: string): RandomRun {
   const search = new Search({ protocol: touchmark, plantedFault: must(PLANTED_FAULTS.get(name), name) });
   for (let seed = 1; seed <= SEARCH_RUNS_MAX; seed++) {
     const run = search.next(seed);
-    if (run.violations.length > 0) return run;
+    if (run.violations.some((it) => property === undefined || it.property === property)) return run;
   }
   throw new Error(`${SEARCH_RUNS_MAX} runs did not expose ${name}`);
 }

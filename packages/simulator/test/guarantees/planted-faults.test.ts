@@ -39,7 +39,7 @@ function byScenario(): readonly string[] {
 test.each(BY_SEARCH)(
   "random search detects %s by %s, and the same scenario passes without it",
   (name, property) => {
-    const { violations, lines } = firstFailure(name);
+    const { violations, lines } = firstFailure(name, property);
     expect(violations.map((it) => it.property)).toContain(property);
     const scenario = parseScenario(lines.join("\n"));
     expect(scenario instanceof ScenarioError ? scenario : runScenario(scenario)).toEqual([]);
