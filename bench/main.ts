@@ -24,6 +24,7 @@ async function runAll(options: Options, { benches, isWanted }: Selection): Promi
     repeats: runsOfOnce,
     minutes,
     rate,
+    workload: options.workload,
     validators: options.validators,
     hasTargets: !isTiny,
   };

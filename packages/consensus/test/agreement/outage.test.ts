@@ -1,18 +1,20 @@
-import { bytesToKey, SECOND } from "@touchmark/core";
+import { bytesToKey, MINUTE, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { eventsOf, MS, orderOf, submitMany } from "../support/cluster-checks.ts";
+import { eventsOf, MS, orderOf } from "../support/cluster-checks.ts";
 import { SmallCluster, T0 } from "../support/small-cluster.ts";
 
-const OUTAGE_SECONDS = 26;
-const PER_SECOND = 100;
+/** Long enough that a lane's backlog exceeds what a replica can queue without a predecessor (S-3). */
+const OUTAGE_SECONDS = 160;
+const PER_SECOND = 16;
 
-test("S-3, P-8, P-9 after an outage, the backlog is fetched about once and is ordered in half of the time", () => {
+test("S-3, P-8, P-9 after an outage, the backlog is fetched about once and is ordered in a tenth of the time", () => {
   const cluster = new SmallCluster(4, { delay: 2n * MS });
   const stopped = [cluster.at(2), cluster.at(3)];
   const count = OUTAGE_SECONDS * PER_SECOND;
   cluster.run(T0 + SECOND);
   for (const node of stopped) cluster.crash(node);
-  submitMany(cluster, count, cluster.now, SECOND / BigInt(PER_SECOND));
+  for (let i = 0; i < count; i++)
+    cluster.submit(cluster.now + (BigInt(i) * SECOND) / BigInt(PER_SECOND), `${i}`, i % 2, 4n * MINUTE);
   cluster.run(cluster.now + BigInt(OUTAGE_SECONDS + 1) * SECOND);
 
   const received = { batches: 0, bodies: 0 };
@@ -28,7 +30,7 @@ test("S-3, P-8, P-9 after an outage, the backlog is fetched about once and is or
     return message !== undefined || input.kind === "checked" ? MS / 2n : 0n;
   };
   for (const node of stopped) cluster.restart(node);
-  cluster.run(cluster.now + (BigInt(OUTAGE_SECONDS) * SECOND) / 2n);
+  cluster.run(cluster.now + (BigInt(OUTAGE_SECONDS) * SECOND) / 10n);
 
   expect(cluster.nodes.map((node) => orderOf(node).length)).toEqual(Array(4).fill(count));
   expect(received.batches).toBeLessThan(1.5 * batches.size);
