@@ -36,6 +36,9 @@ test("S-3, P-8, P-9 after an outage, the backlog is fetched less than twice and 
   expect(received.batches).toBeLessThan(1.5 * batches.size);
   // Requests that time out before the lag has been measured are repeated once.
   expect(received.bodies).toBeLessThan(2 * count);
-  // The only view change is the one that the outage caused.
-  expect(cluster.nodes.map((node) => eventsOf(node, "viewChange").length)).toEqual([1, 1, 1, 1]);
+  // The outage ends view 0. View 1 can time out while the restarted validators fetch the data of its first cut.
+  for (const node of cluster.nodes) {
+    expect(eventsOf(node, "viewChange").length).toBeLessThanOrEqual(2);
+    expect([...eventsOf(node, "complained"), ...eventsOf(node, "rejectedCut")]).toEqual([]);
+  }
 });
