@@ -25,14 +25,14 @@ import { fromNow, itemAt, type Party } from "./workload.ts";
 
 export type RecentBlock = Pick<SealChallenge, "height" | "block">;
 
-export interface TransactionStep {
+interface TransactionStep {
   readonly action: string;
   readonly by: { readonly name: string; readonly key: SecretKey };
   /** Called when the step is sent, so that deadlines and challenges are fresh. */
   readonly ops: (recentBlock: () => Promise<RecentBlock>) => readonly Op[] | Promise<readonly Op[]>;
 }
 
-export interface PassportStep {
+interface PassportStep {
   readonly action: "passport";
   readonly unit: Id<"unit">;
   /** The state entries to prove. */

@@ -1,6 +1,6 @@
 /** Line plots, tables and pages for reports. The output loads no scripts, fonts or images. */
 
-export interface Point {
+interface Point {
   readonly x: number;
   readonly y: number;
 }
@@ -13,7 +13,7 @@ export interface Series {
   readonly isDashed?: boolean;
 }
 
-export interface Axis {
+interface Axis {
   /** Includes the unit, such as "Latency (ms)". */
   readonly label: string;
   /** A logarithmic axis omits points that are not positive. A linear axis starts at 0. */

@@ -1,7 +1,7 @@
 /** When the requests of a load test are due. Times are milliseconds since the start of the test. */
 
 /** Requests per second at the start and at the end of a stage. The rate changes linearly between them. */
-export interface Rates {
+interface Rates {
   readonly from: number;
   readonly to: number;
 }
