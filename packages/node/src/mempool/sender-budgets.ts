@@ -73,6 +73,8 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
   private readonly options: SenderBudgetsOptions;
   private readonly chainPrefix: Uint8Array;
   private readonly buckets = new Map<string, Bucket>();
+  /** The ledger returns the same ids for each transaction of a sender, and encoding one is slow. */
+  private readonly names = new WeakMap<BudgetId, string>();
   /** Keys cost nothing to create, so all unknown senders share one budget. */
   private readonly unknown: Bucket = { emptyAt: 0n, chargedSinceRead: 0n };
   private evictedAt = 0n;
@@ -127,7 +129,8 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
   }
 
   private bucketOf({ id }: Budget, now: bigint): Bucket {
-    const name = bytesToKey(storeKey(budgetUsage, id));
+    const name = this.names.get(id) ?? bytesToKey(storeKey(budgetUsage, id));
+    this.names.set(id, name);
     let bucket = this.buckets.get(name);
     if (bucket === undefined) {
       bucket = { emptyAt: now, chargedSinceRead: LEDGER_READ_INTERVAL };
