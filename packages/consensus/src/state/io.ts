@@ -63,7 +63,8 @@ export interface StateMachine<I, E> {
  * An action that the replica requires of its host. The host must preserve these guarantees:
  *
  * - `persist` appends to the WAL. A `send`, `broadcast`, `adopt` or `deliver` takes effect only after all
- *   earlier records are durable.
+ *   earlier records are durable. If the replica has sent PREPARE for the block, a `deliver` needs only the
+ *   records that earlier effects needed.
  * - Records before a checkpoint may be deleted once it and the state at its height are durable (Y-1).
  * - `broadcast` goes to every validator and joiner, and also returns to this replica as a message.
  *   A replica's own vote therefore counts only once it is durable.

@@ -1,5 +1,7 @@
 import {
+  type Block,
   defaultParams,
+  type Effect,
   isValidatorKey,
   type PeerKey,
   type ReplicaConfig,
@@ -228,6 +230,39 @@ test("N-384 a checkpoint stores the bodies that it retains again, and no others"
   validator.start();
   expect(validator.wal.bodies).toEqual([utf8ToBytes("pending")]);
 });
+
+test.each([
+  ["that the replica has prepared", true, false, true],
+  ["that the replica has not prepared", false, false, false],
+  ["whose PREPARE is not durable yet", true, true, false],
+])(
+  "N-1 a block %s waits for a further write only if its data may not be durable",
+  async (_, isPrepared, isVotePending, isAtOnce) => {
+    const validator = must(createValidators()[0], "a validator");
+    const vote = voteOf(1);
+    if (vote.kind !== "sent" || vote.message.kind !== "prepare") throw new Error("expected a PREPARE");
+    const { epoch, height, digest } = vote.message;
+    const horizon = Nanos.of(1n);
+    const block: Block = {
+      ...{ epoch, height, digest: isPrepared ? digest : ROOT, parentBlockHash: GENESIS, blockHash: ROOT },
+      ...{ cut: { height, parent: GENESIS, horizon, tips: [] }, horizon, timersUntil: horizon },
+      ...{ transactions: [], isCheckpoint: false, keyChanges: undefined },
+    };
+    const steps: Effect[][] = [
+      [
+        { kind: "persist", record: vote },
+        { kind: "send", to: validator.key, message: vote.message },
+      ],
+      [{ kind: "deliver", block }],
+    ];
+    validator.loop = validator.createLoop(() => ({ step: () => steps.shift() ?? [] }));
+    validator.start();
+    if (!isVotePending) await until(() => validator.wal.durable.length > 0);
+    validator.loop.step({ kind: "tick" });
+    expect(validator.blocks.has(1)).toBe(isAtOnce);
+    await until(() => validator.blocks.has(1));
+  },
+);
 
 function checkpointWith(height: number, retained: readonly WalEntry[]): WalRecord {
   const record = checkpointOf(height, 0, 0);

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { NodeError } from "../../../src/runtime/errors.ts";
 import { SimulatedDisk } from "../simulated-disk.ts";
 import { filesOf, openWal, readWal, WAL_PATH } from "./open-wal.ts";
@@ -48,6 +48,25 @@ test("N-30 data that no callback waits for is written with the next commit or af
   wal.append(recordOf(3));
   await vi.waitUntil(() => writes.length === 2);
   await wal.close();
+  expect(writes.length).toBe(2);
+});
+
+test("N-30 afterNextWrite starts no write, and keeps its place among the callbacks", async () => {
+  const { wal, writes } = await watchedWal();
+  const calls: string[] = [];
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  wal.storeBody(bodyOf(1));
+  wal.afterNextWrite(() => calls.push(`acknowledged after ${writes.length}`));
+  for (let turn = 0; turn < 5; turn++) await nextTurn();
+  expect([writes, calls]).toEqual([[], []]);
+  wal.whenDurable(() => calls.push("sent"));
+  await durable(wal);
+  expect(calls).toEqual(["acknowledged after 1", "sent"]);
+  wal.storeBody(bodyOf(2));
+  const acknowledged = new Promise<void>((resolve) => wal.afterNextWrite(resolve));
+  vi.runAllTimers();
+  await acknowledged;
   expect(writes.length).toBe(2);
 });
 
