@@ -5,6 +5,7 @@ import { maxTime, minTime } from "../protocol/time.ts";
 interface Progress {
   readonly params: Params;
   readonly finalHeight: number;
+  readonly highestFinalHeight: number;
 }
 
 /**
@@ -44,7 +45,7 @@ export class Batching {
 
   /** The earliest time for a proposal at this height, after one made at `last`. */
   proposalAt(last: bigint, height: number): bigint {
-    const { finalHeight, params } = this.state;
-    return height > finalHeight + 1 ? last + params.batchingDelay : last;
+    const { highestFinalHeight, params } = this.state;
+    return height > highestFinalHeight + 1 ? last + params.batchingDelay : last;
   }
 }

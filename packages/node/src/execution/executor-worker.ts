@@ -1,4 +1,5 @@
 /** N-41: entry point of the executor thread. Only `ExecutorThread` starts it. */
+import { randomInt } from "node:crypto";
 import { type MessagePort, workerData } from "node:worker_threads";
 import {
   type ArchiveRequest,
@@ -78,8 +79,11 @@ export interface ExecutorInfo {
 export type Startup = ExecutorInfo | { readonly error: SerializedError };
 
 const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
-/** N-392: the longest time for which a change stays in the write buffer. */
-const FLUSH_AFTER_MS = 1_000;
+/**
+ * N-392: how long a change stays in the write buffer. A flush pauses execution, so the time varies. Otherwise
+ * all validators would pause after the same block.
+ */
+const FLUSH_AFTER_MS = { min: 700, max: 1_300 };
 
 const port = workerPort();
 
@@ -254,7 +258,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.flushTimer = setTimeout(() => {
       this.flushTimer = undefined;
       this.attempt(() => this.executor.store.flush());
-    }, FLUSH_AFTER_MS);
+    }, randomInt(FLUSH_AFTER_MS.min, FLUSH_AFTER_MS.max));
   }
 
   /** N-49: prunes in small steps, with pauses that leave most of the time to block execution. */
