@@ -145,6 +145,7 @@ export {
   makerShare,
   orderTotal,
   priceCoversDues,
+  royaltiesAndKitFee,
 } from "./modules/orders/terms.ts";
 export { codeUseDigest } from "./modules/recalls/codes.ts";
 export { machineRecallCovers, targetOfLink } from "./modules/recalls/links.ts";

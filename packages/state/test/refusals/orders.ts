@@ -74,6 +74,7 @@ const setUpWithoutTimers = (options: LedgerOptions) => new OrderFixture({ ...opt
 const OFFERS = casesOf(setUp, {
   "offer.publish": {
     ok: (it) => it.code("Mia", it.offerOp()),
+    TERMS_CHANGED: (it) => it.code("Mia", it.offerOp({ maxDuesPerUnit: amount(0) })),
     ROLE_MISSING: (it) => it.code("Sue", it.offerOp()),
     NOT_VERIFIED: (it) => [unverify(it.ledger, "Mia"), it.code("Mia", it.offerOp())],
     WRONG_STATUS: (it) => [it.plantKit({ status: "RETIRED" }), it.code("Mia", it.offerOp())],
@@ -146,6 +147,7 @@ const OFFERS = casesOf(setUp, {
 const PLACEMENT = casesOf(setUp, {
   "order.place": {
     ok: (it) => place(it),
+    TERMS_CHANGED: (it) => it.code("Cy", { ...it.placeOp(), maxDuesPerUnit: amount(0) }),
     PRICE_TOO_LOW: (it) => place(it, { unitPrice: amount(435) }),
     BOND_TOO_LOW: (it) => place(it, { bond: amount(599) }),
     PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), place(it)],

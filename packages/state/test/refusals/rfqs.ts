@@ -47,6 +47,7 @@ function bidRefusals(bid: BidBuilder) {
       it.code("Mia", bid(it, { licence: it.plantLicence(3, { status: "REVOKED" }) })),
     KIT_MISMATCH: after(bid, (it) => it.plantKit({ version: toId("vers", NO_RFQ) })),
     CURRENCY_MISMATCH: after(bid, (it) => it.plantKit({ currency: "USD" })),
+    TERMS_CHANGED: (it: RfqFixture) => it.code("Mia", { ...bid(it), maxDuesPerUnit: amount(0) }),
     PRICE_TOO_LOW: after(bid, (it) => it.plantKit({ fee: amount(6_000) })),
     PENALTY_TOO_HIGH: after(bid, (it) => setParameter(it, "lateBpsMax", 999)),
     LICENCE_EXHAUSTED: (it: RfqFixture) => it.code("Mia", bid(it, { licence: it.plantLicence(2) })),
@@ -103,6 +104,7 @@ const cancel = (rfq: Id<"rfq">) => ({ kind: "rfq.cancel", rfq }) as const;
 const BIDDING = casesOf(setUp, {
   "rfq.publish": {
     ok: (it) => publish(it),
+    TERMS_CHANGED: (it) => it.code("Cy", { ...it.publishOp(), maxDuesPerUnit: amount(0) }),
     PRICE_TOO_LOW: (it) => publish(it, { maxUnitPrice: amount(354) }),
     BOND_TOO_LOW: (it) => publish(it, { bond: amount(599) }),
     PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), publish(it)],

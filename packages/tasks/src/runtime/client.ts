@@ -379,7 +379,7 @@ export class TaskClient {
 
   /**
    * Like `confirm`, but does not wait for the preview. Use it outside a step, and before an upload. A host with a
-   * `review` hook may ask only there, so a read or a deadline that must follow the answer belongs in a `FinishStep`.
+   * `review` hook may ask only there, so a deadline that must follow the answer belongs in a `FinishStep`.
    */
   async confirmNow(summary: Summary): Promise<void> {
     this.confirmations++;

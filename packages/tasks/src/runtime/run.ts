@@ -11,8 +11,8 @@ import { getOrCreate } from "./store.ts";
 type Operations = Op | readonly Op[];
 
 /**
- * Is called for the preview and the review, and again after the user's last answer, just before signing. It can
- * throw if a price has changed since. Its two results may differ only in deadlines that start at the current time.
+ * Is called for the preview and the review, and again after the user's last answer, just before signing. Its two
+ * results may differ only in deadlines that start at the current time.
  */
 type FinishStep = () => Operations | Promise<Operations>;
 

@@ -23,13 +23,13 @@ import {
   certificateStatus,
   certificates,
   kits,
-  type Op,
   orderTotal,
   programmes,
   type Quote,
   quoteFields,
   type Rfq,
   rfqs,
+  royaltiesAndKitFee,
   standards,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -53,7 +53,7 @@ import {
   describeTerms,
   plannedLines,
 } from "./order-summary.ts";
-import { checkPrice, requireSameDues } from "./order-terms.ts";
+import { checkPrice } from "./order-terms.ts";
 import { licenceNotes } from "./orders.ts";
 import { readBids, requireRfqStatus, showRfq } from "./rfqs.ts";
 
@@ -141,18 +141,14 @@ export const createBid = task({
       await checkQuote(client, id, rfq, quote, earlier);
       const { kit = earlier?.resources.kit, licence = earlier?.resources.licence } = input;
       const resources = { kit, licence, ...(await qualify(client, rfq, input.machine)) };
-      const feeSeq = await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
-      // The RFQ has fixed the royalty.
-      const atShownFee = (operation: Op) => async () => {
-        await requireSameDues(client, { kit, feeSeq });
-        return operation;
-      };
-      if (rfq.bidding.kind === "open") return atShownFee(op("rfq.bid", { rfq: id, ...quote, ...resources }));
+      const maxDuesPerUnit = await confirmBid(client, rfq, { ...resources, ...quote }, earlier === undefined);
+      if (rfq.bidding.kind === "open")
+        return op("rfq.bid", { rfq: id, ...quote, ...resources, maxDuesPerUnit });
       const sealed = { ...quote, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
       const commitment = client.proofs.bid({ rfq: id, bidder: await client.me(), ...sealed });
       // A commitment whose salt is lost forfeits the deposit, so the salt is durable before anything is signed.
       await client.keepSecret(secretName(commitment), () => encode(sealedBidSchema(), sealed));
-      return atShownFee(op("rfq.commit", { rfq: id, commitment, ...resources }));
+      return op("rfq.commit", { rfq: id, commitment, ...resources, maxDuesPerUnit });
     });
     const [sealed] = receipt.ids("bid", "rfq.committed", "bid");
     const revealed = sealed !== undefined && input.shouldWait ? await reveal(client, input, run) : undefined;
@@ -214,13 +210,13 @@ async function checkQuote(
     );
 }
 
-/** Returns the sequence number of the kit's fee in the summary. */
+/** Returns the royalties and the kit fee per unit that the summary shows. */
 async function confirmBid(
   client: TaskClient,
   rfq: Rfq,
   bid: BidResources & Quote,
   isFirst: boolean,
-): Promise<number | undefined> {
+): Promise<Amount> {
   const { agreement, buyer, priceSeq, table, fundBps, bidding } = rfq;
   const { currency, bond } = agreement;
   const { kit, unitPrice, dueAt } = bid;
@@ -248,7 +244,7 @@ async function confirmBid(
       ...(bid.licence === undefined ? await licenceNotes(client, terms.version) : []),
     ],
   });
-  return feeSeq;
+  return royaltiesAndKitFee(dues);
 }
 
 type Qualification = BidResources["qualifications"][number];

@@ -11,6 +11,7 @@ import {
   type Offer,
   offers,
   orderTotal,
+  royaltiesAndKitFee,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
@@ -31,7 +32,7 @@ import {
 } from "./deal-fields.ts";
 import { storedFiles } from "./order-checks.ts";
 import { describeTerms, plannedLines } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues, requireSameDues } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
 
@@ -106,7 +107,7 @@ export const createOffer = task({
           ...(await describeTerms(client, agreement)),
         ],
       });
-      const operation = op("offer.publish", {
+      return op("offer.publish", {
         agreement,
         kit,
         licence,
@@ -117,11 +118,8 @@ export const createOffer = task({
         qty,
         firm,
         until,
+        maxDuesPerUnit: royaltiesAndKitFee(dues),
       });
-      return async () => {
-        await requireSameDues(client, sample);
-        return operation;
-      };
     });
     const files = await storeDocuments(client, run, [contract], "public");
     return { offer: receipt.id("offr", "offer.published", "offer"), files };

@@ -225,23 +225,3 @@ export async function checkPrice(
     "PRICE_TOO_LOW",
   );
 }
-
-/** Call this in a `FinishStep`: the designer or the kit's author can change a price while the user reads it. */
-export async function requireSameDues(
-  client: TaskClient,
-  {
-    version,
-    priceSeq,
-    kit,
-    feeSeq,
-  }: Pick<Terms, "kit" | "feeSeq"> & Partial<Pick<Terms, "version" | "priceSeq">>,
-): Promise<void> {
-  const isSamePrice =
-    version === undefined || (await client.require(designVersions, version)).priceSeq === priceSeq;
-  if (isSamePrice && (kit === undefined || (await client.require(kits, kit)).feeSeq === feeSeq)) return;
-  throw new InputError(
-    `the ${isSamePrice ? "kit's fee" : "design's royalty"} changed after the summary was shown`,
-    "Nothing was signed. Try again to see the new amounts.",
-    "TERMS_CHANGED",
-  );
-}

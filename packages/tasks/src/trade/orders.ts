@@ -20,6 +20,7 @@ import {
   offers,
   orders,
   orderTotal,
+  royaltiesAndKitFee,
   type Terms,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -65,7 +66,7 @@ import {
   describeTerms,
   plannedLines,
 } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues, requireSameDues } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { type OrderPayout, plannedPayouts } from "./payouts.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
@@ -125,10 +126,7 @@ export const createOrder = task({
     const receipt = await run.submitOnly(async () => {
       const { terms, operation, isFirm } = await draftOrder(client, input);
       await confirmPlacement(client, terms, isFirm);
-      return async () => {
-        await requireSameDues(client, terms);
-        return operation;
-      };
+      return operation;
     });
     const order = receipt.id("ordr", "order.placed", "order");
     const { status, terms } = await client.require(orders, order);
@@ -162,10 +160,11 @@ async function draftOrder(client: TaskClient, input: OrderInput) {
   const answerBy = client.after(acceptancePeriod(input, dueIn));
   const acceptBy = isTaken ? (offer.until < dueAt ? offer.until : dueAt) : answerBy;
   const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
+  const maxDuesPerUnit = royaltiesAndKitFee(dues);
   const operation =
     isTaken && id !== undefined
       ? op("offer.take", { offer: id, qty, configDigest, parent })
-      : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent });
+      : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent, maxDuesPerUnit });
   return { terms, operation, isFirm: isTaken && offer.firm };
 }
 

@@ -11,6 +11,7 @@ import {
   orderTotal,
   type Rfq,
   rfqs,
+  royaltiesAndKitFee,
   standards,
   termsOfBid,
 } from "@touchmark/state";
@@ -36,7 +37,7 @@ import {
 } from "./deal-fields.ts";
 import { orderReport, storedFiles } from "./order-checks.ts";
 import { buyerLines, describeDueDate, describeGoods, describeTerms, plannedLines } from "./order-summary.ts";
-import { checkPrice, completeTerms, currentDues, requireSameDues } from "./order-terms.ts";
+import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
 
@@ -213,17 +214,18 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
       ...(isPublic ? ["Your documents are not encrypted, because no makers are invited by name."] : []),
     ],
   });
-  return async () => {
-    await requireSameDues(client, dearest);
+  return () => {
     // The time spent on the confirmation must not shorten a brief bidding period.
     const closesAt = client.after(closesIn);
-    return publication(input, agreement, { closesAt, revealsBy: addNanos(closesAt, revealWithin), dueAt });
+    const deadlines = { closesAt, revealsBy: addNanos(closesAt, revealWithin), dueAt };
+    return publication(input, agreement, royaltiesAndKitFee(dues), deadlines);
   };
 }
 
 function publication(
   input: RfqInput,
   agreement: Rfq["agreement"],
+  maxDuesPerUnit: Amount,
   { closesAt, revealsBy, dueAt }: Readonly<Record<"closesAt" | "revealsBy" | "dueAt", Nanos>>,
 ) {
   const {
@@ -243,6 +245,7 @@ function publication(
     dueAt,
     closesAt,
     parent: input.parent,
+    maxDuesPerUnit,
     chooseBy: input.chooseWithin && addNanos(revealsBy, input.chooseWithin),
     ...(bonus ? { bonus } : {}),
     eligibility: {

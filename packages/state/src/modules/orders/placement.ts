@@ -13,6 +13,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
 } from "@touchmark/core";
 import { includesId, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
@@ -66,9 +67,9 @@ import {
   unplannedUnits,
 } from "./lifecycle.ts";
 import { addSubOrder, parentField, SUB_ORDER_CODES } from "./sub-orders.ts";
-import { escrowTotal, finalDeadline, orderTotal, priceCoversDues } from "./terms.ts";
+import { escrowTotal, finalDeadline, orderTotal, priceCoversDues, royaltiesAndKitFee } from "./terms.ts";
 
-export const PRICE_CODES: readonly RefusalCode[] = ["CURRENCY_MISMATCH", "KIT_MISMATCH"];
+export const PRICE_CODES: readonly RefusalCode[] = ["CURRENCY_MISMATCH", "KIT_MISMATCH", "TERMS_CHANGED"];
 
 export const PLACEMENT_CODES: readonly RefusalCode[] = [
   "PRICE_TOO_LOW",
@@ -100,6 +101,15 @@ export function feeOf(ctx: Context, { version, kit: id, currency }: PriceQuery):
   check(kit.status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
   check(kit.fee === 0 || kit.currency === currency, "CURRENCY_MISMATCH");
   return { kit: id, feeSeq: kit.feeSeq, fee: kit.fee };
+}
+
+export const maxDuesField = { maxDuesPerUnit: trailing(Amount.schema) } as const;
+
+/** A-2: the designer or the kit's author could otherwise raise a price after the signer has read it. */
+export function checkDues(terms: Pick<Terms, "table" | "fee" | "currency">, max: Amount | undefined): void {
+  if (max === undefined) return;
+  const amount = royaltiesAndKitFee(terms);
+  check(amount <= max, "TERMS_CHANGED", { amount, currency: terms.currency });
 }
 
 /** Validates the amounts, deadlines and parties of a new order. `priceOf` checks the version. */
@@ -278,15 +288,17 @@ export const place = operation({
     acceptBy: Nanos.schema,
     dueAt: Nanos.schema,
     ...parentField,
+    ...maxDuesField,
   },
   who: "Any verified participant, as the buyer",
   description:
-    "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by `acceptBy`. All parties must be independent of each other, and `unitPrice` must cover royalties and fees. With `parent`, the units are parts for one of the buyer's own orders.",
+    "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by `acceptBy`. All parties must be independent of each other, and `unitPrice` must cover royalties and fees. With `parent`, the units are parts for one of the buyer's own orders. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES, ...SUB_ORDER_CODES, "IN_DEFAULT"],
   events: [placed],
-  run(ctx, { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent }) {
+  run(ctx, { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent, maxDuesPerUnit }) {
     const price = priceOf(ctx, { ...agreement, kit });
     const terms = { ...agreement, ...price, buyer: ctx.acting, maker, unitPrice, acceptBy, dueAt };
+    checkDues(terms, maxDuesPerUnit);
     checkPlacement(ctx, terms);
     const order = openOrder(ctx, terms, { parent });
     addSubOrder(ctx, parent, { version: terms.version, rfq: undefined, order });
@@ -435,10 +447,11 @@ export const publish = operation({
     qty: integer(1, OFFER_QTY_MAX),
     firm: boolean,
     until: Nanos.schema,
+    ...maxDuesField,
   },
   who: "A maker",
   description:
-    "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer with a bond must be signed with the maker's own key.",
+    "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer with a bond must be signed with the maker's own key. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES],
   events: [published],
   run(ctx, fields) {
@@ -450,6 +463,7 @@ export const publish = operation({
     const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
     const offer = { ...submitted, maker, qtyLeft: qty, publishedAt: ctx.now, status: "OPEN" } as const;
     const terms = termsOf(ctx, offer, { buyer: maker, qty: 1, configDigest: undefined });
+    checkDues(terms, fields.maxDuesPerUnit);
     checkTerms(ctx, terms);
     const { version, currency } = agreement;
     requireWithin(ctx, until, "deadlineMax");

@@ -16,6 +16,11 @@ export function orderTotal(terms: Pick<Terms, "qty" | "unitPrice" | "inspectionF
 
 type Dues = Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">;
 
+/** The dues that designers and a kit's author set. A signer limits them with `maxDuesPerUnit`. */
+export function royaltiesAndKitFee({ table, fee }: Pick<Terms, "table" | "fee">): Amount {
+  return addAmounts(royaltyPerUnit(table), fee);
+}
+
 /** Rounds the fund's share of each unit up, so that the result covers it for any number of units. */
 function duesPerUnit({ unitPrice, table, fee, fundBps }: Dues): bigint {
   const fund = (BigInt(unitPrice) * BigInt(fundBps) + BigInt(BPS - 1)) / BigInt(BPS);

@@ -44,11 +44,13 @@ import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
 import { RESERVE_QUOTA_CODES } from "../licences/module.ts";
 import { retainParties } from "../orders/lifecycle.ts";
 import {
+  checkDues,
   checkIndependence,
   checkIndependenceOnAccept,
   checkRoles,
   checkTerms,
   feeOf,
+  maxDuesField,
   PLACEMENT_CODES,
   PRICE_CODES,
   priceOf,
@@ -106,13 +108,23 @@ const publish = operation({
     chooseBy: optional(Nanos.schema),
     bonus: trailing(Amount.schema),
     ...parentField,
+    ...maxDuesField,
   },
   who: "Any verified participant, as the buyer",
   description:
-    "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence. An optional `bonus` for the winner is also held. It shrinks with the time that the winning bid took.",
-  codes: [...PLACEMENT_CODES, ...DEBIT_CODES, ...SUB_ORDER_CODES, "CURRENCY_MISMATCH", "IN_DEFAULT"],
+    "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence. An optional `bonus` for the winner is also held. It shrinks with the time that the winning bid took. Refused if the royalties exceed `maxDuesPerUnit`.",
+  codes: [
+    ...PLACEMENT_CODES,
+    ...DEBIT_CODES,
+    ...SUB_ORDER_CODES,
+    "CURRENCY_MISMATCH",
+    "TERMS_CHANGED",
+    "IN_DEFAULT",
+  ],
   events: [published],
-  run(ctx, { agreement, maxUnitPrice, dueAt, eligibility, bidding, closesAt, chooseBy, bonus, parent }) {
+  run(ctx, fields) {
+    const { agreement, maxUnitPrice, dueAt, eligibility, bidding, closesAt, chooseBy, bonus, parent } =
+      fields;
     const buyer = ctx.acting;
     const { currency, bond } = agreement;
     const { priceSeq, table, fundBps, ...kit } = priceOf(ctx, { ...agreement, kit: undefined });
@@ -120,6 +132,7 @@ const publish = operation({
     const decidedBy = checkDeadlines(ctx, { bidding, chooseBy, dueAt, closesAt });
     const maxQuote = { unitPrice: maxUnitPrice, acceptBy: dueAt, dueAt };
     const maxTerms = { ...agreement, ...price, ...kit, ...maxQuote, buyer };
+    checkDues(maxTerms, fields.maxDuesPerUnit);
     checkTerms(ctx, maxTerms);
     checkRoles(ctx, maxTerms);
     checkIndependence(ctx, maxTerms);
@@ -235,6 +248,7 @@ function checkResources(
   ctx: Context,
   rfq: Rfq,
   resources: BidResources,
+  maxDuesPerUnit: Amount | undefined,
   before?: Bid,
 ): Pick<Bid, "resources" | "feeSeq" | "fee"> {
   checkEligible(ctx, rfq.eligibility, resources);
@@ -246,6 +260,7 @@ function checkResources(
   if (licence !== undefined && !isUnchanged) requireLicenceUntil(ctx, licence, rfq.decidedBy);
   // The design version's status is not checked, because retiring the version must not block bids.
   const { feeSeq, fee } = feeOf(ctx, { ...rfq.agreement, kit: resources.kit });
+  checkDues({ table: rfq.table, fee, currency: rfq.agreement.currency }, maxDuesPerUnit);
   return { resources, feeSeq, fee };
 }
 
@@ -289,19 +304,19 @@ function isQuoteAllowed({ maxUnitPrice, decidedBy, dueAt }: Rfq, quote: Quote): 
 const placeBid = operation({
   name: "rfq.bid",
   number: 661,
-  fields: { rfq: rfqId, ...quoteFields, ...resourceFields },
+  fields: { rfq: rfqId, ...quoteFields, ...resourceFields, ...maxDuesField },
   who: "Any eligible maker that is independent of the buyer and of the other bidders",
   description:
-    "Place or improve an open bid before bidding closes. With the first bid, a deposit equal to the order's bond is held. A later bid must lower the price by at least the RFQ's minimum step, `tick`.",
+    "Place or improve an open bid before bidding closes. With the first bid, a deposit equal to the order's bond is held. A later bid must lower the price by at least the RFQ's minimum step, `tick`. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: [...BID_CODES, "QUOTE_OUT_OF_BOUNDS", "BID_NOT_IMPROVED"],
   events: [quoted, statusChanged],
   objects: (fields) => [fields.rfq],
-  run(ctx, { rfq: id, unitPrice, dueAt, kit, licence, machine, qualifications }) {
+  run(ctx, { rfq: id, unitPrice, dueAt, kit, licence, machine, qualifications, maxDuesPerUnit }) {
     const rfq = requireOpenRfq(ctx, id, "open");
     const quote = { unitPrice, dueAt };
     check(isQuoteAllowed(rfq, quote), "QUOTE_OUT_OF_BOUNDS");
     const own = findOwnBid(ctx, rfq);
-    const pinned = checkResources(ctx, rfq, { kit, licence, machine, qualifications }, own);
+    const pinned = checkResources(ctx, rfq, { kit, licence, machine, qualifications }, maxDuesPerUnit, own);
     const update = { ...pinned, quote, commitment: undefined, status: "STANDING" } as const;
     const placedId = own === undefined ? addBid(ctx, id, rfq, update, quote) : own.id;
     if (own !== undefined) {
@@ -339,17 +354,17 @@ export function bidCommitment(chain: ChainHasher, quote: ValueOf<typeof sealedQu
 export const commit = operation({
   name: "rfq.commit",
   number: 662,
-  fields: { rfq: rfqId, commitment: digestSchema, ...resourceFields },
+  fields: { rfq: rfqId, commitment: digestSchema, ...resourceFields, ...maxDuesField },
   who: "Any eligible maker that is independent of the buyer and of the other bidders",
   description:
-    "Submit a sealed bid as a digest of its price and date before bidding closes. A deposit equal to the bond is held. Each bidder can commit once.",
+    "Submit a sealed bid as a digest of its price and date before bidding closes. A deposit equal to the bond is held. Each bidder can commit once. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: BID_CODES,
   events: [committed],
   objects: (fields) => [fields.rfq],
-  run(ctx, { rfq: id, commitment, kit, licence, machine, qualifications }) {
+  run(ctx, { rfq: id, commitment, kit, licence, machine, qualifications, maxDuesPerUnit }) {
     const rfq = requireOpenRfq(ctx, id, "sealed");
     check(findOwnBid(ctx, rfq) === undefined, "DUPLICATE");
-    const pinned = checkResources(ctx, rfq, { kit, licence, machine, qualifications });
+    const pinned = checkResources(ctx, rfq, { kit, licence, machine, qualifications }, maxDuesPerUnit);
     const sealed = { ...pinned, commitment, quote: undefined, status: "SEALED" } as const;
     const maxQuote = { unitPrice: rfq.maxUnitPrice, dueAt: rfq.dueAt };
     const placedId = addBid(ctx, id, rfq, sealed, maxQuote);

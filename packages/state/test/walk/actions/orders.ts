@@ -132,6 +132,7 @@ export function drawDeal(world: World, parties: Id<"acct">[], cash: number) {
     agreement: agreement(world, id, version, parties),
     kit,
     unitPrice: unitPrice(world, version, fee),
+    maxDuesPerUnit: drawMaxDues(world, version.price + fee),
   };
   if (world.chance(0.7)) return deal;
   // A buyer on credit can order more than it can pay for, so that some invoices default.
@@ -141,6 +142,12 @@ export function drawDeal(world: World, parties: Id<"acct">[], cash: number) {
     agreement: { ...deal.agreement, paymentTerms: drawPaymentTerms(world) },
     unitPrice: price,
   };
+}
+
+/** The signer's limit on the dues. A few signers set none, or saw a lower price. */
+export function drawMaxDues(world: World, dues: number): Amount | undefined {
+  if (world.chance(0.2)) return undefined;
+  return Amount.of(Math.min(Amount.max, Math.max(0, world.chance(0.95) ? dues : dues - 1)));
 }
 
 /** Picks a participant with money to spend, and returns its free balance. */
@@ -177,7 +184,7 @@ function placeOrder(world: World): WalkAction | undefined {
   const maker = pickIndependent(world, parties, "maker");
   const found = drawDeal(world, parties, cash);
   if (found === undefined) return undefined;
-  const { agreement: terms, kit, unitPrice: price } = found;
+  const { agreement: terms, kit, unitPrice: price, maxDuesPerUnit } = found;
   const dueAt = farDeadline(world, 300);
   return world.by(by, {
     kind: "order.place",
@@ -187,6 +194,7 @@ function placeOrder(world: World): WalkAction | undefined {
     unitPrice: price,
     acceptBy: world.chance(0.9) ? dueAt : world.deadline(10n * DAY),
     dueAt,
+    maxDuesPerUnit,
   });
 }
 

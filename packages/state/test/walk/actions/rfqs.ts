@@ -1,11 +1,12 @@
 import { Amount, bytesToHex, DAY, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
 import type { Op } from "../../../src/modules/all.ts";
+import { royaltyPerUnit } from "../../../src/modules/designs/royalty-split.ts";
 import { bidCommitment, type rfqsModule } from "../../../src/modules/rfqs/module.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { machines } from "../../../src/records/identity.ts";
-import { type Bid, type BidResources, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
+import { type Bid, bids, type Rfq, rfqs } from "../../../src/records/rfqs.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
-import { drawDeal, licenceOf, pickBuyer } from "./orders.ts";
+import { drawDeal, drawMaxDues, licenceOf, pickBuyer } from "./orders.ts";
 
 type RfqEntry = Entry<Id<"rfq">, Rfq>;
 type Publish = Extract<Op, { kind: "rfq.publish" }>;
@@ -50,7 +51,7 @@ function publish(world: World): WalkAction | undefined {
   const found =
     deals.find((it) => it && world.find(designVersions, it.agreement.version)?.policy === "open") ?? deals[0];
   if (found === undefined) return undefined;
-  const { agreement, unitPrice } = found;
+  const { agreement, unitPrice, maxDuesPerUnit } = found;
   const closesAt = world.after(world.pick([HOUR, DAY, 3n * DAY, 3n * DAY, 10n * DAY, 0n]));
   const rules = { bidding: bidding(world, closesAt), closesAt };
   const last = biddingDeadline(rules);
@@ -73,6 +74,7 @@ function publish(world: World): WalkAction | undefined {
     eligibility: eligibility(world),
     ...rules,
     chooseBy,
+    maxDuesPerUnit,
     ...(world.chance(0.6) ? { bonus: world.amountUpTo(20) } : {}),
   });
 }
@@ -84,12 +86,13 @@ function bidder(world: World, { bids: ids, buyer: buyerId }: Rfq): Id<"acct"> {
   return (hasBid && world.chance(0.8)) || isSame(maker, buyerId) ? world.withRole("maker") : maker;
 }
 
-function drawResources(world: World, { agreement }: Rfq, by: Id<"acct">): BidResources {
+function drawResources(world: World, { agreement, table }: Rfq, by: Id<"acct">) {
   const machine = world.chance(0.2)
     ? world.pickMatching(machines, (it) => isSame(it.owner, by))?.[0]
     : undefined;
   const licence = world.chance(0.3) ? licenceOf(world, by, agreement.version) : undefined;
-  return { kit: undefined, licence, machine, qualifications: [] };
+  const maxDuesPerUnit = drawMaxDues(world, royaltyPerUnit(table));
+  return { kit: undefined, licence, machine, qualifications: [], maxDuesPerUnit };
 }
 
 /** Draws a price and due date, usually within the request's limits. */

@@ -28,6 +28,7 @@ import { channelEffect, followSettlement } from "./modules/channels.ts";
 import { followContract, followContractMeters } from "./modules/contracts.ts";
 import { expireDeposit, noteCoreCharge } from "./modules/cores.ts";
 import { designEffect, expireDesignOffer, lapseContest } from "./modules/designs.ts";
+import { checkMaxDues } from "./modules/dues.ts";
 import { followFile } from "./modules/files.ts";
 import { followFinance } from "./modules/finance.ts";
 import { IdentityModel } from "./modules/identity.ts";
@@ -494,6 +495,7 @@ const EVENT_DRIVEN_OPS =
   /^(?:contract|order|offer|rfq|invoice|receivable|advance|seal|file)\.|^(?:job\.inspect|job\.produce|unit\.accept|unit\.scrap|channel\.settle|channel\.rule)$/;
 
 function followEvents(execution: Execution): void {
+  checkMaxDues(execution);
   for (const event of execution.events) {
     const [prefix] = event.kind.split(".");
     if (prefix === "order") followOrder(execution, event);
