@@ -255,10 +255,13 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
 
   private scheduleFlush(): void {
     if (this.flushTimer !== undefined || !this.executor.store.hasUnflushedWrites) return;
-    this.flushTimer = setTimeout(() => {
-      this.flushTimer = undefined;
-      this.attempt(() => this.executor.store.flush());
-    }, randomInt(FLUSH_AFTER_MS.min, FLUSH_AFTER_MS.max));
+    this.flushTimer = setTimeout(
+      () => {
+        this.flushTimer = undefined;
+        this.attempt(() => this.executor.store.flush());
+      },
+      randomInt(FLUSH_AFTER_MS.min, FLUSH_AFTER_MS.max),
+    );
   }
 
   /** N-49: prunes in small steps, with pauses that leave most of the time to block execution. */

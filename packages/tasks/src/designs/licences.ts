@@ -3,14 +3,22 @@
 import { InputError, op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { durationToText, equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
-import { designVersions, kits, type Licence, licences, type Machine, machines, orders } from "@touchmark/state";
+import {
+  designVersions,
+  kits,
+  type Licence,
+  licences,
+  type Machine,
+  machines,
+  orders,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { viewerHasRole } from "../records/checks.ts";
 import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
-import { type TaskClient } from "../runtime/client.ts";
-import { type Viewer } from "../runtime/field.ts";
-import { type BuildStep, type Run } from "../runtime/run.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Viewer } from "../runtime/field.ts";
+import type { BuildStep, Run } from "../runtime/run.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { designField, ownDesignField, ownerOf } from "./design-fields.ts";
 import { OWN_KIT } from "./kits.ts";
