@@ -117,7 +117,12 @@ test("every command that lists or prints a table accepts --csv", () => {
     (it) => !it.startsWith("devnet/"),
   );
   // These print for commands that are declared in other files.
-  expect(undeclared).toEqual(["chain/list-csv.ts", "session/invocation.ts", "trade/order-parts.ts"]);
+  expect(undeclared).toEqual([
+    "chain/list-csv.ts",
+    "load/report.ts",
+    "session/invocation.ts",
+    "trade/order-parts.ts",
+  ]);
 });
 
 test("--table selects one table, which has a header even if it is empty", async () => {

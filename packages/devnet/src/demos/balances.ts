@@ -2,6 +2,7 @@
 
 import { formatMoney } from "@touchmark/client/text";
 import { balances } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
 import type { Actors } from "../actors.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
 import { type DemoOutput, mismatchError } from "./demo.ts";
@@ -13,6 +14,8 @@ interface WatchOptions {
   readonly currency?: string;
   /** Counts held money too. */
   readonly withHeld?: boolean;
+  /** Reads every balance. By default each participant reads its own, which the community fund cannot do. */
+  readonly reader?: TaskClient;
 }
 
 export interface BalanceWatch {
@@ -25,10 +28,11 @@ export interface BalanceWatch {
 export async function watchBalances(
   actors: Actors,
   names: readonly string[],
-  { currency = CURRENCY, withHeld = false }: WatchOptions = {},
+  { currency = CURRENCY, withHeld = false, reader }: WatchOptions = {},
 ): Promise<BalanceWatch> {
   const read = async (name: string) => {
-    const balance = await (await actors.as(name)).get(balances, { account: actors.account(name), currency });
+    const client = reader ?? (await actors.as(name));
+    const balance = await client.get(balances, { account: actors.account(name), currency });
     return balance === undefined ? 0 : balance.free + (withHeld ? balance.held : 0);
   };
   const before = await Promise.all(names.map(read));

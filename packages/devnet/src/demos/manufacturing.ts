@@ -1,4 +1,5 @@
 import type { Id } from "@touchmark/core";
+import { TaskClient } from "@touchmark/tasks";
 import { fund } from "../faucet.ts";
 import { assignDemoGtins } from "../gtins.ts";
 import { watchBalances } from "./balances.ts";
@@ -25,7 +26,7 @@ const STARTING_BALANCE = 30_000;
  * The manufacturing demo. It follows an order from design to delivery, then checks the payouts and
  * verifies one unit's digital thread. Returns that unit.
  */
-export async function runManufacturingDemo({ actors, out }: Demo): Promise<Id<"unit">> {
+export async function runManufacturingDemo({ actors, apis, out }: Demo): Promise<Id<"unit">> {
   out.note(
     "",
     "== Manufacturing ==",
@@ -51,7 +52,8 @@ export async function runManufacturingDemo({ actors, out }: Demo): Promise<Id<"u
   const kit = await step("Test and publish Otto's print settings", () =>
     publishSettings(actors, version, run),
   );
-  const balances = await watchBalances(actors, ["cy", ...Object.keys(PAYOUTS)]);
+  const reader = new TaskClient({ ...(await actors.as("cy")).options, apis });
+  const balances = await watchBalances(actors, ["cy", ...Object.keys(PAYOUTS)], { reader });
   const order = await step("Collect sealed bids; Mia wins a tie by bidding first", () =>
     runTender(actors, version, kit),
   );
