@@ -4,6 +4,7 @@ import type { Archive } from "../sync/archive.ts";
 import type { Checkpoints } from "../sync/checkpoints.ts";
 import type { Requests } from "../sync/requests.ts";
 import type { Delivery } from "./delivery.ts";
+import type { FinalVoting } from "./final-voting.ts";
 import type { Inclusion } from "./inclusion.ts";
 import type { Instances } from "./instance.ts";
 import type { OpenChain } from "./open-chain.ts";
@@ -18,6 +19,7 @@ export interface AgreementContext extends ReplicaContext {
   readonly inclusion: Inclusion;
   readonly views: ViewChanger;
   readonly voting: Voting;
+  readonly finalVoting: FinalVoting;
   readonly sightings: Sightings;
   readonly requests: Requests;
   readonly archive: Archive;

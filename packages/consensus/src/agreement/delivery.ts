@@ -3,12 +3,12 @@ import { Lane } from "../lanes/lane.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { FinalBody, FinalityCertificate, MessageOf } from "../protocol/messages.ts";
-import { blockHash, finalDigest, validatorsHash } from "../protocol/signing.ts";
+import { blockHash, validatorsHash } from "../protocol/signing.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
 import type { AgreementContext } from "./context.ts";
 import type { Instance } from "./instance.ts";
 import { coversBacklog, type OpenCut } from "./open-chain.ts";
-import { isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
+import { contradicts, isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
 
 /** Y-1: finality certificates are stored this many heights ahead. Of later ones, only the highest is kept. */
 const CERTIFICATES_AHEAD = 64;
@@ -26,7 +26,7 @@ export interface DeliveryListener {
 
 /**
  * Turns committed cuts into final blocks. Blocks are delivered in height order, the host executes them, and
- * the replica signs the result in a FINAL vote. A quorum of identical FINAL votes makes the height final.
+ * `FinalVoting` signs the results. A quorum of identical FINAL votes makes the height final.
  * PREPARE and COMMIT never sign the state, so an execution bug cannot fork the order (P-3).
  */
 export class Delivery {
@@ -111,30 +111,35 @@ export class Delivery {
     return false;
   }
 
-  private deliver(open: OpenCut, point: OrderPoint): void {
-    const { state } = this.context;
-    const { epoch } = state.committee;
-    const parentBlockHash = state.delivered.blockHash;
-    const hash = blockHash(state.chain, epoch, open.digest, parentBlockHash, point.transactions);
-    const { height, horizon } = open.cut;
-    const bytes = this.context.archive.add(open, point.records);
-    this.context.open.settle(open, point);
-    state.delivered = { height, digest: open.digest, blockHash: hash, horizon };
-    if (open.cut.recovery !== undefined) state.epochEnd = height;
-    const isCheckpoint = this.context.checkpoints.delivered(state.delivered, this.context.open.engine, bytes);
-    const block: Block = {
-      epoch,
-      height,
-      cut: open.cut,
-      digest: open.digest,
-      parentBlockHash,
-      blockHash: hash,
-      horizon,
+  /** The block of a valid cut that extends the last delivered one. */
+  nextBlock({ cut, digest, bytes }: OpenCut, point: OrderPoint): Block {
+    const { chain, committee, delivered } = this.context.state;
+    return {
+      epoch: committee.epoch,
+      height: cut.height,
+      cut,
+      digest,
+      parentBlockHash: delivered.blockHash,
+      blockHash: blockHash(chain, committee.epoch, digest, delivered.blockHash, point.transactions),
+      horizon: cut.horizon,
       timersUntil: point.timersUntil,
       transactions: point.transactions,
-      isCheckpoint,
-      keyChanges: open.cut.recovery?.changes,
+      isCheckpoint: this.context.checkpoints.isDue(cut.height, bytes),
+      keyChanges: cut.recovery?.changes,
     };
+  }
+
+  private deliver(open: OpenCut, point: OrderPoint): void {
+    const { state } = this.context;
+    const { height, horizon } = open.cut;
+    const speculated = this.context.instances.find(height)?.speculation?.block;
+    const isSpeculated = speculated !== undefined && equalBytes(speculated.digest, open.digest);
+    const block = isSpeculated ? speculated : this.nextBlock(open, point);
+    this.context.archive.add(open, point.records);
+    this.context.open.settle(open, point);
+    state.delivered = { height, digest: open.digest, blockHash: block.blockHash, horizon };
+    if (open.cut.recovery !== undefined) state.epochEnd = height;
+    this.context.checkpoints.delivered(state.delivered, this.context.open.engine, open.bytes);
     this.blocks.set(height, block);
     state.out.push({ kind: "deliver", block });
     state.out.observe({ kind: "delivered", height, transactions: block.transactions.length });
@@ -160,9 +165,9 @@ export class Delivery {
     const body = this.finalBodyAt(result.height);
     instance.body = body;
     if (body !== undefined) this.splits.compare(body);
+    for (const vote of instance.finals.signedByAtLeast(1)) this.splits.compareVote(vote);
     this.checkFinality(instance);
-    // A replica that is catching up does not sign heights that are already final.
-    if (instance.finality === undefined) this.signFinal(instance);
+    this.context.finalVoting.vote(instance);
     this.countFinals(instance);
     this.advanceFinalHeight();
     return true;
@@ -210,27 +215,9 @@ export class Delivery {
     };
   }
 
-  private signFinal(instance: Instance): void {
-    const { state } = this.context;
-    const { body } = instance;
-    if (state.self === undefined || body === undefined || instance.finalSent !== undefined) return;
-    // K-5: others can finalize with this vote, so a recovery needs proof that the height was committed.
-    const { committed } = instance;
-    const cut = this.blocks.get(instance.height)?.cut;
-    if (committed !== undefined && cut !== undefined && state.rules.agreement.persistsCommitCertificates) {
-      if (instance.committedIn !== committed.view)
-        state.out.persist({ kind: "cut", epoch: committed.epoch, cut });
-      state.out.persist({ kind: "committed", certificate: committed });
-    }
-    const signature = state.signer.sign(finalDigest(state.chain, body));
-    const message = { kind: "final" as const, ...body, validator: state.self, signature };
-    instance.finalSent = message;
-    state.out.persistAndBroadcast(message);
-  }
-
   /** P-3: checks a FINAL vote for a state divergence, even if its height is already final. */
-  compare(finalVote: FinalBody): void {
-    if (finalVote.epoch === this.context.state.committee.epoch) this.splits.compare(finalVote);
+  compare(finalVote: MessageOf<"final">): void {
+    if (finalVote.epoch === this.context.state.committee.epoch) this.splits.compareVote(finalVote);
   }
 
   /** Returns true if the vote completes a quorum. */
@@ -239,7 +226,10 @@ export class Delivery {
     // P-6: to bound memory, votes more than 2 × `window` heights above the final height are dropped.
     if (message.height > finalHeight + 2 * params.window) return false;
     const instance = this.context.instances.at(message.height);
-    return instance.finals.add(message) && this.countFinals(instance);
+    if (!instance.finals.add(message)) return false;
+    if (this.countFinals(instance)) return true;
+    this.context.finalVoting.vote(instance);
+    return false;
   }
 
   private countFinals(instance: Instance): boolean {
@@ -255,7 +245,7 @@ export class Delivery {
     const finalVotes = finals.signedByAtLeast(this.context.state.committee.f + 1);
     if (finalVotes.length === 0) return;
     const own = body ?? this.finalBodyAt(height);
-    const other = own === undefined ? undefined : finalVotes.find((it) => !isSameState(it, own));
+    const other = own === undefined ? undefined : finalVotes.find((it) => contradicts(it, own));
     if (own !== undefined && other !== undefined) this.halt(splitDiagnosis(own, other));
   }
 

@@ -1,4 +1,5 @@
 import { bytesToKey, type Digest, equalBytes, type Height, type Nanos, type View } from "@touchmark/core";
+import type { Block } from "../protocol/block.ts";
 import type { Committee, ValidatorIndex } from "../protocol/committee.ts";
 import type {
   FinalBody,
@@ -40,7 +41,11 @@ export class Instance {
   committedIn: View | undefined;
   /** The fields that FINAL signs, from local execution. Not restored after a restart. */
   body: FinalBody | undefined;
-  finalSent: MessageOf<"final"> | undefined;
+  /** P-11: the latest block that the host was asked to execute before its delivery, and the result. */
+  speculation: { readonly block: Block; body: FinalBody | undefined } | undefined;
+  /** The view of this replica's last FINAL with a view, and whether it has sent one without (P-7). */
+  finalSentIn: View | undefined;
+  hasSentPlainFinal = false;
 
   constructor(height: Height) {
     this.height = height;
@@ -49,6 +54,15 @@ export class Instance {
   /** The digest of the cut decided at this height, if known. */
   get decided(): Digest | undefined {
     return this.committed?.digest ?? this.finality?.digest ?? this.implied;
+  }
+
+  recordFinal(view: View | undefined): void {
+    if (view === undefined) this.hasSentPlainFinal = true;
+    else this.finalSentIn = view;
+  }
+
+  get hasSentFinal(): boolean {
+    return this.hasSentPlainFinal || this.finalSentIn !== undefined;
   }
 
   addProposal(leader: ValidatorIndex, proposal: Proposal): "first" | "replaced" | "older" {
@@ -159,36 +173,62 @@ export class Ballot {
 
 type Final = MessageOf<"final">;
 
-/** Validators whose FINAL votes are identical. */
+/** Validators whose FINAL votes name the same state and the same view. */
 interface Group {
   readonly final: Final;
-  readonly signers: Signer[];
+  signers: readonly Final[];
 }
 
-/** The FINAL votes for one height, grouped by the state they sign. */
+/** The FINAL votes for one height. P-6: each validator has one without a view, and one of its highest view. */
 export class FinalBallot {
-  private readonly voters = new Set<ValidatorIndex>();
-  private readonly groups: Group[] = [];
+  private readonly plain = new Map<ValidatorIndex, Final>();
+  private readonly inView = new Map<ValidatorIndex, Final>();
+  private groups: Group[] = [];
 
   add(final: Final): boolean {
-    if (this.voters.has(final.validator)) return false;
-    this.voters.add(final.validator);
-    const group = this.groups.find((it) => isSameState(it.final, final));
+    const votes = final.view === undefined ? this.plain : this.inView;
+    const known = votes.get(final.validator);
+    if (known !== undefined && (known.view ?? 0) >= (final.view ?? 0)) return false;
+    if (known !== undefined) this.remove(known);
+    votes.set(final.validator, final);
+    // P-11: votes of different views must never add up. Each view may have prepared a different cut.
+    const group = this.groups.find((it) => it.final.view === final.view && isSameState(it.final, final));
     if (group === undefined) this.groups.push({ final, signers: [final] });
-    else group.signers.push(final);
+    else group.signers = [...group.signers, final];
     return true;
   }
 
-  has(validator: ValidatorIndex): boolean {
-    return this.voters.has(validator);
+  private remove(final: Final): void {
+    for (const group of this.groups) group.signers = group.signers.filter((it) => it !== final);
+    this.groups = this.groups.filter((it) => it.signers.length > 0);
+  }
+
+  /** Whether the validator has sent a FINAL without a view, or one of this view. */
+  has(validator: ValidatorIndex, view: View | undefined): boolean {
+    return this.plain.has(validator) || (view !== undefined && this.inView.get(validator)?.view === view);
+  }
+
+  /** Whether any vote has no view, or another view than this one. */
+  hasVoteOutside(view: View): boolean {
+    return this.groups.some((it) => it.final.view !== view);
   }
 
   certificate(quorum: number): FinalityCertificate | undefined {
     const group = this.groups.find((it) => it.signers.length >= quorum);
     if (group === undefined) return undefined;
-    const { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash } = group.final;
+    const { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash, view } = group.final;
     const signers = sortedByValidator(group.signers);
-    return { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash, signers };
+    const certificate = {
+      epoch,
+      height,
+      digest,
+      blockHash,
+      stateRoot,
+      nextValidatorsHash,
+      liveHash,
+      signers,
+    };
+    return view === undefined ? certificate : { ...certificate, view };
   }
 
   /** Returns one FINAL from each group with at least `minSigners` votes. */

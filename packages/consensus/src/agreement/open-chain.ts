@@ -22,13 +22,15 @@ export interface OpenCut {
   readonly cut: Cut;
   readonly digest: Digest;
   readonly key: string;
-  /** The cut's block and order state. Set, with the three fields below, once the cut is found valid. */
+  /** The cut's block and order state. Set, with the four fields below, once the cut is found valid. */
   point: OrderPoint | undefined;
   positions: readonly LanePosition[];
   /** Lane positions at the parent cut. */
   from: readonly LanePosition[];
   /** V-3: the largest advance of any lane, as a fraction of the most that one cut may add (C-3). */
   tipsAdvance: number;
+  /** The size of the batches that the cut covers and its parent does not. */
+  bytes: number;
   /** Caches the last evaluation that lacked data. `since` identifies the inputs that it was based on. */
   missing: { readonly since: string; readonly evaluation: Evaluation } | undefined;
   /** The rule that the cut violates. Every correct replica reaches the same result. */
@@ -87,6 +89,7 @@ export class OpenChain {
       positions: [],
       from: [],
       tipsAdvance: 0,
+      bytes: 0,
       missing: undefined,
       invalid: undefined,
     };
@@ -172,6 +175,7 @@ export class OpenChain {
     open.point = point;
     open.positions = advances.positions;
     open.tipsAdvance = advances.farthest;
+    open.bytes = advances.bytes;
     open.from = roster.map((key, i) => this.positionAtParent(parent, key, i));
     return { kind: "ready", point };
   }
@@ -207,6 +211,7 @@ export class OpenChain {
     const missing: BatchId[] = [];
     let reason: string | undefined;
     let farthest = 0;
+    let bytes = 0;
     roster.forEach((key, i) => {
       const tip = tips[i];
       const from = this.positionAtParent(parent, key, i);
@@ -225,7 +230,9 @@ export class OpenChain {
         else missing.push(id);
         return;
       }
-      const share = this.fractionOfLimit(path);
+      const pathBytes = path.reduce((sum, held) => sum + held.bytes, 0);
+      bytes += pathBytes;
+      const share = this.fractionOfLimit(path.length, pathBytes);
       farthest = Math.max(farthest, share);
       if (share > 1) reason = "C-3 AHEAD";
       const last = path[path.length - 1];
@@ -235,14 +242,13 @@ export class OpenChain {
       if (lane.dead && path.length > 0) reason = "E-1 DEAD LANE";
       lanes.push({ key, tip, head: position.head, batches: path, counts });
     });
-    return { lanes, positions, missing: missing.length > 0 ? missing : undefined, reason, farthest };
+    return { lanes, positions, missing: missing.length > 0 ? missing : undefined, reason, farthest, bytes };
   }
 
   /** C-3: the fraction of a lane's per-cut limit that these batches use. */
-  private fractionOfLimit(path: readonly { readonly bytes: number }[]): number {
+  private fractionOfLimit(batches: number, bytes: number): number {
     const { laneAheadBatches, laneAheadBytes } = this.state.params;
-    const bytes = path.reduce((sum, held) => sum + held.bytes, 0);
-    return Math.max(path.length / laneAheadBatches, bytes / laneAheadBytes);
+    return Math.max(batches / laneAheadBatches, bytes / laneAheadBytes);
   }
 
   /**
@@ -393,6 +399,7 @@ interface Advances {
   readonly missing: readonly BatchId[] | undefined;
   readonly reason: string | undefined;
   readonly farthest: number;
+  readonly bytes: number;
 }
 
 /** V-3: an empty block is allowed if it advances some lane by this fraction of the per-cut limit. */

@@ -41,7 +41,9 @@ export class Resend {
   }
 
   private trackVote(message: Message, height: number): void {
-    this.votes.set(`${message.kind}/${height}`, { height, message });
+    // P-11: a plain FINAL does not replace the one with a view. Either can complete a quorum.
+    const slot = message.kind === "final" && message.view === undefined ? "plain" : message.kind;
+    this.votes.set(`${slot}/${height}`, { height, message });
   }
 
   get nextAt(): Nanos {
@@ -153,9 +155,10 @@ export class Stragglers {
   }
 
   tick(): void {
-    const { finalHeight, now, params, rules } = this.context.state;
+    const { executedHeight, finalHeight, now, params, rules } = this.context.state;
     const instance = this.context.instances.find(finalHeight + 1);
-    if (instance?.finalSent === undefined || !rules.agreement.sendsCommitCertificates) {
+    const isAwaited = instance?.hasSentFinal === true && executedHeight > finalHeight;
+    if (!isAwaited || !rules.agreement.sendsCommitCertificates) {
       this.awaited = undefined;
       return;
     }
@@ -166,9 +169,9 @@ export class Stragglers {
     this.sendCertificates(instance);
   }
 
-  private sendCertificates({ height: first, finals }: Instance): void {
+  private sendCertificates({ height: first, finals, finalSentIn }: Instance): void {
     const { committee, delivered, out, self } = this.context.state;
-    const isSilent = (index: ValidatorIndex) => index !== self && !finals.has(index);
+    const isSilent = (index: ValidatorIndex) => index !== self && !finals.has(index, finalSentIn);
     const silent = committee.indexes.filter(isSilent).map((index) => committee.keyOf(index));
     for (let height: number = first; height <= delivered.height; height++) {
       const committed = this.context.instances.find(height)?.committed;

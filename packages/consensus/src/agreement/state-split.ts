@@ -1,5 +1,5 @@
 import { bytesToHex, type Digest, equalBytes, type Height } from "@touchmark/core";
-import type { FinalBody } from "../protocol/messages.ts";
+import type { FinalBody, MessageOf } from "../protocol/messages.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 
 /** Late FINAL votes are still compared for this many final heights. */
@@ -13,6 +13,11 @@ const SIGNED_FIELDS = ["digest", "blockHash", "stateRoot", "nextValidatorsHash",
 
 export function isSameState(a: FinalBody, b: FinalBody): boolean {
   return SIGNED_FIELDS.every((field) => sameDigest(a[field], b[field]));
+}
+
+/** P-11: a FINAL with a view may be for a cut that was never committed. It then contradicts no result. */
+export function contradicts(vote: MessageOf<"final">, result: FinalBody): boolean {
+  return (vote.view === undefined || equalBytes(vote.digest, result.digest)) && !isSameState(vote, result);
 }
 
 function differingFields(a: FinalBody, b: FinalBody): readonly string[] {
@@ -39,6 +44,12 @@ export class SplitDetector {
     this.state = state;
   }
 
+  compareVote(vote: MessageOf<"final">): void {
+    const first = this.first.get(vote.height);
+    if (first === undefined ? vote.view === undefined : contradicts(vote, first)) this.compare(vote);
+  }
+
+  /** Compares the result of a block that is known or claimed to be committed. */
   compare(body: FinalBody): void {
     const { finalHeight, params, out } = this.state;
     const { height } = body;

@@ -105,3 +105,10 @@ export function checkExecutionResult({ nextValidators, joiners, suspended }: Exe
     "E-1: the keys of the next validator set must be distinct and in ascending order",
   );
 }
+
+/** P-11: the state root that a block would produce, although the block may never be committed. */
+export interface SpeculativeResult {
+  readonly height: Height;
+  readonly blockHash: Digest;
+  readonly stateRoot: Digest;
+}

@@ -191,6 +191,8 @@ export const finalityCertificate = tuple({
   signers,
   /** K-3: present in a recovery manifest. Each signer has then signed with its key in this list. */
   recovery: trailing(tuple({ round: View.schema, keys: list(endorsedKey, 1, VALIDATORS_MAX) })),
+  /** P-11: the view that all of the FINAL votes name, if they name one. */
+  view: trailing(View.schema),
 });
 export type FinalityCertificate = ValueOf<typeof finalityCertificate>;
 
@@ -261,7 +263,7 @@ export const message = variant({
   ],
   prepare: [3, vote],
   commit: [4, vote],
-  final: [5, { ...finalFields, validator: validatorIndex, signature }],
+  final: [5, { ...finalFields, validator: validatorIndex, signature, view: trailing(View.schema) }],
   viewChange: [6, viewChangeFields],
   newView: [
     7,

@@ -105,8 +105,18 @@ export function voteDigest(chain: Chain, phase: VotePhase, at: VotePoint): Diges
   return digestOf(chain, phase, at.epoch, concatBytes(u64(at.view), u64(at.height), at.digest));
 }
 
+/** Identifies the result of a block. A FINAL vote without a view signs this digest. */
 export function finalDigest(chain: Chain, body: FinalBody): Digest {
   return digestOf(chain, "final", body.epoch, encode(finalBody, body));
+}
+
+/** P-11: the digest that a FINAL vote signs, and therefore every signer of a finality certificate. */
+export function finalVoteDigest(
+  chain: Chain,
+  vote: FinalBody & { readonly view?: View | undefined },
+): Digest {
+  if (vote.view === undefined) return finalDigest(chain, vote);
+  return digestOf(chain, "viewfinal", vote.epoch, concatBytes(u64(vote.view), encode(finalBody, vote)));
 }
 
 /** Covers each certificate's height and digest, but not its signatures, which are verified separately. */
@@ -152,7 +162,7 @@ export function messageDigest(
     case "commit":
       return voteDigest(chain, message.kind, message);
     case "final":
-      return finalDigest(chain, message);
+      return finalVoteDigest(chain, message);
     case "viewChange":
       return viewChangeDigest(chain, message);
     case "newView":

@@ -28,7 +28,7 @@ import {
   customDigest,
   cutDigest,
   endorsementDigest,
-  finalDigest,
+  finalVoteDigest,
   manifestDigest,
   namesNextSet,
   newViewDigest,
@@ -103,7 +103,7 @@ class SignatureCollector {
       case "commit":
         return this.byValidator(message, voteDigest(this.chain, message.kind, message));
       case "final":
-        return this.byValidator(message, finalDigest(this.chain, message));
+        return this.byValidator(message, finalVoteDigest(this.chain, message));
       case "viewChange":
         return this.viewChange(message);
       case "newView":
@@ -227,9 +227,10 @@ class SignatureCollector {
   /** K-3: in a manifest, each signer's validator key endorses a recovery key, which signs the manifest. */
   private finalityOf(committee: Committee, certificate: FinalityCertificate): Failure {
     const { signers, recovery, height } = certificate;
-    const digest = finalDigest(this.chain, certificate);
+    const digest = finalVoteDigest(this.chain, certificate);
     if (recovery === undefined) return this.signersOf(committee, signers, digest);
-    if (certificate.nextValidatorsHash === undefined || recovery.keys.length !== signers.length)
+    const endsEpoch = certificate.nextValidatorsHash !== undefined;
+    if (!endsEpoch || certificate.view !== undefined || recovery.keys.length !== signers.length)
       return reject("CERTIFICATE_MISMATCH", { height });
     const isPinned = this.chain.forks?.some((it) => equalBytes(it, digest)) === true;
     if (signers.length < committee.quorum && !isPinned)

@@ -2,6 +2,7 @@ import { assertNever, type Height, must, Nanos, View } from "@touchmark/core";
 import { Complaints } from "../agreement/complaints.ts";
 import type { AgreementContext } from "../agreement/context.ts";
 import { Delivery } from "../agreement/delivery.ts";
+import { FinalVoting } from "../agreement/final-voting.ts";
 import { Inclusion } from "../agreement/inclusion.ts";
 import { Instances } from "../agreement/instance.ts";
 import { OpenChain } from "../agreement/open-chain.ts";
@@ -106,6 +107,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
   readonly delivery: Delivery;
   readonly views: ViewChanger;
   readonly voting: Voting;
+  readonly finalVoting: FinalVoting;
   readonly clocks: PeerClocks;
   readonly proposer: Proposer;
   private readonly pacemaker: Pacemaker;
@@ -156,6 +158,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       entered: () => this.onViewEntered(),
     });
     this.voting = new Voting(this);
+    this.finalVoting = new FinalVoting(this, () => this.sendBatchBeforeFinal());
     this.proposer = new Proposer(this);
     this.resend = new Resend(this);
     this.stragglers = new Stragglers(this);
@@ -212,12 +215,14 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
         break;
       case "executed":
         checkExecutionResult(input.executed);
-        // P-10: the batch precedes the FINAL vote, so that the leader holds it when the height becomes final.
-        if (!this.state.isFarBehind && this.state.params.batchingDelay > 0n) this.sendBatch(true);
+        if (!this.instances.find(input.executed.height)?.hasSentFinal) this.sendBatchBeforeFinal();
         if (!this.delivery.onExecuted(input.executed)) break;
         this.sightings.setAdmission(input.executed.admission);
         this.recovery.lanesAdmitted();
         if (!this.state.isFarBehind) this.sightings.retryWaiting();
+        break;
+      case "speculated":
+        this.finalVoting.onSpeculated(input);
         break;
       default:
         assertNever(input);
@@ -341,6 +346,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     if (this.epochs.advance()) this.onEpoch();
     this.proposer.proposeReady();
     this.voting.voteReady();
+    this.finalVoting.advance();
     this.catchUp.tick();
     this.sendDue();
     this.runTimers();
@@ -364,6 +370,11 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     this.voting.forgetPersisted();
     this.resend.reset();
     this.recovery.apply();
+  }
+
+  /** P-10: the batch precedes the FINAL vote, so that the leader holds it when the height becomes final. */
+  private sendBatchBeforeFinal(): void {
+    if (!this.state.isFarBehind && this.state.params.batchingDelay > 0n) this.sendBatch(true);
   }
 
   private sendBatch(isWithFinal: boolean): void {

@@ -216,7 +216,7 @@ export class WalRecovery {
         instances.at(message.height).committedIn = message.view;
         break;
       case "final":
-        instances.at(message.height).finalSent = message;
+        instances.at(message.height).recordFinal(message.view);
         break;
       case "viewChange":
         views.ownViewChange = message;

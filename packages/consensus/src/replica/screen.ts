@@ -5,6 +5,8 @@ import type { Message } from "../protocol/messages.ts";
 /** M-4: removes the votes and certificates that cannot change anything, so that the host need not verify them. */
 export function screenMessage({ state, instances }: AgreementContext, message: Message): Message | undefined {
   if (!("epoch" in message) || message.epoch !== state.committee.epoch) return message;
+  const finalityAt = (height: number) =>
+    height === state.finalHeight ? state.finality : instances.find(height)?.finality;
   switch (message.kind) {
     case "prepare":
       return instances.find(message.height)?.certificates.forView(message.view) === undefined
@@ -12,10 +14,9 @@ export function screenMessage({ state, instances }: AgreementContext, message: M
         : undefined;
     case "commit":
     case "committed":
-      return instances.find(message.height)?.committed === undefined ? message : undefined;
+      return (instances.find(message.height)?.committed ?? finalityAt(message.height)) ? undefined : message;
     case "final": {
-      const finality =
-        message.height === state.finalHeight ? state.finality : instances.find(message.height)?.finality;
+      const finality = finalityAt(message.height);
       // P-3: a different result must be reported, even if it arrives late.
       return finality !== undefined && isSameState(finality, message) ? undefined : message;
     }

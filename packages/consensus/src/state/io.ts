@@ -1,5 +1,11 @@
 import type { Digest, Height, Nanos, Txid, View } from "@touchmark/core";
-import type { ArchivedBlock, Block, ExecutionResult, TransactionMetadata } from "../protocol/block.ts";
+import type {
+  ArchivedBlock,
+  Block,
+  ExecutionResult,
+  SpeculativeResult,
+  TransactionMetadata,
+} from "../protocol/block.ts";
 import type { ValidatorIndex, ValidatorKey } from "../protocol/committee.ts";
 import type { FinalityCertificate, Message, MessageOf, Verified } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";
@@ -47,6 +53,7 @@ export type Input = { readonly now: Nanos } & (
   | { readonly kind: "message"; readonly from: PeerKey; readonly message: Verified }
   | { readonly kind: "tick" }
   | { readonly kind: "executed"; readonly executed: ExecutionResult }
+  | ({ readonly kind: "speculated" } & SpeculativeResult)
 );
 
 /** The interface that the node and the simulator drive, and that a protocol fork implements. */
@@ -97,6 +104,11 @@ export type Effect =
     }
   /** Execute this committed block and respond with an `executed` input. */
   | { readonly kind: "deliver"; readonly block: Block }
+  /**
+   * P-11: this block extends the latest executed one, but is not committed yet. The host may execute it without
+   * storing or revealing the result, and respond with a `speculated` input. It may also ignore this effect.
+   */
+  | { readonly kind: "speculate"; readonly block: Block }
   /** The height is final, by its own certificate or by that of a descendant. */
   | { readonly kind: "final"; readonly height: Height; readonly finality: FinalityCertificate }
   /**

@@ -55,32 +55,34 @@ export class Archive {
   }
 
   /**
-   * Retains a delivered cut, and returns the size in bytes of the batches that it covers. Must be called
-   * before the lanes drop those batches and the order engine drops `records`.
+   * Retains a delivered cut. Must be called before the lanes drop the batches that it covers and the order
+   * engine drops `records`.
    */
   add(
-    open: { readonly cut: Cut; readonly digest: Digest; readonly from: readonly Tip[] },
+    open: {
+      readonly cut: Cut;
+      readonly digest: Digest;
+      readonly from: readonly Tip[];
+      readonly bytes: number;
+    },
     records: readonly TransactionRecord[],
-  ): number {
+  ): void {
     const { state, lanes } = this.context;
     const batches = new Map<string, LaneBatch>();
-    let bytes = 0;
     state.rosterAt(open.cut.height).forEach((key, i) => {
       const [from, tip] = [open.from[i], open.cut.tips[i]];
       if (from === undefined || tip === undefined) return;
       for (const held of lanes.get(key)?.path(from, tip) ?? []) {
         batches.set(held.key, held.batch);
-        bytes += held.bytes;
         this.batchByKey.set(held.key, held.batch);
         for (const record of held.records) record.isCovered = true;
       }
     });
-    const { cut, digest } = open;
+    const { cut, digest, bytes } = open;
     const { epoch } = state.committee;
     for (const record of records) record.refCount++;
     this.byHeight.set(cut.height, { cut, digest, epoch, batches, records, finality: undefined });
     this.sizes[cut.height % SIZES_MAX] = bytes + 1;
-    return bytes;
   }
 
   /** The size in bytes of the batches that a delivered height covers, if known. */

@@ -48,20 +48,26 @@ export class Checkpoints {
     this.maker = new SnapshotMaker(context.state.chain);
   }
 
-  /** Returns whether this is a checkpoint height. `bytes` is the size of the batches that its cut covers. */
-  delivered(delivered: Delivered, order: OrderEngine, bytes: number): boolean {
+  /** S-8: whether the next height to deliver is a checkpoint height, if its cut covers `bytes` of batches. */
+  isDue(height: number, bytes: number): boolean {
+    const { snapshotEvery, snapshotBytes } = this.context.state.params;
+    return height % snapshotEvery === 0 || this.coveredBytes + bytes >= snapshotBytes;
+  }
+
+  /** Captures the order state at a checkpoint height. `bytes` is the size of the batches that the cut covers. */
+  delivered(delivered: Delivered, order: OrderEngine, bytes: number): void {
     const { state, lanes } = this.context;
     const { height, digest, blockHash } = delivered;
     this.maker.prepare(order.completeChunks);
-    const { snapshotEvery, snapshotBytes } = state.params;
-    this.coveredBytes += bytes;
-    if (height % snapshotEvery !== 0 && this.coveredBytes < snapshotBytes) return false;
+    if (!this.isDue(height, bytes)) {
+      this.coveredBytes += bytes;
+      return;
+    }
     this.coveredBytes = 0;
     const isDead = (key: ValidatorKey): boolean => lanes.get(key)?.dead === true;
     const orderState = order.exportState({ epoch: state.committee.epoch, digest, blockHash, isDead });
     const running = new Set(orderState.lanes.map(({ key }) => bytesToKey(key)));
     this.drafts.set(height, { order: orderState, past: this.pastLanes(running) });
-    return true;
   }
 
   /**

@@ -202,7 +202,7 @@ function slotOf(record: Extract<WalEntry, { readonly kind: "sent" | "acceptedVie
   return {
     name: kind,
     height: heightOf(message),
-    view: { epoch, view: "view" in message ? message.view : 0 },
+    view: { epoch, view: message.view ?? 0 },
   };
 }
 

@@ -25,7 +25,8 @@ function sendTimes({ sent }: SmallNode, kind: string): readonly bigint[] {
 
 test("P-10 under load, the same transactions need far fewer blocks and batches", () => {
   const [waiting, eager] = [{}, { batchingDelay: OFF }].map((params) => run(params, 600, MS, 6n * MS));
-  expect(1.5 * must(waiting, "a run").blocks).toBeLessThan(must(eager, "a run").blocks);
+  // Proposals are 3 message delays apart instead of 2.
+  expect(1.4 * must(waiting, "a run").blocks).toBeLessThan(must(eager, "a run").blocks);
   expect(2 * must(waiting, "a run").batches).toBeLessThan(must(eager, "a run").batches);
 });
 

@@ -20,6 +20,8 @@ describe("lost votes", () => {
     (ahead) => {
       const cluster = new SmallCluster(4);
       const leader = cluster.at(0);
+      // Early FINALs would decide the height without the COMMITs (P-11).
+      cluster.speculates = () => false;
       cluster.drops = (from, to, message) =>
         message.kind === "commit" && message.view === 0 && to.index !== ahead && from !== to;
       submitMany(cluster, 3, T0 + 10n * MS, MS);
@@ -114,6 +116,7 @@ test("P-6 a replica counts COMMITs from a view it has left, so the others receiv
   const cluster = new SmallCluster(4);
   const [leaver, silent] = [cluster.at(0), cluster.at(1)];
   cluster.crash(cluster.at(3));
+  cluster.speculates = () => false;
   // The others deliver W heights, which cannot become final without this replica.
   cluster.drops = (from, to, { kind }) =>
     kind === "committed" || (kind === "commit" && from === silent && to === leaver);

@@ -55,27 +55,23 @@ describe("a reliable network", () => {
 });
 
 describe("latency without failures", () => {
-  test.each([4, 7])(
-    "with %i replicas, delivery takes 5 message delays and finality 6, plus at most δ",
-    (n) => {
-      const md = 10n * MS;
-      const cluster = new SmallCluster(n, { delay: md });
-      const sentAt = T0 + 50n * MS;
-      cluster.submit(sentAt, "one", 1);
-      cluster.run(sentAt + 200n * MS);
-      const { batchInterval } = cluster.config.params;
-      for (const node of cluster.nodes) {
-        const height = [...node.blocks.values()].find((block) => block.transactions.length > 0)?.height ?? 0;
-        const delivered = core.must(node.deliveredAt.get(height), "delivery") - sentAt;
-        const final = core.must(node.finalAt.get(height), "finality") - sentAt;
-        // One delay each for the body, batch, PRE-PREPARE, PREPARE and COMMIT, then one for FINAL.
-        expect(delivered).toBeGreaterThanOrEqual(5n * md);
-        expect(delivered).toBeLessThanOrEqual(5n * md + batchInterval);
-        expect(final).toBeGreaterThanOrEqual(6n * md);
-        expect(final).toBeLessThanOrEqual(6n * md + batchInterval);
-      }
-    },
-  );
+  test.each([4, 7])("with %i replicas, delivery and finality take 5 message delays, plus at most δ", (n) => {
+    const md = 10n * MS;
+    const cluster = new SmallCluster(n, { delay: md });
+    const sentAt = T0 + 50n * MS;
+    cluster.submit(sentAt, "one", 1);
+    cluster.run(sentAt + 200n * MS);
+    const { batchInterval } = cluster.config.params;
+    for (const node of cluster.nodes) {
+      const height = [...node.blocks.values()].find((block) => block.transactions.length > 0)?.height ?? 0;
+      const delivered = core.must(node.deliveredAt.get(height), "delivery") - sentAt;
+      const final = core.must(node.finalAt.get(height), "finality") - sentAt;
+      // One delay each for the body, batch, PRE-PREPARE, PREPARE and COMMIT with FINAL.
+      expect(delivered).toBeGreaterThanOrEqual(5n * md);
+      expect(delivered).toBeLessThanOrEqual(5n * md + batchInterval);
+      expect(final).toBe(delivered);
+    }
+  });
 });
 
 describe("an idle network", () => {

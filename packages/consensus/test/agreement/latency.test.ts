@@ -32,12 +32,12 @@ describe("an idle chain", () => {
     [1n, 10n, 73n].flatMap((md) => [0, 1, n - 1].map((entry) => ({ n, md: md * MS, entry }))),
   );
   test.each(cases)(
-    "with $n validators, delivery takes exactly 5 md and finality 6 md (md $md, entry $entry)",
+    "with $n validators, delivery and finality take exactly 5 md (md $md, entry $entry)",
     ({ n, md, entry }) => {
       const cluster = new SmallCluster(n, { delay: md });
       const txid = cluster.submit(SENT_AT, "one", entry);
       cluster.run(SENT_AT + 20n * md + 100n * MS);
-      expectLatencies(latencies(cluster, txid, SENT_AT), 5n * md, 6n * md);
+      expectLatencies(latencies(cluster, txid, SENT_AT), 5n * md, 5n * md);
     },
   );
 });
@@ -47,7 +47,7 @@ describe("a loaded chain", () => {
     [1_013_000n, 7_117_000n, 9_973_000n, 23_003_000n].map((md) => ({ n, md })),
   );
   test.each(cases)(
-    "O-5 with $n validators, proposals match the model and are final 4 md later (md $md)",
+    "O-5 with $n validators, proposals match the model and are final 3 md later (md $md)",
     (run) => {
       const { n, md } = run;
       const params = { batchingDelay: core.Duration.of(0n), batchInterval: core.Duration.of(7n * MS) };
@@ -69,7 +69,7 @@ describe("a loaded chain", () => {
       arrivals.forEach(({ at }, i) => {
         const proposedAt = core.must(proposed[i], "a proposal");
         const txid = core.must(txids[i], "a transaction");
-        expectLatencies(latencies(cluster, txid, at), proposedAt + 3n * md - at, proposedAt + 4n * md - at);
+        expectLatencies(latencies(cluster, txid, at), proposedAt + 3n * md - at, proposedAt + 3n * md - at);
       });
     },
   );
@@ -99,22 +99,19 @@ describe("with a crashed validator other than the leader", () => {
       const nextBatchAt = untilNextBatch(md, cluster.config.params);
       const ready = entry === 0 ? nextBatchAt : nextBatchAt + md;
       const proposed = ready > 2n * md ? ready : 2n * md;
-      expectLatencies(latencies(cluster, txid, SENT_AT), proposed + 3n * md, proposed + 4n * md);
+      expectLatencies(latencies(cluster, txid, SENT_AT), proposed + 3n * md, proposed + 3n * md);
       for (const node of cluster.nodes) expect(eventsOf(node, "viewChange")).toEqual([]);
     },
   );
 
-  test.each(cases)(
-    "7 validators still take exactly 5 md and 6 md (md $md, entry $entry)",
-    ({ md, entry }) => {
-      const cluster = new SmallCluster(7, { delay: md });
-      cluster.crash(cluster.at(6));
-      const txid = cluster.submit(SENT_AT, "one", entry);
-      cluster.run(SENT_AT + 20n * md + 100n * MS);
-      expectLatencies(latencies(cluster, txid, SENT_AT), 5n * md, 6n * md);
-      for (const node of cluster.nodes) expect(eventsOf(node, "viewChange")).toEqual([]);
-    },
-  );
+  test.each(cases)("7 validators still take exactly 5 md (md $md, entry $entry)", ({ md, entry }) => {
+    const cluster = new SmallCluster(7, { delay: md });
+    cluster.crash(cluster.at(6));
+    const txid = cluster.submit(SENT_AT, "one", entry);
+    cluster.run(SENT_AT + 20n * md + 100n * MS);
+    expectLatencies(latencies(cluster, txid, SENT_AT), 5n * md, 5n * md);
+    for (const node of cluster.nodes) expect(eventsOf(node, "viewChange")).toEqual([]);
+  });
 });
 
 describe("with a crashed first leader", () => {
@@ -143,16 +140,22 @@ describe("with a crashed first leader", () => {
         expect(eventsOf(node, "viewChange").map(({ event }) => event.view)).toEqual([...epochs].map(() => 1));
         expect(eventsOf(node, "newView").map(({ event }) => event.view)).toEqual([...epochs].map(() => 1));
       }
-      // 2 md to reach all lanes, the timeout, VIEW-CHANGE, NEW-VIEW with PRE-PREPARE, then three voting phases.
-      const change = core.SECOND + 7n * md;
+      // 2 md to reach all lanes, the timeout, VIEW-CHANGE, NEW-VIEW with PRE-PREPARE, then two voting phases.
+      const change = core.SECOND + 6n * md;
       const firsts = eventsOf(witness, "newView").map(({ at }) => at - core.SECOND - 4n * md + md);
       const isDelayed = (at: bigint): boolean =>
         firsts.some((first) => at >= first && at < first + core.SECOND + 2n * md);
+      // P-11: an epoch's last height is not executed speculatively.
+      const endsEpoch = (txid: core.Txid): boolean =>
+        [...witness.blocks.values()].some(
+          ({ height, transactions }) =>
+            height % params.epochHeights === 0 && transactions.some((it) => core.equalBytes(it.txid, txid)),
+        );
       for (const { at, txid } of sent) {
         const all = latencies(cluster, txid, at);
-        if (firsts.includes(at)) expectLatencies(all, change - md, change);
+        if (firsts.includes(at)) expectLatencies(all, change, change);
         // Batch intervals add no delay: δ divides md for n = 4, and n = 7 does not need every head.
-        else if (!isDelayed(at)) expectLatencies(all, 5n * md, 6n * md);
+        else if (!isDelayed(at)) expectLatencies(all, 5n * md, endsEpoch(txid) ? 6n * md : 5n * md);
       }
       const slow = sent.filter(({ at }) => isDelayed(at));
       expect(sent.filter(({ at }) => firsts.includes(at)).length).toBe(epochs.size);

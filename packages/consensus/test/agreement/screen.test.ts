@@ -29,7 +29,7 @@ function lastSent<Kind extends Message["kind"]>(cluster: SmallCluster, from: num
 test.each([
   ["prepare", 3n],
   ["commit", 4n],
-  ["final", 5n],
+  ["final", 4n],
 ] as const)("M-4 a %s vote is needed until its quorum is complete", (kind, sentAfter) => {
   const [before, complete] = [after(sentAfter), after(sentAfter + 1n)];
   const vote = lastSent(before, 3, kind);

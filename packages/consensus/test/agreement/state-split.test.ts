@@ -13,9 +13,9 @@ function finalOf(node: SmallNode, height: number): MessageOf<"final"> {
   );
 }
 
-/** The node's FINAL vote with changed fields and a valid signature. */
+/** The node's FINAL vote with changed fields, no view and a valid signature. */
 function alteredFinal(node: SmallNode, height: number, change: Partial<FinalBody>): MessageOf<"final"> {
-  const message = { ...finalOf(node, height), ...change };
+  const message = { ...finalOf(node, height), ...change, view: undefined };
   return { ...message, signature: node.signer.sign(finalDigest(CHAIN, message)) };
 }
 

@@ -46,7 +46,7 @@ function slotOf(message: consensus.Message): readonly [slot: string, signature: 
     case "commit":
       return [`${message.kind} ${message.epoch} ${message.view} ${message.height}`, message.signature];
     case "final":
-      return [`final ${message.height}`, message.signature];
+      return [`final ${message.height} ${message.view}`, message.signature];
     case "viewChange":
       return [`viewChange ${message.epoch} ${message.view}`, message.signature];
     case "newView":

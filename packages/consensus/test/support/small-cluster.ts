@@ -156,6 +156,8 @@ export class SmallCluster {
   drops: (from: SmallNode, to: SmallNode, message: consensus.Message) => boolean = () => false;
   /** The execution time of a block on a node. Undefined means that execution never finishes. */
   execution: (node: SmallNode, height: number) => bigint | undefined;
+  /** P-11: whether a node executes blocks before they are committed. */
+  speculates: (node: SmallNode) => boolean = () => true;
   /** The time for which a node is busy after an input. */
   cost: (node: SmallNode, input: consensus.Input) => bigint = () => 0n;
   /** A node in place of an event means that the node handles the oldest event of its backlog. */
@@ -353,6 +355,9 @@ export class SmallCluster {
       case "deliver":
         this.deliver(node, effect.block);
         break;
+      case "speculate":
+        this.speculate(node, effect.block);
+        break;
       case "adopt":
         this.adopt(node, effect.finality.height);
         break;
@@ -389,6 +394,15 @@ export class SmallCluster {
     node.executed.set(height, executed);
     node.installsUntil = this.now + this.delay;
     this.put(node.installsUntil, node, { kind: "executed", executed });
+  }
+
+  /** A block that takes time to execute is executed again on delivery. */
+  private speculate(node: SmallNode, block: consensus.Block): void {
+    const { height, blockHash } = block;
+    const duration = this.speculates(node) ? this.execution(node, height) : undefined;
+    if (duration === undefined) return;
+    const { stateRoot } = executedOf(block);
+    this.put(this.now + duration, node, { kind: "speculated", height, blockHash, stateRoot });
   }
 
   private deliver(node: SmallNode, block: consensus.Block): void {

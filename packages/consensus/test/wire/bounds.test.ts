@@ -32,7 +32,7 @@ function maxBytesByKind(): Readonly<Record<string, number>> {
   const certificate = header + 3 * number + digest + signers;
   const finalBody = 2 * number + 5 * digest;
   const recoveryKeys = header + number + header + 31 * (header + digest + signature);
-  const finality = header + finalBody + signers + recoveryKeys;
+  const finality = header + finalBody + signers + recoveryKeys + number;
   const sighting = header + digest + number;
   const batchBytes = header + 3 * number + 2 * digest + header + 1_024 * sighting + signature;
   const viewChangeFields =
@@ -51,7 +51,7 @@ function maxBytesByKind(): Readonly<Record<string, number>> {
     batch: batchBytes,
     preprepare: 2 * number + cut + certificate + signature,
     vote,
-    final: finalBody + small + signature,
+    final: finalBody + small + signature + number,
     viewChange: viewChangeFields,
     newView: 2 * number + header + 31 * (header + viewChangeFields) + chosen + signature,
     evidence: 2 * batchBytes,

@@ -30,6 +30,7 @@ export function digests(): Readonly<Record<string, core.Digest>> {
     commit: consensus.voteDigest(CHAIN, "commit", POINT),
     final: consensus.finalDigest(CHAIN, finalBody()),
     "final with live hash": consensus.finalDigest(CHAIN, finalBody(10, digestOf("live"))),
+    viewfinal: consensus.finalVoteDigest(CHAIN, { ...finalBody(), view: view(1) }),
     viewchange: consensus.viewChangeDigest(CHAIN, viewChange(1)),
     "viewchange at genesis": consensus.viewChangeDigest(
       CHAIN,

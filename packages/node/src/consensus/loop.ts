@@ -254,6 +254,8 @@ export class ConsensusLoop {
       case "deliver":
         this.deliver(effect.block);
         break;
+      case "speculate":
+        break;
       case "final":
         this.peerHeights.ownHeight = effect.height;
         this.whenDurable(() => {

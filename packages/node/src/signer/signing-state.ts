@@ -68,6 +68,11 @@ function slotOf(type: string, epoch: number, fields: Uint8Array): SigningSlot | 
       const body = decode(finalBody, fields);
       return isRejection(body) ? undefined : { type, at: [body.height], view: undefined };
     }
+    case "viewfinal": {
+      const [view, body] = [numberAt(fields, 0), decode(finalBody, fields.slice(NUMBER_BYTES))];
+      if (view === undefined || isRejection(body)) return undefined;
+      return { type, at: [body.height, epoch, view], view: { epoch, view } };
+    }
     case "preprepare":
     case "prepare":
     case "commit": {

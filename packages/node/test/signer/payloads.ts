@@ -2,7 +2,7 @@ import {
   batchDigest,
   type Chain,
   complaintDigest,
-  finalDigest,
+  finalVoteDigest,
   isValidatorKey,
   newViewDigest,
   viewChangeDigest,
@@ -53,9 +53,10 @@ export function signingPayloads(chainId = "signer-0011223344556677") {
           sightings: [],
         }),
       ),
-    final: (height: number, root: number) =>
+    final: (height: number, root: number, view?: number) =>
       capture((it) =>
-        finalDigest(it, {
+        finalVoteDigest(it, {
+          view: view === undefined ? undefined : View.of(view),
           epoch,
           height: Height.of(height),
           digest: digestOf(1),

@@ -44,6 +44,8 @@ test("N-102 each slot allows one payload, which can be signed repeatedly, also a
     [payloads.vote("prepare", 0, 5, 1), payloads.vote("prepare", 0, 5, 2)],
     [payloads.vote("commit", 0, 5, 1), payloads.vote("commit", 0, 5, 2)],
     [payloads.final(5, 1), payloads.final(5, 2)],
+    [payloads.final(5, 2, 0), payloads.final(5, 3, 0)],
+    [payloads.final(5, 3, 1), payloads.final(5, 2, 1)],
     [payloads.batch(7, 1n), payloads.batch(7, 2n)],
     [payloads.newView(0, 1), payloads.newView(0, 2)],
   ] as const;

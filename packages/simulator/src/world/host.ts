@@ -287,6 +287,8 @@ export class Host implements Endpoint {
         this.bodies.delivered(effect.block.height, effect.block.transactions);
         disk.whenDurable(() => this.deliver(effect));
         break;
+      case "speculate":
+        break;
       case "final":
         disk.whenDurable(() => this.finalize(effect));
         break;

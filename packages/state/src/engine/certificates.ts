@@ -36,6 +36,8 @@ export const chainCertificate = tuple({
   signers: list(signer, 1, VALIDATORS_MAX),
   /** K-3: present in a recovery manifest. */
   recovery: trailing(tuple({ round: View.schema, keys: list(endorsedKey, 1, VALIDATORS_MAX) })),
+  /** P-11: the view that the signatures cover, if any. */
+  view: trailing(View.schema),
 });
 export type ChainCertificate = ValueOf<typeof chainCertificate>;
 

@@ -32,6 +32,11 @@ export function finalDigest(chainId: string, body: ValueOf<typeof finalBody>): D
   return domainDigest(nativeHasher, { type: "final", chainId, epoch: body.epoch }, encode(finalBody, body));
 }
 
+function viewFinalDigest(chainId: string, view: number, body: ValueOf<typeof finalBody>): Digest {
+  const fields = concatBytes(u64ToBytes(BigInt(view)), encode(finalBody, body));
+  return domainDigest(nativeHasher, { type: "viewfinal", chainId, epoch: body.epoch }, fields);
+}
+
 export function validatorsHash({ chainId, validators }: ChainValidators, epoch: Epoch): Digest {
   const fields = concatBytes(u64ToBytes(BigInt(validators.length)), ...validators);
   return domainDigest(nativeHasher, { type: "validators", chainId, epoch }, fields);
@@ -57,8 +62,10 @@ function isAscending<T>(items: readonly T[], compare: (a: T, b: T) => number): b
 
 export const referenceCertificates: CertificateVerifier = {
   isSigned({ chainId, validators }, certificate) {
-    const { signers, recovery, epoch } = certificate;
-    const digest = finalDigest(chainId, certificate);
+    const { signers, recovery, epoch, view } = certificate;
+    if (view !== undefined && recovery !== undefined) return false;
+    const digest =
+      view === undefined ? finalDigest(chainId, certificate) : viewFinalDigest(chainId, view, certificate);
     const isValid = (publicKey: Uint8Array, message: Digest, signature: Uint8Array) =>
       nativeVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
     return (

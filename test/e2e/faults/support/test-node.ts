@@ -30,7 +30,7 @@ function lineFor(it: Message): string | undefined {
     case "commit":
       return lineOf([it.kind, it.validator, it.epoch, it.view, it.height], it.signature);
     case "final":
-      return lineOf([it.kind, it.validator, it.epoch, it.height], it.signature);
+      return lineOf([it.kind, it.validator, it.epoch, it.view ?? "plain", it.height], it.signature);
     case "viewChange":
       return lineOf([it.kind, it.validator, it.epoch, it.view], it.signature);
     case "newView":

@@ -1,0 +1,104 @@
+import { type Digest, equalBytes, type View } from "@touchmark/core";
+import type { SpeculativeResult } from "../protocol/block.ts";
+import type { FinalBody } from "../protocol/messages.ts";
+import { finalVoteDigest } from "../protocol/signing.ts";
+import type { AgreementContext } from "./context.ts";
+import type { Instance } from "./instance.ts";
+
+/**
+ * P-11: decides when the replica signs FINAL. The host executes a proposed block speculatively, so that a FINAL
+ * can travel with the COMMIT. Such a vote names its view, and counts only with others of that view. If the
+ * validators' views differ, each also sends a plain FINAL, which has no view, once the block is committed.
+ */
+export class FinalVoting {
+  private readonly context: AgreementContext;
+  private readonly beforeEarlyFinal: () => void;
+
+  constructor(context: AgreementContext, beforeEarlyFinal: () => void) {
+    this.context = context;
+    this.beforeEarlyFinal = beforeEarlyFinal;
+  }
+
+  /** Starts a speculative execution, and votes for its result, as soon as each is allowed. */
+  advance(): void {
+    const { state, instances } = this.context;
+    const instance = instances.find(state.executedHeight + 1);
+    if (instance === undefined || state.halted) return;
+    this.speculate(instance);
+    this.vote(instance);
+  }
+
+  private speculate(instance: Instance): void {
+    const { state, open, delivery, checkpoints } = this.context;
+    const { height, speculation } = instance;
+    if (instance.preparedIn !== state.view || instance.decided !== undefined) return;
+    const digest = instance.proposalOf(state.committee.leaderOf(state.view), state.view)?.digest;
+    if (digest === undefined || (speculation && equalBytes(speculation.block.digest, digest))) return;
+    const cut = open.find(digest);
+    if (cut?.point === undefined || !equalBytes(cut.cut.parent, state.delivered.digest)) return;
+    // At these heights, FINAL also signs data that exists only after delivery.
+    if (height === state.epochEnd || checkpoints.isDue(height, cut.bytes)) return;
+    const block = delivery.nextBlock(cut, cut.point);
+    instance.speculation = { block, body: undefined };
+    state.out.push({ kind: "speculate", block });
+  }
+
+  /** Ignores the result of a speculation that a later one has replaced. */
+  onSpeculated({ height, blockHash, stateRoot }: SpeculativeResult): void {
+    const speculation = this.context.instances.find(height)?.speculation;
+    if (speculation === undefined || !equalBytes(speculation.block.blockHash, blockHash)) return;
+    const { epoch, digest } = speculation.block;
+    const absent = { nextValidatorsHash: undefined, liveHash: undefined };
+    speculation.body = { epoch, height, digest, blockHash, stateRoot, ...absent };
+  }
+
+  /** Sends the FINAL votes that have become possible at one height. */
+  vote(instance: Instance): void {
+    const { state } = this.context;
+    // A replica that is catching up does not sign heights that are already final.
+    if (state.self === undefined || state.halted || instance.finality !== undefined) return;
+    const { body: executed } = instance;
+    const body = executed ?? instance.speculation?.body;
+    if (body === undefined) return;
+    if (this.mayVoteInView(instance, body)) {
+      if (executed === undefined) this.beforeEarlyFinal();
+      this.sign(instance, body, state.view);
+    }
+    const view = instance.finalSentIn;
+    const needsPlain = view === undefined || instance.finals.hasVoteOutside(view);
+    if (executed !== undefined && needsPlain && !instance.hasSentPlainFinal) this.sign(instance, executed);
+  }
+
+  private mayVoteInView(instance: Instance, body: FinalBody): boolean {
+    const { state } = this.context;
+    const { view } = state;
+    if (!state.viewActive || (instance.finalSentIn ?? -1) >= view) return false;
+    if (body.nextValidatorsHash !== undefined || body.liveHash !== undefined) return false;
+    const certifies = (certificate: { readonly view: View; readonly digest: Digest } | undefined) =>
+      certificate?.view === view && equalBytes(certificate.digest, body.digest);
+    if (certifies(instance.committed)) return true;
+    // K-5: the parent's certificate is in the WAL, so a recovery has at most one prepared block to consider.
+    const isParentFinal = state.highestFinalHeight >= instance.height - 1;
+    return isParentFinal && instance.committedIn === view && certifies(instance.certificates.forView(view));
+  }
+
+  private sign(instance: Instance, body: FinalBody, view?: View): void {
+    const { state } = this.context;
+    if (state.self === undefined) return;
+    this.persistCommitCertificate(instance);
+    const vote = view === undefined ? body : { ...body, view };
+    const signature = state.signer.sign(finalVoteDigest(state.chain, vote));
+    instance.recordFinal(view);
+    state.out.persistAndBroadcast({ kind: "final", ...vote, validator: state.self, signature });
+  }
+
+  /** K-5: others can finalize with this replica's vote, so a recovery needs proof that the height was committed. */
+  private persistCommitCertificate({ committed, committedIn, height }: Instance): void {
+    const { state, delivery } = this.context;
+    const cut = delivery.blockAt(height)?.cut;
+    if (committed === undefined || cut === undefined || !state.rules.agreement.persistsCommitCertificates)
+      return;
+    if (committedIn !== committed.view) state.out.persist({ kind: "cut", epoch: committed.epoch, cut });
+    state.out.persist({ kind: "committed", certificate: committed });
+  }
+}
