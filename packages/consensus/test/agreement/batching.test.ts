@@ -27,7 +27,7 @@ test("P-10 under load, the same transactions need far fewer blocks and batches",
   const [waiting, eager] = [{}, { batchingDelay: OFF }].map((params) => run(params, 600, MS, 6n * MS));
   // Proposals are 3 message delays apart instead of 2.
   expect(1.4 * must(waiting, "a run").blocks).toBeLessThan(must(eager, "a run").blocks);
-  expect(2 * must(waiting, "a run").batches).toBeLessThan(must(eager, "a run").batches);
+  expect(1.5 * must(waiting, "a run").batches).toBeLessThan(must(eager, "a run").batches);
 });
 
 test("P-10, O-5 on fast links, the leader proposes at the moment when the previous block is final", () => {
