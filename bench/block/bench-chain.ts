@@ -154,6 +154,7 @@ export class BenchChain {
       commitment: {
         root: commitment.root,
         update: (changes) => this.timed("tree", () => commitment.update(changes)),
+        undo: () => commitment.undo(),
       },
       recentList,
       ...(cacheSize === undefined ? {} : { cacheSize }),

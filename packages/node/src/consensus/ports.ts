@@ -15,7 +15,7 @@ import type {
   WalEntry,
   WalRecord,
 } from "@touchmark/consensus";
-import type { Epoch, Height, Txid } from "@touchmark/core";
+import type { Digest, Epoch, Height, Txid } from "@touchmark/core";
 import type { PeerFault } from "../p2p/peer-score.ts";
 import type { NodeError } from "../runtime/errors.ts";
 
@@ -42,9 +42,18 @@ export type ExecutedReport = Omit<ExecutionResult, "admission"> & {
   readonly writeMs: number;
 };
 
+/** N-397: the state root that a block would produce. */
+export interface SpeculatedReport {
+  readonly height: Height;
+  readonly blockHash: Digest;
+  readonly stateRoot: Digest;
+}
+
 /** N-41: executes blocks in order, and flushes them later (N-392). A repeated block returns its stored result. */
 export interface ExecutorPort {
   execute(block: Block, bodies: readonly Uint8Array[]): void;
+  /** N-397: executes a block that is not decided yet, without storing it. The executor may ignore the request. */
+  speculate(block: Block, bodies: readonly Uint8Array[]): void;
   /** Y-1: skips ahead to the state at this final height, starting state sync if the node does not have it. */
   adopt(finality: FinalityCertificate): void;
   final(height: Height, finality: FinalityCertificate): void;

@@ -5,6 +5,7 @@ import { assert, bytesToHex, type Digest, equalBytes, type Height, isRejection, 
 import {
   type AppliedBlock,
   admissionChanges,
+  type BlockInput,
   Engine,
   type LedgerSecret,
   registry,
@@ -17,7 +18,7 @@ import { type ChainGenesis, readChainGenesis } from "./chain-genesis.ts";
 import { type ChainStorage, ChainStore, type ChainStoreOptions } from "./chain-store.ts";
 import { Pruner, type PruningOptions } from "./pruner.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
-import { requireSupportedVersion } from "./supported-version.ts";
+import { isSupportedAt, requireSupportedVersion } from "./supported-version.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 
 /** The random seed of the engine's in-memory hash tables consists of 32-bit words. */
@@ -114,7 +115,6 @@ export class BlockExecutor {
       return { outcome, admissionChanges: [], writeMs: 0 };
     }
     assert(height === this.store.height + 1, "blocks must be delivered in order");
-    assert(bodies.length === block.transactions.length, "each transaction must have a body");
     this.requireMatch(
       this.latestBlockHash(),
       block.parentBlockHash,
@@ -122,10 +122,7 @@ export class BlockExecutor {
     );
     // N-371: this is where an outdated node stops.
     requireSupportedVersion(this.store.state.store, height, this.store.path);
-    const transactions = block.transactions.map(({ txid, time }, i) => {
-      return { txid, time, body: must(bodies[i], "the body of a transaction") };
-    });
-    const applied = this.engine.applyBlock({ ...block, transactions });
+    const applied = this.engine.applyBlock(inputOf(block, bodies));
     const changes = admissionChanges(this.store.state.store, applied.writes);
     const outcome = outcomeOf(block, applied);
     const executedAt = performance.now();
@@ -134,6 +131,14 @@ export class BlockExecutor {
     if (isCheckpoint) this.snapshots.pin(height);
     for (const report of faultReports(applied)) this.onFault(report);
     return { outcome, admissionChanges: changes, writeMs };
+  }
+
+  /** N-397: returns the state root that `execute` would produce, or undefined if it would not execute the block. */
+  speculate(block: BlockRecord, bodies: readonly Uint8Array[]): Digest | undefined {
+    const { height, parentBlockHash } = block;
+    const isNext = height === this.store.height + 1 && equalBytes(this.latestBlockHash(), parentBlockHash);
+    if (!isNext || !isSupportedAt(this.store.state.store, height)) return undefined;
+    return this.engine.speculate(inputOf(block, bodies));
   }
 
   /** K-5: executes the next block, which must be empty, without storing it. The executor can then only be closed. */
@@ -145,6 +150,7 @@ export class BlockExecutor {
 
   /** Y-1: returns the outcome of a final height, or undefined if this node does not have its state. */
   adopt({ height, stateRoot }: FinalityCertificate): BlockResult | undefined {
+    this.engine.discardSpeculation();
     // The local state may already show that a download would be useless.
     if (height > this.store.height) requireSupportedVersion(this.store.state.store, height, this.store.path);
     if (height > this.store.height || !this.store.hasOutcome(height)) return undefined;
@@ -155,6 +161,7 @@ export class BlockExecutor {
 
   /** T-7: proves the value or the absence of an entry in the latest state. */
   prove(key: Uint8Array) {
+    this.engine.hideSpeculation();
     const { commitment, head, store } = this.store.state;
     const value = store.get(key);
     const proof = commitment.prove(key, value);
@@ -175,6 +182,14 @@ export class BlockExecutor {
   private requireMatch(local: Digest, agreed: Digest, detail: string): void {
     if (!equalBytes(local, agreed)) throw new NodeError("STATE_DIVERGED", { at: this.store.path, detail });
   }
+}
+
+function inputOf(block: BlockRecord, bodies: readonly Uint8Array[]): BlockInput {
+  assert(bodies.length === block.transactions.length, "each transaction must have a body");
+  const transactions = block.transactions.map(({ txid, time }, i) => {
+    return { txid, time, body: must(bodies[i], "the body of a transaction") };
+  });
+  return { ...block, transactions };
 }
 
 export function outcomeOf({ height, epoch, blockHash }: BlockRecord, applied: AppliedBlock): OutcomeRecord {

@@ -22,7 +22,7 @@ import {
   SUPPORTED_VERSION,
   stateProof,
 } from "@touchmark/state";
-import type { ExecutedReport, ExecutorPort } from "../consensus/ports.ts";
+import type { ExecutedReport, ExecutorPort, SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import {
   buffersOf,
@@ -84,6 +84,7 @@ export class ExecutorThread implements ExecutorPort {
   /** For occasional reads on the main thread. Heavy readers open their own on another thread. */
   readonly reader: ChainReader;
   onExecuted: (report: ExecutedReport) => void = ignore;
+  onSpeculated: (report: SpeculatedReport) => void = ignore;
   /**
    * N-47: called when `adopt` names a height whose state this node does not have. The listener then downloads
    * that state from peers (state sync).
@@ -118,6 +119,7 @@ export class ExecutorThread implements ExecutorPort {
       origin: ORIGIN,
       handlers: {
         executed: (outcome, changedKeys, writeMs) => this.handleExecuted(outcome, changedKeys, writeMs),
+        speculated: (report) => this.onSpeculated(report),
         stateMissing: (height, needs) => this.onStateMissing(height, needs),
         faulted: (report) => this.onFault(report),
         failed: (error) => this.fail(deserializeError(error)),
@@ -172,6 +174,10 @@ export class ExecutorThread implements ExecutorPort {
       block.isCheckpoint,
       this.takeFinals(),
     ]);
+  }
+
+  speculate(block: Block, bodies: readonly Uint8Array[]): void {
+    this.send("speculate", [encode(blockRecord, block), packList(bodies)]);
   }
 
   /** Y-1: skips ahead to the state at the certificate's height, without executing the blocks in between. */

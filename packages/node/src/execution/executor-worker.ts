@@ -9,8 +9,9 @@ import {
   message,
   serveFromArchive,
 } from "@touchmark/consensus";
-import { encode, type Height, must, packList, unpackList } from "@touchmark/core";
+import { encode, type Height, must, packList, toDigest, unpackList } from "@touchmark/core";
 import { type ImportCode, stateProof } from "@touchmark/state";
+import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
 import {
   buffersOf,
@@ -39,6 +40,7 @@ import { blockRecord, outcomeRecord } from "./tables.ts";
 export interface ExecutorApi {
   useVerifiers(ports: readonly MessagePort[]): void;
   execute(block: Uint8Array, bodies: Uint8Array, isCheckpoint: boolean, finals: Uint8Array): void;
+  speculate(block: Uint8Array, bodies: Uint8Array): void;
   adopt(finality: Uint8Array): void;
   /**
    * A packed list with one packed list per final height: its certificate, and then its lane header and batches
@@ -57,6 +59,7 @@ export interface ExecutorApi {
 export interface ExecutorEvents {
   /** `changedKeys` lists the changed state entries that can affect whether a sender is accepted (N-42). */
   executed(outcome: Uint8Array, changedKeys: Uint8Array, writeMs: number): void;
+  speculated(report: SpeculatedReport): void;
   stateMissing(height: Height, needs: ImportNeeds): void;
   faulted(report: FaultReport): void;
   failed(error: SerializedError): void;
@@ -115,6 +118,18 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
       );
     });
     this.storeFinals(finals);
+  }
+
+  speculate(encoded: Uint8Array, packedBodies: Uint8Array): void {
+    this.updateChain(() => {
+      const block = decodeTrusted(blockRecord, encoded);
+      const bodies = must(unpackList(packedBodies), "the packed list of transaction bodies");
+      const stateRoot = this.executor.speculate(block, bodies);
+      if (stateRoot === undefined) return;
+      // Copied because a digest can be a view of a larger buffer, all of which would be cloned.
+      const [blockHash, root] = [toDigest(block.blockHash.slice()), toDigest(stateRoot.slice())];
+      this.rpc.notify("speculated", [{ height: block.height, blockHash, stateRoot: root }]);
+    });
   }
 
   adopt(encoded: Uint8Array): void {

@@ -7,6 +7,10 @@ export function upgradeRequired(at: string, need: string): NodeError {
   return new NodeError("UPGRADE_REQUIRED", { at, detail });
 }
 
+export function isSupportedAt(store: Reader, height: number): boolean {
+  return versionAt(viewOf(store), height) <= SUPPORTED_VERSION;
+}
+
 /** L-18: `height` is the height of the store's state, or a later one. */
 export function requireSupportedVersion(store: Reader, height: number, at: string): void {
   const version = versionAt(viewOf(store), height);

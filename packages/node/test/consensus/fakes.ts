@@ -20,7 +20,13 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import type { Clock } from "../../src/clock/clock.ts";
-import type { ExecutedReport, ExecutorPort, MempoolPort, WalPort } from "../../src/consensus/ports.ts";
+import type {
+  ExecutedReport,
+  ExecutorPort,
+  MempoolPort,
+  SpeculatedReport,
+  WalPort,
+} from "../../src/consensus/ports.ts";
 
 const NANOS_PER_MS = 1_000_000n;
 
@@ -88,6 +94,7 @@ export class MemoryWal implements WalPort {
 export class HashExecutor implements ExecutorPort {
   readonly roots: Digest[];
   onExecuted: (report: ExecutedReport) => void = () => undefined;
+  onSpeculated: (report: SpeculatedReport) => void = () => undefined;
   private readonly validators: readonly ValidatorKey[];
   private readonly reports = new Map<number, ExecutedReport>();
 
@@ -107,10 +114,20 @@ export class HashExecutor implements ExecutorPort {
     setImmediate(() => this.run(block, bodies));
   }
 
+  speculate({ height, blockHash }: Block, bodies: readonly Uint8Array[]): void {
+    setImmediate(() => {
+      if (height === this.roots.length)
+        this.onSpeculated({ height, blockHash, stateRoot: this.nextRoot(blockHash, bodies) });
+    });
+  }
+
+  private nextRoot(blockHash: Digest, bodies: readonly Uint8Array[]): Digest {
+    return hashOf(nativeHasher, [this.roots.at(-1) ?? blockHash, blockHash, ...bodies]);
+  }
+
   private run({ height, epoch, blockHash }: Block, bodies: readonly Uint8Array[]): void {
     if (height === this.roots.length) {
-      const parts = [this.roots[height - 1] ?? blockHash, blockHash, ...bodies];
-      this.roots.push(hashOf(nativeHasher, parts));
+      this.roots.push(this.nextRoot(blockHash, bodies));
       const stateRoot = this.roots[height] ?? blockHash;
       const defaults = {
         nextTimerDue: undefined,

@@ -85,3 +85,14 @@ test("N-372 a node that knows of the activation does not download a snapshot fro
   expect(executor.adopt(finality)).toBeUndefined();
   expect(() => executor.adopt({ ...finality, height: Height.of(2) })).toThrow(UPGRADE_REQUIRED);
 });
+
+test("N-397 a block of a later version is not speculated", async () => {
+  const executor = await BlockExecutor.open({
+    path: join(temporaryDirectory(), "chain"),
+    genesis: GENESIS,
+    sync: false,
+  });
+  onTestFinished(() => executor.store.close());
+  executor.store.state.store.write([laterVersionFrom(1)]);
+  expect(executor.speculate(first.block, [])).toBeUndefined();
+});

@@ -16,7 +16,7 @@ import {
   type Digest,
   type Epoch,
   equalBytes,
-  type Height,
+  Height,
   isRejection,
   must,
   Nanos,
@@ -29,6 +29,7 @@ import { type HashSecret, NO_SECRET } from "../store/key-table.ts";
 import { SINGLETON_KEY } from "../store/keyspace.ts";
 import { DEFAULT_CACHE_SIZE, Overlay } from "../store/overlay.ts";
 import { type Reader, readAll, type Write } from "../store/store.ts";
+import { UndoLog } from "../store/undo-log.ts";
 import { acceptsSender } from "./admission.ts";
 import { RunContext } from "./context.ts";
 import { type HandlerFault, isFatal } from "./fault.ts";
@@ -145,40 +146,131 @@ interface TimedTransaction {
 /** A handler wrote a record, event or refusal that does not match its schema. */
 class InvalidOutput extends Error {}
 
+/** The result of a block before the commitment is updated. */
+type BlockOutput = Omit<AppliedBlock, "stateRoot">;
+
+interface Speculation {
+  readonly block: BlockInput;
+  readonly applied: AppliedBlock;
+  /** Whether the commitment includes the block's writes. */
+  isInCommitment: boolean;
+}
+
 export class Engine {
   private readonly options: EngineOptions;
   private execution: Execution;
+  private speculation: Speculation | undefined;
 
   constructor(options: EngineOptions) {
     this.options = options;
     this.execution = new Execution(options);
   }
 
-  /** The last executed height, or 0 after genesis. */
+  /** The last executed height, or 0 after genesis. A speculative block does not count. */
   get height(): Height {
-    return this.execution.height;
+    return Height.of(this.execution.height - (this.speculation === undefined ? 0 : 1));
   }
 
   /** The consensus-relevant state at the last executed height. Used at startup. */
   consensusState(): ConsensusState {
+    this.discardSpeculation();
     return this.execution.consensusStateAt(this.height);
   }
 
   /** Executes the next block. The writes of the previous block must already be in the store. */
   applyBlock(block: BlockInput): AppliedBlock {
+    const { commitment } = this.options;
+    const speculation = this.keepSpeculationOf(block);
+    if (speculation === undefined) {
+      const output = this.run(block, false);
+      return { ...output, stateRoot: commitment.update(output.writes) };
+    }
+    if (!speculation.isInCommitment) commitment.update(speculation.applied.writes);
+    this.execution.undo.commit();
+    this.speculation = undefined;
+    return speculation.applied;
+  }
+
+  /**
+   * N-397: executes a candidate for the next block and returns its state root, or undefined if execution
+   * throws. `applyBlock` reuses the result for the same block, and discards it for any other. Until then, do not
+   * use the `admission` of an earlier result, and call `hideSpeculation` before reading the commitment.
+   */
+  speculate(block: BlockInput): Digest | undefined {
+    const repeated = this.keepSpeculationOf(block);
+    if (repeated !== undefined) return repeated.applied.stateRoot;
+    let output: BlockOutput;
     try {
-      return this.execution.applyBlock(block, false);
+      output = this.run(block, true);
+    } catch {
+      // Only a decided block may stop the node. The undo log does not cover an unfinished block.
+      this.execution = new Execution(this.options);
+      return undefined;
+    }
+    const stateRoot = this.options.commitment.update(output.writes);
+    this.speculation = { block, applied: { ...output, stateRoot }, isInCommitment: true };
+    return stateRoot;
+  }
+
+  /** Returns the commitment to the last executed height. The speculative result can still be reused. */
+  hideSpeculation(): void {
+    if (this.speculation?.isInCommitment !== true) return;
+    this.options.commitment.undo();
+    this.speculation.isInCommitment = false;
+  }
+
+  discardSpeculation(): void {
+    this.hideSpeculation();
+    this.execution.undo.rollback();
+    this.speculation = undefined;
+  }
+
+  /** Returns the pending speculation if it is of this block, and otherwise discards it. */
+  private keepSpeculationOf(block: BlockInput): Speculation | undefined {
+    if (this.speculation !== undefined && !isSameBlock(this.speculation.block, block))
+      this.discardSpeculation();
+    return this.speculation;
+  }
+
+  private run(block: BlockInput, isSpeculative: boolean): BlockOutput {
+    const attempt = (validatesOutput: boolean): BlockOutput => {
+      if (isSpeculative) this.execution.undo.start();
+      return this.execution.applyBlock(block, validatesOutput);
+    };
+    try {
+      return attempt(false);
     } catch (error) {
       if (!(error instanceof InvalidOutput)) throw error;
       // L-50: output is encoded once per block, for speed. Only a second run can tell which handler is at fault.
       this.execution = new Execution(this.options);
-      return this.execution.applyBlock(block, true);
+      return attempt(true);
     }
   }
 }
 
-/** The in-memory state of an engine, all of which is loaded from the store. */
+/** Compares every input of execution. A txid is the hash of its body. Recovery blocks never match. */
+function isSameBlock(a: BlockInput, b: BlockInput): boolean {
+  return (
+    a.height === b.height &&
+    a.epoch === b.epoch &&
+    equalBytes(a.blockHash, b.blockHash) &&
+    a.timersUntil === b.timersUntil &&
+    a.keyChanges === undefined &&
+    b.keyChanges === undefined &&
+    a.transactions.length === b.transactions.length &&
+    a.transactions.every(({ txid, time }, i) => {
+      const other = b.transactions[i];
+      return other?.time === time && equalBytes(other.txid, txid);
+    })
+  );
+}
+
+/**
+ * The in-memory state of an engine, all of which is loaded from the store. Whatever outlasts a block and affects
+ * results must record its changes in `undo`.
+ */
 class Execution {
+  readonly undo = new UndoLog();
   private readonly options: EngineOptions;
   private readonly overlay: Overlay;
   private readonly runner: Runner;
@@ -195,13 +287,14 @@ class Execution {
 
   constructor(options: EngineOptions) {
     const { registry, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
+    const { undo } = this;
     this.options = options;
-    this.overlay = new Overlay(reader, cacheSize, hashSecret);
-    this.recent = new RecentTransactions(chain, hashSecret);
+    this.overlay = new Overlay(reader, cacheSize, hashSecret, undo);
+    this.recent = new RecentTransactions(chain, hashSecret, undo);
     const context = new RunContext(this.overlay, registry, chain);
     context.containsFaults = options.containsFaults === true;
     this.context = context;
-    this.timers = new TimerRunner({ overlay: this.overlay, registry, context }, reader);
+    this.timers = new TimerRunner({ overlay: this.overlay, registry, context, undo }, reader);
     this.runner = new Runner({
       encodeOutput: (encode) => this.encodeOutput(encode),
       overlay: this.overlay,
@@ -210,7 +303,7 @@ class Execution {
       recent: this.recent,
       timers: this.timers,
     });
-    this.ring = new BlockRing(this.overlay, reader);
+    this.ring = new BlockRing(this.overlay, reader, undo);
     this.envelope = envelopeSchema(registry);
     this.receipt = receiptSchema(registry);
     for (const [height, digest] of readAll(reader, recent)) {
@@ -223,7 +316,7 @@ class Execution {
     return this.ring.height;
   }
 
-  applyBlock(block: BlockInput, validatesOutput: boolean): AppliedBlock {
+  applyBlock(block: BlockInput, validatesOutput: boolean): BlockOutput {
     const { height, epoch } = block;
     assert(
       height === this.height + 1,
@@ -305,8 +398,8 @@ class Execution {
     }
   }
 
-  private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): AppliedBlock {
-    const { chain, commitment, registry } = this.options;
+  private endBlock({ height, blockHash, transactions }: BlockInput, clock: Nanos): BlockOutput {
+    const { chain, registry } = this.options;
     const { overlay, receipts } = this;
     const encodedReceipts = this.encodeOutput(() => encodeReceipts(this.receipt, receipts));
     const digests = receiptDigests(chain, registry, receipts);
@@ -327,7 +420,6 @@ class Execution {
     overlay.commit();
     const consensus = this.consensusStateAt(height);
     const writes = this.encodeOutput(() => overlay.takeChanges());
-    const stateRoot = commitment.update(writes);
     return {
       height,
       receipts,
@@ -336,7 +428,6 @@ class Execution {
       receiptsRoot: root,
       head,
       writes,
-      stateRoot,
       recentList: list?.bytes,
       expiredRecent,
       faults: this.context.faults,

@@ -30,6 +30,7 @@ import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { TIMESTAMP_TTL } from "../records/parameters.ts";
 import { type HashSecret, NO_SECRET } from "../store/key-table.ts";
 import { keyspace } from "../store/keyspace.ts";
+import { UndoLog } from "../store/undo-log.ts";
 import { chargedSchema, QuotaUsage } from "./limits/quota.ts";
 import { type Chain, type ChainHasher, chainDigest } from "./module.ts";
 import { ReplayMarkers } from "./replay-markers.ts";
@@ -77,6 +78,7 @@ interface MarkedBlock {
 export class RecentTransactions {
   readonly quotas: QuotaUsage;
   private readonly chain: Chain;
+  private readonly undo: UndoLog;
   private readonly markers: ReplayMarkers;
   /** The blocks before the index `firstBlock` have expired, and are removed in bulk. */
   private blocks: MarkedBlock[] = [];
@@ -87,10 +89,11 @@ export class RecentTransactions {
   private entryCount = 0;
   private lastTime = Nanos.of(0n);
 
-  constructor(chain: Chain, secret: HashSecret = NO_SECRET) {
+  constructor(chain: Chain, secret: HashSecret = NO_SECRET, undo: UndoLog = new UndoLog()) {
+    this.undo = undo;
     this.chain = chain;
-    this.markers = new ReplayMarkers(secret);
-    this.quotas = new QuotaUsage(secret);
+    this.markers = new ReplayMarkers(secret, undo);
+    this.quotas = new QuotaUsage(secret, undo);
   }
 
   /** L-4: only one transaction with this sender and `at` can run. */
@@ -120,6 +123,11 @@ export class RecentTransactions {
 
   /** L-4: expires the blocks whose transactions can no longer be valid, and returns their heights. */
   expire(now: Nanos): readonly Height[] {
+    const { blocks, firstBlock } = this;
+    this.undo.recorder?.push(() => {
+      this.blocks = blocks;
+      this.firstBlock = firstBlock;
+    });
     const expired: Height[] = [];
     for (let block = this.blocks[this.firstBlock]; block !== undefined && block.expiresAt < now; ) {
       this.markers.expireBefore(block.markersEnd);
@@ -157,5 +165,6 @@ export class RecentTransactions {
   private markBlock(height: Height): void {
     const expiresAt = addNanos(this.lastTime, TIMESTAMP_TTL);
     this.blocks.push({ height, expiresAt, markersEnd: this.markers.end });
+    this.undo.recorder?.push(() => this.blocks.pop());
   }
 }

@@ -8,6 +8,7 @@
  */
 import { binary, must, type Nanos } from "@touchmark/core";
 import { type HashSecret, hashWords, KeyBytes, KeyTable, NO_KEYSPACE } from "../store/key-table.ts";
+import { UndoLog } from "../store/undo-log.ts";
 
 /** The log is allocated and freed in segments of this many markers. A power of two. */
 export const SEGMENT_MARKERS = 4_096;
@@ -31,6 +32,7 @@ class Segment {
 
 export class ReplayMarkers {
   private readonly secret: HashSecret;
+  private readonly undo: UndoLog;
   private readonly segments: Segment[] = [];
   /** The position of the first marker of the first segment. */
   private base = FIRST_POSITION;
@@ -45,7 +47,8 @@ export class ReplayMarkers {
   private readonly words = new Uint32Array(this.at.buffer);
   private lastSender: Uint8Array | undefined;
 
-  constructor(secret: HashSecret) {
+  constructor(secret: HashSecret, undo: UndoLog = new UndoLog()) {
+    this.undo = undo;
     this.secret = secret;
     this.sender = new KeyBytes(secret);
   }
@@ -83,13 +86,30 @@ export class ReplayMarkers {
     words[offset + AT_SECOND] = this.words[1] ?? 0;
     words[offset + SENDER] = index < 0 ? senders.add(this.sender) : index;
     this.link(position);
+    this.undo.recorder?.push(this.removeNewest);
   }
 
   /** Expires the markers that were added before `end` had this value. */
   expireBefore(position: number): void {
+    const { start, base } = this;
+    const freed = this.segments.splice(0, Math.floor((position - base) / SEGMENT_MARKERS));
     this.start = position;
-    for (; this.base + SEGMENT_MARKERS <= position; this.base += SEGMENT_MARKERS) this.segments.shift();
+    this.base += freed.length * SEGMENT_MARKERS;
+    this.undo.recorder?.push(() => {
+      this.segments.unshift(...freed);
+      this.start = start;
+      this.base = base;
+    });
   }
+
+  private readonly removeNewest = (): void => {
+    const position = --this.next;
+    const { words } = this.segmentOf(position);
+    const offset = this.offsetOf(position);
+    const link = words[offset + LINK] ?? 0;
+    this.buckets[(words[offset + HASH] ?? 0) & (this.buckets.length - 1)] = link === 0 ? 0 : position - link;
+    if (offset === 0) this.segments.pop();
+  };
 
   /** Returns the marker's hash. A sender is encoded once for the calls before and after its transaction. */
   private select(sender: Uint8Array, at: Nanos): number {

@@ -11,6 +11,8 @@ export interface Commitment {
   readonly root: Digest;
   /** Applies the writes and returns the new root. */
   update(writes: readonly Write[]): Digest;
+  /** T-6: reverses the last update. */
+  undo(): void;
 }
 
 /** Computes the state root with the Merkle tree, which holds the hashes of keys and values. */
@@ -32,6 +34,10 @@ export class TreeCommitment implements Commitment {
 
   update(writes: readonly Write[]): Digest {
     return this.tree.update(this.entries.changesOf(writes, this.changes));
+  }
+
+  undo(): void {
+    this.tree.undo();
   }
 
   /** T-14: proves the entry or its absence. `value` must be the key's current value. */

@@ -212,6 +212,15 @@ export class KeyCache<V> {
     return this.young.keys.add(key);
   }
 
+  /** Returns a function that reverses later rotations. Keys that were added after the first of them are lost. */
+  undoOfRotation(): () => void {
+    const { young, old } = this;
+    return () => {
+      this.young = young;
+      this.old = old;
+    };
+  }
+
   rotate(): void {
     this.old = this.young;
     this.young = new Generation<V>();

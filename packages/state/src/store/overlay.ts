@@ -3,6 +3,7 @@ import { type Change, encodeChanges } from "./changes.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
 import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
 import type { Reader, Write } from "./store.ts";
+import { UndoLog } from "./undo-log.ts";
 
 /**
  * A write-back cache of decoded state entries on top of a store, with an undo journal for rolling back
@@ -45,6 +46,16 @@ class Table {
   constructor(space: Table["space"]) {
     this.space = space;
   }
+
+  /** Returns a function that makes the entries changed so far load from the store again. */
+  undoOfChanges(): () => void {
+    const indexes = [...this.changed.keys()];
+    return () => {
+      for (const index of indexes) this.entries.values[index] = EVICTED;
+      this.lastIndex = -1;
+      this.revision++;
+    };
+  }
 }
 
 /** L-56: what an entry takes in the Merkle tree and the database, apart from its key and value. */
@@ -73,6 +84,7 @@ export class Overlay implements StateView {
   private journal: UndoRecord | undefined;
   private journalLength = 0;
   private readonly lookupKey: KeyBytes;
+  private readonly undo: UndoLog;
   private hasBeenFull = false;
   private readFailure: { readonly error: unknown } | undefined;
 
@@ -80,7 +92,9 @@ export class Overlay implements StateView {
     reader: Pick<Reader, "get">,
     cacheSize: number = DEFAULT_CACHE_SIZE,
     secret: HashSecret = NO_SECRET,
+    undo: UndoLog = new UndoLog(),
   ) {
+    this.undo = undo;
     this.reader = reader;
     this.cacheSize = cacheSize;
     this.lookupKey = new KeyBytes(secret);
@@ -158,8 +172,10 @@ export class Overlay implements StateView {
   takeChanges(): readonly Write[] {
     assert(this.journalLength === 0, "changes cannot be taken during a transaction");
     const changes: Change[] = [];
-    for (const { space, entries, changed } of this.tables) {
+    for (const table of this.tables) {
+      const { space, entries, changed } = table;
       if (changed.size === 0) continue;
+      this.undo.recorder?.push(table.undoOfChanges());
       const isProjectionUsed = space.projection && this.tableByNumber[space.projection.number] !== undefined;
       assert(isProjectionUsed !== true, "a module must not access a projection");
       changed.forEach((wasStored, index) => {

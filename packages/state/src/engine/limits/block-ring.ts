@@ -13,6 +13,7 @@ import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import { type Reader, readAll } from "../../store/store.ts";
+import type { UndoLog } from "../../store/undo-log.ts";
 
 /** A block is removed only when it is more than RING_BLOCKS behind and older than RING_AGE. */
 export const RING_BLOCKS = 1_024;
@@ -27,10 +28,12 @@ const EVICTIONS_MAX = 4;
 
 export class BlockRing {
   private readonly overlay: Overlay;
+  private readonly undo: UndoLog;
   private oldest: number;
   private newest: number;
 
-  constructor(overlay: Overlay, reader: Reader) {
+  constructor(overlay: Overlay, reader: Reader, undo: UndoLog) {
+    this.undo = undo;
     this.overlay = overlay;
     const heights = [...readAll(reader, blocks)].map(([height]) => height);
     this.oldest = heights.reduce((min, height) => Math.min(min, height), heights[0] ?? 1);
@@ -43,6 +46,11 @@ export class BlockRing {
   }
 
   add(height: Height, record: BlockRecord): void {
+    const { oldest, newest } = this;
+    this.undo.recorder?.push(() => {
+      this.oldest = oldest;
+      this.newest = newest;
+    });
     this.overlay.put(blocks, height, record);
     this.newest = height;
     for (let i = 0; i < EVICTIONS_MAX && this.canEvict(record.time); i++) {

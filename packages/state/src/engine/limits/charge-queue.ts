@@ -16,16 +16,27 @@ export class ChargeQueue<Total> {
 
   push(total: Total, cost: number, time: Nanos): void {
     if (this.length === this.costs.length) this.grow();
-    const slot = this.slotOf(this.length++);
-    this.totals[slot] = total;
-    this.costs[slot] = cost;
-    this.times[slot] = time;
+    this.store(this.slotOf(this.length++), total, cost, time);
+  }
+
+  /** Reverses `push`. */
+  pop(): void {
+    this.totals[this.slotOf(--this.length)] = undefined;
+  }
+
+  /** Reverses the removal of the oldest charge. The queue never shrinks, so it still has the capacity. */
+  unshift(total: Total, cost: number, time: bigint): void {
+    this.first = this.slotOf(-1);
+    this.length++;
+    this.store(this.first, total, cost, time);
   }
 
   /** Removes the oldest charges as long as they are earlier than `time`, and passes each to `onRemoved`. */
-  removeBefore(time: Nanos, onRemoved: (total: Total, cost: number) => void): void {
-    while (this.length > 0 && (this.times[this.first] ?? 0n) < time) {
-      this.visitSlot(this.first, onRemoved);
+  removeBefore(time: Nanos, onRemoved: (total: Total, cost: number, time: bigint) => void): void {
+    while (this.length > 0) {
+      const chargedAt = this.times[this.first] ?? 0n;
+      if (chargedAt >= time) return;
+      onRemoved(this.totalAt(this.first), this.costs[this.first] ?? 0, chargedAt);
       this.totals[this.first] = undefined;
       this.first = this.slotOf(1);
       this.length--;
@@ -33,11 +44,20 @@ export class ChargeQueue<Total> {
   }
 
   forEach(visit: (total: Total, cost: number) => void): void {
-    for (let i = 0; i < this.length; i++) this.visitSlot(this.slotOf(i), visit);
+    for (let i = 0; i < this.length; i++) {
+      const slot = this.slotOf(i);
+      visit(this.totalAt(slot), this.costs[slot] ?? 0);
+    }
   }
 
-  private visitSlot(slot: number, visit: (total: Total, cost: number) => void): void {
-    visit(must(this.totals[slot], "the total of a charge"), this.costs[slot] ?? 0);
+  private totalAt(slot: number): Total {
+    return must(this.totals[slot], "the total of a charge");
+  }
+
+  private store(slot: number, total: Total, cost: number, time: bigint): void {
+    this.totals[slot] = total;
+    this.costs[slot] = cost;
+    this.times[slot] = time;
   }
 
   private slotOf(index: number): number {

@@ -4,6 +4,7 @@ import { choice } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { QUOTA_PERIOD } from "../../records/parameters.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_KEYSPACE } from "../../store/key-table.ts";
+import { UndoLog } from "../../store/undo-log.ts";
 import { ChargeQueue } from "./charge-queue.ts";
 
 const KEY_KINDS = ["key", "recovery", "previous", "session", "machine", "validator"] as const;
@@ -41,6 +42,7 @@ const sharingKey = tuple({ payer, sender: binary(32) });
 
 export class QuotaUsage {
   private readonly lookupKey: KeyBytes;
+  private readonly undo: UndoLog;
   private readonly totals = new KeyCache<Total>();
   private readonly unregistered: Total = { sum: 0, shared: undefined };
   private readonly charges = new ChargeQueue<Total>();
@@ -53,7 +55,8 @@ export class QuotaUsage {
    */
   private keyMax = 0;
 
-  constructor(secret: HashSecret) {
+  constructor(secret: HashSecret, undo: UndoLog = new UndoLog()) {
+    this.undo = undo;
     this.lookupKey = new KeyBytes(secret);
   }
 
@@ -78,19 +81,39 @@ export class QuotaUsage {
     const total = this.totalOf(charged, sender);
     this.charge(total, cost);
     this.charges.push(total, cost, time);
+    this.undo.recorder?.push(() => {
+      this.charges.pop();
+      this.refund(total, cost);
+    });
   }
 
-  /** Moves the window forward. This cannot be undone, so a dry run must not call it (L-24). */
+  /** Moves the window forward. Rolling back a transaction does not undo this, so a dry run must not call it (L-24). */
   advance(now: Nanos): void {
     const from = subtractNanos(now, QUOTA_PERIOD);
-    this.charges.removeBefore(from, this.refund);
+    this.charges.removeBefore(from, this.expire);
     // A total not looked up since the last `rotate` has no charges left in the window, so it can be evicted.
-    if (from > this.rotatedAt) {
-      this.totals.rotate();
-      this.rotatedAt = now;
-      this.lastPayer = undefined;
-    }
+    if (from > this.rotatedAt) this.rotate(now);
   }
+
+  private rotate(now: Nanos): void {
+    const { rotatedAt } = this;
+    this.undo.recorder?.push(this.totals.undoOfRotation());
+    this.undo.recorder?.push(() => {
+      this.rotatedAt = rotatedAt;
+      this.lastPayer = undefined;
+    });
+    this.totals.rotate();
+    this.rotatedAt = now;
+    this.lastPayer = undefined;
+  }
+
+  private readonly expire = (total: Total, cost: number, time: bigint): void => {
+    this.refund(total, cost);
+    this.undo.recorder?.push(() => {
+      this.charges.unshift(total, cost, time);
+      this.charge(total, cost);
+    });
+  };
 
   private readonly charge = (total: Total, cost: number): void => {
     if (total.shared !== undefined)

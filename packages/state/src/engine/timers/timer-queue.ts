@@ -3,9 +3,11 @@
  * startup.
  *
  * Removed timers stay in the heap and are skipped when they reach the top. Timers are pushed only after
- * their transaction succeeds, so a rollback never touches the heap.
+ * their transaction succeeds, so a rollback never touches the heap. Likewise, discarding a speculative block
+ * only has to put back the entries that it removed.
  */
 import { bytesToKey, copyBytes, keyToBytes, must, Nanos, toDigest } from "@touchmark/core";
+import type { UndoLog } from "../../store/undo-log.ts";
 import type { TimerKey } from "../registry.ts";
 
 /**
@@ -33,19 +35,25 @@ function fromHeapKey(name: HeapKey): TimerKey {
 const STALE_ENTRIES_MAX = 1_024;
 
 export class TimerQueue {
+  private readonly undo: UndoLog;
   private heap: HeapKey[] = [];
   /** Caches the decoded top entry, which is read before every transaction. */
   private top: { readonly name: HeapKey; readonly key: TimerKey } | undefined;
   /** The number of timers in the state. */
   private live = 0;
 
+  constructor(undo: UndoLog) {
+    this.undo = undo;
+  }
+
   push(key: TimerKey): void {
     this.live++;
+    this.undo.recorder?.push(() => this.live--);
     this.insert(toHeapKey(key));
   }
 
   copy(): TimerQueue {
-    const copy = new TimerQueue();
+    const copy = new TimerQueue(this.undo);
     copy.heap = [...this.heap];
     copy.live = this.live;
     return copy;
@@ -54,6 +62,7 @@ export class TimerQueue {
   /** Records that a timer ran or was cancelled. */
   markRemoved(): void {
     this.live--;
+    this.undo.recorder?.push(() => this.live++);
   }
 
   /** The earliest timer that is still in the state. */
@@ -70,7 +79,11 @@ export class TimerQueue {
   /** Rebuilds the heap without the cancelled timers once they make up most of it. */
   compact(isLive: (key: TimerKey) => boolean): void {
     if (this.heap.length <= 2 * this.live + STALE_ENTRIES_MAX) return;
-    const liveEntries = new Set(this.heap.filter((name) => isLive(fromHeapKey(name))));
+    const { heap } = this;
+    this.undo.recorder?.push(() => {
+      this.heap = heap;
+    });
+    const liveEntries = new Set(heap.filter((name) => isLive(fromHeapKey(name))));
     this.heap = [];
     for (const name of liveEntries) this.insert(name);
   }
@@ -92,6 +105,8 @@ export class TimerQueue {
   /** Removes the top entry. */
   private pop(): void {
     const { heap } = this;
+    const removed = must(heap[0], "the top of the heap");
+    this.undo.recorder?.push(() => this.insert(removed));
     const last = must(heap.pop(), "an entry in the heap");
     if (heap.length === 0) return;
     let index = 0;

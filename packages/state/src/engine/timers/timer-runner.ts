@@ -3,6 +3,7 @@ import { Duration, durationBetween, must, Nanos } from "@touchmark/core";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import type { Overlay } from "../../store/overlay.ts";
 import { type Reader, readAll } from "../../store/store.ts";
+import type { UndoLog } from "../../store/undo-log.ts";
 import type { RunContext } from "../context.ts";
 import { ledgerHead } from "../ledger-header.ts";
 import { type Receipt, toRefusalRecord } from "../receipt.ts";
@@ -16,6 +17,7 @@ interface Dependencies {
   readonly overlay: Overlay;
   readonly registry: Registry;
   readonly context: RunContext;
+  readonly undo: UndoLog;
 }
 
 /** One unit of the block's timer budget. It has no receipt if there was nothing to run. */
@@ -25,14 +27,16 @@ export interface TimerStep {
 
 export class TimerRunner {
   private readonly deps: Dependencies;
-  private readonly queue = new TimerQueue();
+  private readonly queue: TimerQueue;
   /** Contains every timer that has yet to be postponed. Other timers are skipped when they reach the top. */
-  private toPostpone = new TimerQueue();
+  private toPostpone: TimerQueue;
   /** The latest time of a block, transaction or timer so far. */
   private now = Nanos.of(0n);
 
   constructor(deps: Dependencies, reader: Reader) {
     this.deps = deps;
+    this.queue = new TimerQueue(deps.undo);
+    this.toPostpone = new TimerQueue(deps.undo);
     for (const [key, entry] of readAll(reader, deps.registry.timerSpace)) {
       if (entry.parked !== undefined) continue;
       this.queue.push(key);
@@ -48,7 +52,7 @@ export class TimerRunner {
     // Validators can timestamp transactions while they have no quorum, so only the times of blocks show a gap.
     if (previous !== undefined && time - previous > context.parameter("outageGap")) {
       for (const scope of PAUSE_SCOPES) recordPause(overlay, scope, previous, time);
-      this.toPostpone = this.queue.copy();
+      this.beginPostponing();
     }
     if (overlay.get(versions, SINGLETON_KEY)?.some((it) => it.from === context.height))
       retryParkedTimers(overlay);
@@ -94,6 +98,14 @@ export class TimerRunner {
     return next !== undefined && isDue(next.due) ? { receipt: this.process(next) } : undefined;
   }
 
+  private beginPostponing(): void {
+    const { toPostpone } = this;
+    this.deps.undo.recorder?.push(() => {
+      this.toPostpone = toPostpone;
+    });
+    this.toPostpone = this.queue.copy();
+  }
+
   private pendingEntry(key: TimerKey): TimerEntry | undefined {
     const entry = this.deps.overlay.get(this.deps.registry.timerSpace, key);
     return entry?.parked === undefined ? entry : undefined;
@@ -136,7 +148,7 @@ export class TimerRunner {
     if (refusal === undefined) this.applyChanges();
     else overlay.revert(mark);
     // L-58: the timer has executed a proposal for a pause.
-    if (totalPaused(overlay, "business") > paused) this.toPostpone = this.queue.copy();
+    if (totalPaused(overlay, "business") > paused) this.beginPostponing();
     // A deadline that has passed must not move in a later outage.
     if (refusal?.code === "HANDLER_FAULT")
       park(overlay, registry, key, delay > 0n ? entry : { ...entry, pausedBefore: undefined }, now);
