@@ -115,6 +115,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     },
   });
   executor.onExecuted = (report) => loop.executed(report);
+  executor.onSpeculated = (result) => loop.step({ kind: "speculated", ...result });
   const rateLimiter = new PeerRateLimiter({
     now: () => performance.now(),
     pause: (peer) => transport.pause(peer, "consensus"),

@@ -255,6 +255,8 @@ export class ConsensusLoop {
         this.deliver(effect.block);
         break;
       case "speculate":
+        // P-11: nothing is stored or sent, so this does not wait for the WAL.
+        executor.speculate(effect.block, this.bodiesOf(effect.block));
         break;
       case "final":
         this.peerHeights.ownHeight = effect.height;
@@ -341,15 +343,13 @@ export class ConsensusLoop {
 
   /** Passes a block to the executor. Bodies are collected now, before a later effect can delete them. */
   private deliver(block: Block): void {
-    const { wal, mempool, executor, listener } = this.options;
+    const { wal, executor, listener } = this.options;
     const isNew = block.height > this.executedHeight;
     // N-396: the replica persists only the cuts that it votes for, but a restart must find every delivered one.
     if (isNew && !this.persistedCuts.has(block.height))
       wal.append({ kind: "cut", epoch: block.epoch, cut: block.cut });
     for (const height of this.persistedCuts) if (height <= block.height) this.persistedCuts.delete(height);
-    const bodies = (isNew ? block.transactions : []).map(({ txid }) =>
-      must(mempool.bodyOf(txid), "V-1: the body of a delivered transaction"),
-    );
+    const bodies = isNew ? this.bodiesOf(block) : [];
     const execute = (): void => {
       listener.delivered(block);
       executor.execute(block, bodies);
@@ -359,6 +359,13 @@ export class ConsensusLoop {
     for (const height of this.prepared.keys()) if (height <= block.height) this.prepared.delete(height);
     if (this.waitingEffects === 0 && prepared !== undefined && equalBytes(prepared, block.digest)) execute();
     else this.whenDurable(execute);
+  }
+
+  private bodiesOf({ transactions }: Block): readonly Uint8Array[] {
+    const { mempool } = this.options;
+    return transactions.map(({ txid }) =>
+      must(mempool.bodyOf(txid), "V-1: the body of a block's transaction"),
+    );
   }
 
   private async serve(effect: Extract<Effect, { readonly kind: "serve" }>): Promise<void> {
