@@ -238,6 +238,11 @@ export class ChainStore implements ArchiveStore {
     this.store.flush();
   }
 
+  /** N-392: like `flush`, but in the background. Does nothing while an earlier flush is running. */
+  startFlush(): void {
+    this.store.startFlush();
+  }
+
   block(height: Height): ArchivedBlock | undefined {
     const found = this.lanes.archived(height);
     if (found === undefined) return undefined;

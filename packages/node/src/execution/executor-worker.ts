@@ -83,8 +83,8 @@ export type Startup = ExecutorInfo | { readonly error: SerializedError };
 
 const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
 /**
- * N-392: how long a change stays in the write buffer. A flush pauses execution, so the time varies. Otherwise
- * all validators would pause after the same block.
+ * N-392: how long a change stays in the write buffer. A flush competes with the WAL for the disk, so the time
+ * varies. Otherwise all validators would slow down after the same block.
  */
 const FLUSH_AFTER_MS = { min: 700, max: 1_300 };
 
@@ -273,7 +273,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     this.flushTimer = setTimeout(
       () => {
         this.flushTimer = undefined;
-        this.attempt(() => this.executor.store.flush());
+        this.attempt(() => this.executor.store.startFlush());
       },
       randomInt(FLUSH_AFTER_MS.min, FLUSH_AFTER_MS.max),
     );

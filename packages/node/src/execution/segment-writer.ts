@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { Height } from "@touchmark/core";
 import type { Write } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
-import type { DurableStore, ReferencedFiles } from "../storage/buffered-store.ts";
+import type { DurableStore, PreparedFlush, ReferencedFiles } from "../storage/buffered-store.ts";
 import type { Disk, DiskFile } from "../storage/disk.ts";
 import { FRAME_HEADER_BYTES, sealFrame, writeUint32 } from "../storage/record-frame.ts";
 import {
@@ -60,8 +60,8 @@ export class SegmentWriter implements ReferencedFiles {
   private readonly scratch = new Uint8Array(SCRATCH_BYTES);
   private readonly bounds: { oldest: number; newest: number; end: number; highest: Height };
   private file: DiskFile | undefined;
-  private isFileSynced = true;
-  private isDirectorySynced = true;
+  /** The files and directories that the next flush must sync. */
+  private readonly unsynced = new Set<string>();
   /** The records of the segments that were closed since the last flush. */
   private closedSegments: Write[] = [];
   /** Segments from this one up to `bounds.oldest` are obsolete, but their files still exist. */
@@ -112,18 +112,16 @@ export class SegmentWriter implements ReferencedFiles {
       writeUint32(entry, (i + 2) * INDEX_WORD_BYTES, bounds.end + at);
     }
     this.attempt(() => this.openNewest().write(buffer, bounds.end));
-    this.isFileSynced = false;
+    this.unsynced.add(this.pathOf(bounds.newest));
     bounds.end += size;
     if (height > bounds.highest) bounds.highest = height;
     return recordWrite(LOG_INDEXES[this.log], height, entry);
   }
 
-  prepareFlush(): readonly Write[] {
+  prepareFlush(): PreparedFlush {
     const { log, bounds, database } = this;
-    this.syncFile();
-    if (!this.isDirectorySynced && this.options.sync)
-      this.attempt(() => this.options.disk.syncDirectoryBlocking(this.directory));
-    this.isDirectorySynced = true;
+    const paths = this.options.sync ? [...this.unsynced] : [];
+    this.unsynced.clear();
     const writes = this.closedSegments;
     this.closedSegments = [];
     for (; bounds.oldest < bounds.newest; bounds.oldest++) {
@@ -132,7 +130,7 @@ export class SegmentWriter implements ReferencedFiles {
       if (highest === undefined || highest >= this.firstHeight) break;
       writes.push({ key: tableKey(tables.closedSegments, key), value: undefined });
     }
-    return [...writes, recordWrite(tables.logBounds, log, bounds)];
+    return { paths, writes: [...writes, recordWrite(tables.logBounds, log, bounds)] };
   }
 
   completeFlush(): void {
@@ -161,25 +159,22 @@ export class SegmentWriter implements ReferencedFiles {
     if (this.file !== undefined) return this.file;
     const { newest, end } = this.bounds;
     this.file = this.options.disk.open(this.pathOf(newest), "write");
-    this.isDirectorySynced = false;
+    this.unsynced.add(this.directory);
     if (this.file.size() > end) this.file.truncate(end);
     return this.file;
   }
 
   private closeSegment(): void {
     const { log, bounds } = this;
-    this.syncFile();
+    // The kernel can forget the write error of a file that is no longer open, so this does not wait for a flush.
+    if (this.options.sync) this.attempt(() => this.file?.syncBlocking());
+    this.unsynced.delete(this.pathOf(bounds.newest));
     this.file?.close();
     this.file = undefined;
     this.closedSegments.push(
       recordWrite(tables.closedSegments, { log, segment: bounds.newest }, bounds.highest),
     );
     Object.assign(bounds, { newest: bounds.newest + 1, end: 0, highest: Height.min });
-  }
-
-  private syncFile(): void {
-    if (!this.isFileSynced && this.options.sync) this.attempt(() => this.file?.syncBlocking());
-    this.isFileSynced = true;
   }
 
   private attempt(action: () => void): void {

@@ -1,17 +1,32 @@
 import type { PinnedReader, SnapshotStore, StoredEntry, Write } from "@touchmark/state";
-import type { WriteBuffer } from "./write-buffer.ts";
+import type { BufferView, WriteBuffer } from "./write-buffer.ts";
 
 /** A store whose writes are atomic, and durable when they return. */
 export interface DurableStore extends SnapshotStore {
   readonly path: string;
+  /** True until the write that `startWrite` began has succeeded or failed. */
+  readonly isWriting: boolean;
+  /**
+   * Syncs files and directories and then writes the batch, in the background. Reads do not wait for it, so the
+   * batch's keys must not be read before `finishWrite`.
+   */
+  startWrite(batch: readonly Write[], syncFirst: readonly string[]): void;
+  /** Blocks until that write is durable. Throws if it has failed. */
+  finishWrite(): void;
   close(): Promise<void>;
+}
+
+export interface PreparedFlush {
+  /** The files and directories to sync before the writes. */
+  readonly paths: readonly string[];
+  /** Record how much of the files is durable. */
+  readonly writes: readonly Write[];
 }
 
 /** Files that the store's entries point into. */
 export interface ReferencedFiles {
-  /** Makes the files durable. Returns the writes that record how much of them is durable. */
-  prepareFlush(): readonly Write[];
-  /** Called once those writes are durable. */
+  prepareFlush(): PreparedFlush;
+  /** Called once the flush is durable, and before the next one is prepared. */
   completeFlush(): void;
 }
 
@@ -26,6 +41,8 @@ export class BufferedStore implements SnapshotStore {
   private readonly files: readonly ReferencedFiles[];
   /** A failed fsync can discard data and then succeed when repeated, so a failed flush is never retried. */
   private failure: { readonly error: unknown } | undefined;
+  /** The part of the buffer that the database is writing. It stays in the buffer until it is durable. */
+  private flushing: BufferView | undefined;
 
   constructor(database: DurableStore, buffer: WriteBuffer, files: readonly ReferencedFiles[]) {
     this.path = database.path;
@@ -55,24 +72,55 @@ export class BufferedStore implements SnapshotStore {
 
   /** The batch is visible to all threads when this returns, and durable after the next flush. */
   write(batch: readonly Write[]): void {
+    if (!this.database.isWriting) this.finishCommit();
+    if (this.buffer.append(batch)) return;
+    this.finishCommit();
     if (this.buffer.append(batch)) return;
     this.flush();
-    if (!this.buffer.append(batch)) this.commit(batch);
+    if (this.buffer.append(batch)) return;
+    this.startCommit(batch);
+    this.finishCommit();
   }
 
+  /** Blocks until every earlier write is durable. */
   flush(): void {
-    if (!this.buffer.isEmpty) this.commit(this.buffer.latestWrites());
+    this.finishCommit();
+    this.startFlush();
+    this.finishCommit();
   }
 
-  private commit(batch: readonly Write[]): void {
+  /** Starts a flush in the background, unless one is running. A later write or flush throws if it fails. */
+  startFlush(): void {
+    if (this.database.isWriting) return;
+    this.finishCommit();
+    if (!this.buffer.isEmpty) this.startCommit(this.buffer.latestWrites());
+  }
+
+  private startCommit(batch: readonly Write[]): void {
+    this.attempt(() => {
+      const prepared = this.files.map((it) => it.prepareFlush());
+      const paths = prepared.flatMap((it) => it.paths);
+      this.database.startWrite(batch.concat(prepared.flatMap((it) => it.writes)), paths);
+    });
+    this.flushing = this.buffer.view();
+  }
+
+  private finishCommit(): void {
+    const { flushing } = this;
+    if (flushing === undefined) return;
+    this.attempt(() => this.database.finishWrite());
+    this.flushing = undefined;
+    this.buffer.startGeneration(flushing);
+    for (const it of this.files) it.completeFlush();
+  }
+
+  private attempt(action: () => void): void {
     if (this.failure !== undefined) throw this.failure.error;
     try {
-      this.database.write(batch.concat(this.files.flatMap((it) => it.prepareFlush())));
+      action();
     } catch (error) {
       this.failure = { error };
       throw error;
     }
-    this.buffer.startGeneration();
-    for (const it of this.files) it.completeFlush();
   }
 }

@@ -16,7 +16,6 @@ import {
   writeSync,
 } from "node:fs";
 import { open, unlink } from "node:fs/promises";
-import { syncPath } from "../runtime/durable-file.ts";
 import { countWork } from "../runtime/work-counters.ts";
 
 /** A disk writes a sector completely or not at all. A power loss can keep any subset of a write's sectors. */
@@ -55,7 +54,6 @@ export interface Disk {
   rename(from: string, to: string): void;
   remove(path: string): Promise<void>;
   syncDirectory(path: string): Promise<void>;
-  syncDirectoryBlocking(path: string): void;
 }
 
 const OPEN_FLAGS: Readonly<Record<OpenMode, number>> = {
@@ -129,7 +127,6 @@ export const localDisk: Disk = {
   open: (path, mode) => new LocalFile(path, mode),
   rename: renameSync,
   remove: unlink,
-  syncDirectoryBlocking: syncPath,
   async syncDirectory(path) {
     const handle = await open(path, "r");
     try {

@@ -72,6 +72,11 @@ export class BlockingLevelClient {
     this.pendingSignal = before;
   }
 
+  /** Whether `waitForPending` would block. */
+  get isBusy(): boolean {
+    return Atomics.load(this.signal, 0) === this.pendingSignal;
+  }
+
   /** Blocks until the pending request has completed. */
   waitForPending(): void {
     if (this.pendingSignal !== undefined) this.awaitReply(this.pendingSignal);

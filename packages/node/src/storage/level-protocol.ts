@@ -30,7 +30,8 @@ export interface PageRequest {
 }
 
 export type LevelRequest =
-  | { readonly kind: "write"; readonly packed: Uint8Array }
+  /** `syncFirst` lists the files and directories that must be durable before the write starts. */
+  | { readonly kind: "write"; readonly packed: Uint8Array; readonly syncFirst?: readonly string[] }
   | PageRequest
   | { readonly kind: "pin" }
   | { readonly kind: "release"; readonly pinned: number }

@@ -171,15 +171,29 @@ export class LevelStore implements SnapshotStore {
 
   /** Writes the batch atomically. After a failure, the store is unusable until it is reopened. */
   write(batch: readonly Write[]): void {
+    this.startWrite(batch, []);
+    if (!this.writeBehind) this.finishWrite();
+  }
+
+  /** N-392: like `write`, but in the background, and only after the files and directories are synced. */
+  startWrite(batch: readonly Write[], syncFirst: readonly string[]): void {
     this.checkUsable();
     for (const { key } of batch)
       assert(key.length > NUMBER_BYTES, "a store key must consist of a keyspace number and a non-empty key");
     this.writes++;
-    const request = { kind: "write", packed: pack(batch, true) } as const;
-    if (this.writeBehind) this.client.send(request);
-    else this.client.call(request);
+    this.client.send({ kind: "write", packed: pack(batch, true), syncFirst });
     if (this.cache !== undefined)
       for (const { key, value } of batch) if (isStateEntry(key)) this.cache.update(key, value);
+  }
+
+  get isWriting(): boolean {
+    return this.client.isBusy;
+  }
+
+  finishWrite(): void {
+    this.client.waitForPending();
+    // Another request may have waited for the write, and received its failure.
+    this.client.checkFailure();
   }
 
   /** Reclaims the disk space of deleted and overwritten data in a range, without blocking. */
@@ -205,7 +219,7 @@ export class LevelStore implements SnapshotStore {
   }
 
   private read(key: Uint8Array): Uint8Array | undefined {
-    this.client.waitForPending();
+    if (this.writeBehind) this.client.waitForPending();
     return this.reader.get(key);
   }
 

@@ -2,6 +2,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { assert, concatBytes, equalBytes } from "@touchmark/core";
 import type { Write } from "@touchmark/state";
+import { syncPath } from "../runtime/durable-file.ts";
 import { countWork } from "../runtime/work-counters.ts";
 import { isDamage } from "./damage-reports.ts";
 import {
@@ -106,6 +107,10 @@ async function handle(
   continuation = request.kind === "write" && previous?.request.pinned !== undefined ? previous : undefined;
   switch (request.kind) {
     case "write": {
+      for (const path of request.syncFirst ?? []) {
+        countWork("synced_write");
+        syncPath(path);
+      }
       await writeAll(db, unpack(request.packed), sync);
       return { kind: "done" };
     }

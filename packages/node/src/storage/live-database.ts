@@ -84,8 +84,8 @@ export class LiveDatabase {
   }
 
   /**
-   * The snapshot has every earlier generation and no later one. If it already has the view's generation, the
-   * view is complete, because its end is read after the snapshot is taken.
+   * The snapshot has every write that precedes the view's generation. If it already has a part of that
+   * generation, the view includes that part, because its end is read after the snapshot is taken.
    */
   private now(): Moment {
     for (;;) {

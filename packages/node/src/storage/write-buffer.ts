@@ -153,29 +153,37 @@ export class WriteBuffer {
     return writes;
   }
 
-  /** Empties the buffer. Call it once the database has the buffered writes. */
-  startGeneration(): void {
-    const next = this.generation + 1;
+  /** Drops the entries of a view once the database has them. Later entries move to the next generation. */
+  startGeneration(flushed: BufferView): void {
+    const { generation, end } = this.view();
+    const next = generation + 1;
     const table = TABLES + (next % SLOTS) * BUCKETS;
     this.words.fill(NO_ENTRY, table, table + BUCKETS);
-    Atomics.store(this.words, ENDS + (next % SLOTS), startOf(next));
+    const nextEnd = startOf(next) + end - flushed.end;
+    this.words.copyWithin(startOf(next), flushed.end, end);
+    for (let entry = startOf(next); entry < nextEnd; entry = this.after(entry)) this.link(next, entry);
+    Atomics.store(this.words, ENDS + (next % SLOTS), nextEnd);
     Atomics.store(this.words, GENERATION, next);
   }
 
   /** Returns the position after the new entry. */
   private put(generation: number, entry: number, { key, value }: Write): number {
     const { words, bytes } = this;
-    const hash = this.hashOf(key);
-    const bucket = bucketOf(generation, hash);
     const start = (entry + ENTRY_HEADER_WORDS) * WORD_BYTES;
-    words[entry + PREVIOUS] = this.word(bucket);
-    words[entry + HASH] = hash;
+    words[entry + HASH] = this.hashOf(key);
     words[entry + KEY_LENGTH] = key.length;
     words[entry + VALUE_LENGTH] = value?.length ?? DELETED;
     bytes.set(key, start);
     if (value !== undefined) bytes.set(value, start + key.length);
-    Atomics.store(words, bucket, entry);
+    this.link(generation, entry);
     return this.after(entry);
+  }
+
+  /** Makes a complete entry the first in its chain. */
+  private link(generation: number, entry: number): void {
+    const bucket = bucketOf(generation, this.word(entry + HASH));
+    this.words[entry + PREVIOUS] = this.word(bucket);
+    Atomics.store(this.words, bucket, entry);
   }
 
   private findEntry({ generation, end }: BufferView, key: Uint8Array, hash: number): number {

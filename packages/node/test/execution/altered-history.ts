@@ -34,7 +34,7 @@ export function storedBlockAt(store: LevelStore, height: Height): StoredBlock {
 
 async function replace(store: LevelStore, log: LogName, height: Height, records: readonly SegmentRecord[]) {
   const writer = await SegmentWriter.open(log, store, { disk: localDisk, sync: false });
-  store.write([writer.append(height, records), ...writer.prepareFlush()]);
+  store.write([writer.append(height, records), ...writer.prepareFlush().writes]);
   await writer.close();
 }
 

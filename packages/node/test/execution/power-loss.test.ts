@@ -8,23 +8,62 @@ import { BlockHistory } from "../../src/execution/block-history.ts";
 import { LaneHistory, laneHeaderOf } from "../../src/execution/lane-history.ts";
 import { firstStoredHeight, readRecord, tables } from "../../src/execution/tables.ts";
 import { readLocation } from "../../src/execution/transaction-index.ts";
+import { NodeError } from "../../src/runtime/errors.ts";
 import { SimulatedDisk } from "../storage/simulated-disk.ts";
 import { archivedOf, batchOf, genesisOf, history, rootsInMemory, START } from "./test-chain.ts";
 
 const HEIGHTS = sampleSize({ quick: 8, full: 40 });
 /** The number of different power losses that are tried at each write. */
 const LOSSES = sampleSize({ quick: 1, full: 8 });
-const FLUSH_EVERY = 3;
+/** A background flush starts at each height in between, unless one is running. */
+const FLUSH_EVERY = 4;
+/** The steps of a background flush that happen during one block, so that a flush spans several blocks. */
+const STEPS_PER_BLOCK = 2;
 const GENESIS = genesisOf();
 const PATH = "/chain";
 const blocks = [...history(GENESIS, HEIGHTS, 4)];
 const roots = rootsInMemory(GENESIS, blocks);
 
-/** LevelDB as the chain store uses it: every batch is atomic and synced. */
+/** LevelDB as the chain store uses it: every batch is atomic and synced. The test runs the background work. */
 class SyncedDatabase extends MemoryStore {
   readonly path = PATH;
   onWrite: () => void = () => undefined;
   private readonly batches: (readonly Write[])[] = [];
+  private readonly disk: SimulatedDisk;
+  private steps: (() => void)[] = [];
+  private failure: NodeError | undefined;
+
+  constructor(disk: SimulatedDisk) {
+    super();
+    this.disk = disk;
+  }
+
+  get isWriting(): boolean {
+    return this.steps.length > 0;
+  }
+
+  startWrite(batch: readonly Write[], syncFirst: readonly string[]): void {
+    expect(this.isWriting).toBe(false);
+    this.steps = [...syncFirst.map((path) => () => this.disk.syncPath(path)), () => this.write(batch)];
+  }
+
+  /** Performs the next steps of the background write. Each is one sync, or the write of the batch. */
+  advance(count: number): void {
+    try {
+      for (const step of this.steps.splice(0, count)) step();
+    } catch (cause) {
+      this.steps = [];
+      this.failure = new NodeError("STORE_IO", { at: PATH, cause });
+    }
+  }
+
+  /** Reports a failure only once, as fsync does. */
+  finishWrite(): void {
+    this.advance(this.steps.length);
+    const { failure } = this;
+    this.failure = undefined;
+    if (failure !== undefined) throw failure;
+  }
 
   override write(batch: readonly Write[]): void {
     super.write(batch);
@@ -32,8 +71,8 @@ class SyncedDatabase extends MemoryStore {
     this.onWrite();
   }
 
-  copy(): SyncedDatabase {
-    const copy = new SyncedDatabase();
+  copyTo(disk: SimulatedDisk): SyncedDatabase {
+    const copy = new SyncedDatabase(disk);
     for (const batch of this.batches) copy.write(batch);
     return copy;
   }
@@ -54,6 +93,16 @@ interface Crash extends Storage {
   readonly promised: number;
 }
 
+function emptyStorage(): Storage {
+  const disk = new SimulatedDisk();
+  return { database: new SyncedDatabase(disk), disk };
+}
+
+function executeAt(executor: BlockExecutor, height: number): void {
+  const { block, bodies } = must(blocks[height - 1], "a block");
+  expect(bytesToHex(executor.execute(block, bodies).outcome.stateRoot)).toBe(roots[height - 1]);
+}
+
 function open(storage: Storage): Promise<BlockExecutor> {
   const pruning = { retention: { heights: 4, time: 0n }, laneHeights: 2 };
   return BlockExecutor.open(
@@ -72,7 +121,11 @@ function batchAt(height: number) {
 }
 
 /** Delivers every block after the last checkpoint, as the replica does from its WAL. */
-function replay(executor: BlockExecutor, progress = { executed: 0, flushed: 0 }): void {
+function replay(
+  executor: BlockExecutor,
+  database: SyncedDatabase,
+  progress = { executed: 0, flushed: 0 },
+): void {
   const { store, pruner } = executor;
   for (const full of blocks.slice(Math.max(store.first, store.firstLanes ?? 1) - 1)) {
     const { height, stateRoot } = executor.execute(full.block, full.bodies).outcome;
@@ -81,6 +134,8 @@ function replay(executor: BlockExecutor, progress = { executed: 0, flushed: 0 })
     const archived = archivedOf(full, [batchAt(height)], stateRoot);
     store.storeFinality(archived.finality);
     store.archive(laneHeaderOf(archived), [encode(laneBatch, batchAt(height))]);
+    store.startFlush();
+    database.advance(STEPS_PER_BLOCK);
     if (height % FLUSH_EVERY !== 0 && height < HEIGHTS) continue;
     store.flush();
     progress.flushed = height;
@@ -113,13 +168,13 @@ function checkHistory({ database, disk }: Storage, archivedTo: number): void {
 
 /** Runs the chain, and returns what each kind of crash would leave after each write and each sync. */
 async function crashesOf(disk: SimulatedDisk, kind: "power loss" | "kill"): Promise<readonly Crash[]> {
-  const database = new SyncedDatabase();
+  const database = new SyncedDatabase(disk);
   const prng = new Prng(5);
   const progress = { executed: 0, flushed: 0 };
   const crashes: Crash[] = [];
   const record = (after: string): void => {
     const crash = (left: SimulatedDisk, promised: number) =>
-      crashes.push({ after, database: database.copy(), disk: left, promised });
+      crashes.push({ after, database: database.copyTo(left), disk: left, promised });
     if (kind === "kill") crash(disk.afterKill(), progress.executed);
     else for (let i = 0; i < LOSSES; i++) crash(disk.afterPowerLoss(prng), progress.flushed);
   };
@@ -128,7 +183,7 @@ async function crashesOf(disk: SimulatedDisk, kind: "power loss" | "kill"): Prom
   disk.onBoundary = record;
   database.onWrite = () => record("write to the database");
   const executor = await open({ database, disk });
-  replay(executor, progress);
+  replay(executor, database, progress);
   await executor.store.close();
   return crashes;
 }
@@ -137,7 +192,7 @@ async function checkRecovery({ promised, ...storage }: Crash): Promise<void> {
   checkHistory(storage, 0);
   const executor = await open(storage);
   expect(executor.store.height).toBeGreaterThanOrEqual(promised);
-  replay(executor);
+  replay(executor, storage.database);
   await executor.store.close();
   expect(headOf(storage.database)?.height).toBe(HEIGHTS);
   checkHistory({ ...storage, disk: storage.disk.afterPowerLoss(new Prng(promised)) }, HEIGHTS);
@@ -176,14 +231,49 @@ test.each([
 });
 
 test("N-392 a flush that has failed is not repeated, even if the disk works again", async () => {
-  const storage = { database: new SyncedDatabase(), disk: new SimulatedDisk() };
+  const storage = emptyStorage();
   const executor = await open(storage);
-  const { block, bodies } = must(blocks[0], "a block");
-  executor.execute(block, bodies);
+  executeAt(executor, 1);
   storage.disk.failure = "EIO";
   expect(() => executor.store.flush()).toThrow(expect.objectContaining({ code: "STORE_IO" }));
   storage.disk.failure = undefined;
   expect(() => executor.store.flush()).toThrow(expect.objectContaining({ code: "STORE_IO" }));
   await executor.store.close();
   expect(headOf(storage.database)?.height).toBe(Height.of(0));
+});
+
+test("N-392 blocks are executed during a background flush, and an explicit flush makes them durable too", async () => {
+  const storage = emptyStorage();
+  const { database, disk } = storage;
+  const executor = await open(storage);
+  executeAt(executor, 1);
+  executor.store.startFlush();
+  executeAt(executor, 2);
+  executor.store.startFlush();
+  expect(headOf(database)?.height).toBe(0);
+  database.advance(Number.POSITIVE_INFINITY);
+  executeAt(executor, 3);
+  expect(headOf(database)?.height).toBe(1);
+  executor.store.startFlush();
+  executeAt(executor, 4);
+  executor.store.flush();
+  expect(headOf(database)?.height).toBe(4);
+  checkHistory({ database, disk: disk.afterPowerLoss(new Prng(1)) }, 0);
+  await executor.store.close();
+});
+
+test("N-392 a failed background flush fails the next block, and is not repeated", async () => {
+  const storage = emptyStorage();
+  const executor = await open(storage);
+  executeAt(executor, 1);
+  executor.store.startFlush();
+  storage.disk.failure = "EIO";
+  storage.database.advance(1);
+  storage.disk.failure = undefined;
+  const failure = expect.objectContaining({ code: "STORE_IO" });
+  expect(() => executeAt(executor, 2)).toThrow(failure);
+  expect(() => executor.store.startFlush()).toThrow(failure);
+  expect(() => executor.store.flush()).toThrow(failure);
+  await executor.store.close();
+  expect(headOf(storage.database)?.height).toBe(0);
 });

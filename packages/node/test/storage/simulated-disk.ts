@@ -192,11 +192,11 @@ export class SimulatedDisk implements Disk {
     this.persistEntries(path, changes);
   }
 
-  syncDirectoryBlocking(path: string): void {
-    this.persistEntries(
-      path,
-      this.unsynced.filter((it) => it.directory === path),
-    );
+  /** Syncs a file or a directory before it returns. */
+  syncPath(path: string): void {
+    const changes = this.unsynced.filter((it) => it.directory === path);
+    if (this.entries.get(path) === "directory") this.persistEntries(path, changes);
+    else this.open(path, "read").syncBlocking();
   }
 
   private persistEntries(path: string, changes: readonly DirectoryChange[]): void {

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { compareBytes, Prng } from "@touchmark/core";
 import { MemoryStore, type Write } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { BufferedStore } from "../../src/storage/buffered-store.ts";
+import { BufferedStore, type ReferencedFiles } from "../../src/storage/buffered-store.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { LiveDatabase } from "../../src/storage/live-database.ts";
 import { WriteBuffer } from "../../src/storage/write-buffer.ts";
@@ -14,11 +14,11 @@ const put = (number: number, ...value: number[]): Write => ({
   value: Uint8Array.from(value),
 });
 
-async function openBoth() {
+async function openBoth(files: readonly ReferencedFiles[] = []) {
   const path = join(temporaryDirectory(), "chain");
   const database = await LevelStore.open({ path, sync: false });
   WriteBuffer.share(path);
-  const store = new BufferedStore(database, WriteBuffer.sharedFor(path) ?? WriteBuffer.create(), []);
+  const store = new BufferedStore(database, WriteBuffer.sharedFor(path) ?? WriteBuffer.create(), files);
   const reader = await LiveDatabase.open(path);
   onTestFinished(async () => {
     WriteBuffer.unshare(path);
@@ -38,6 +38,7 @@ test("N-391 reads and scans agree with a plain map, whether or not the writes an
     });
     for (const it of [store, model]) it.write(batch);
     if (prng.chance(0.15)) store.flush();
+    else if (prng.chance(0.3)) store.startFlush();
     const key = keyOf(prng.below(24));
     expect([reader.get(key), store.get(key)]).toEqual([model.get(key), model.get(key)]);
     const range = { first: keyOf(prng.below(12)), last: keyOf(prng.between(8, 24)) };
@@ -77,4 +78,28 @@ test("N-392 a batch that is larger than the buffer goes to the database, after t
   expect(database.get(keyOf(1))).toBeUndefined();
   store.write([put(2, 2), { key: keyOf(3), value: new Uint8Array(9 * 1024 * 1024) }]);
   for (const it of [database, reader]) expect([it.get(keyOf(1))?.[0], it.get(keyOf(2))?.[0]]).toEqual([1, 2]);
+});
+
+test("N-391 a new generation keeps the writes that followed the start of the flush, and older views stay intact", () => {
+  const buffer = WriteBuffer.create();
+  buffer.append([put(1, 1), put(2, 1), put(3, 1)]);
+  const flushed = buffer.view();
+  buffer.append([put(2, 2), { key: keyOf(3), value: undefined }, put(2, 3)]);
+  buffer.startGeneration(flushed);
+  expect(buffer.latestWrites()).toEqual([{ key: keyOf(3), value: undefined }, put(2, 3)]);
+  expect([buffer.view(), flushed].map((it) => buffer.find(it, keyOf(2))?.value?.[0])).toEqual([3, 1]);
+});
+
+test("N-392 the database gets no batch if a referenced file cannot be synced", async () => {
+  const paths = [join(temporaryDirectory(), "missing")];
+  const { database, store, reader } = await openBoth([
+    { prepareFlush: () => ({ paths, writes: [put(2, 1)] }), completeFlush: () => expect.unreachable() },
+  ]);
+  store.write([put(1, 1)]);
+  store.startFlush();
+  const failure = expect.objectContaining({ code: "STORE_IO" });
+  // Another request receives the failure first.
+  expect(() => database.pin()).toThrow(failure);
+  expect(() => store.flush()).toThrow(failure);
+  expect([reader.get(keyOf(1))?.[0], reader.get(keyOf(2))]).toEqual([1, undefined]);
 });
