@@ -11,7 +11,7 @@ import {
 } from "@touchmark/consensus";
 import { assert, compareBytes, Height, must, Nanos, type Prng, toDigest, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { executedOf } from "@touchmark/simulator";
+import { executedOf, speculatedOf } from "@touchmark/simulator";
 
 /**
  * Replicas without signatures, network or disk. Time advances in steps of one millisecond, which is also the
@@ -141,6 +141,9 @@ export class ReplicaCluster {
     else if (effect.kind === "deliver") {
       const executed = executedOf(effect.block);
       validator.inbox.push((now) => ({ now, kind: "executed", executed }));
+    } else if (effect.kind === "speculate") {
+      const result = speculatedOf(effect.block);
+      validator.inbox.push((now) => ({ now, kind: "speculated", ...result }));
     } else
       assert(
         effect.kind !== "halt" && effect.kind !== "fetch",

@@ -101,8 +101,9 @@ export class Votes {
     return quorums.sort((a, b) => b.view - a.view)[0];
   }
 
+  /** A FINAL with a view signs another digest (P-11), so its signature would make the certificate invalid. */
   addFinal(message: MessageOf<"final">): void {
-    this.finals.set(message.validator, message);
+    if (message.view === undefined) this.finals.set(message.validator, message);
   }
 
   get finalVotes(): readonly MessageOf<"final">[] {

@@ -29,7 +29,9 @@ module agreement {
     proposed: Set[Point],           // everything that it has signed
     prepared: Set[Point],
     committed: Set[Point],
-    executed: Set[Cut],             // it has signed FINAL for these
+    decided: Set[Point],            // the commit certificates that it has delivered
+    finals: Set[Point],             // P-11: it may have signed a FINAL with a view for these
+    executed: Set[Cut],             // it may have signed a plain FINAL for these
     viewChanges: Set[ViewChange],
     newViews: Set[NewView],
     // These fields are lost in a restart.
@@ -93,9 +95,15 @@ module agreement {
       stored: r.stored.union(commits.map(p => r.chainTo(p.cut)).flatten()) }
   }
 
+  /// P-11: a FINAL names the view of the replica's COMMIT, or of a commit certificate.
+  pure def voteFinal(r: Replica): Replica = {
+    val early = r.committed.filter(p => height(p) == length(r.final) + 1)
+    { ...r, finals: r.finals.union(early.union(r.decided).inView(r.view)) }
+  }
+
   /// After every input, a replica signs whatever has become possible.
   pure def react(r: Replica): Replica =
-    if (not(r.isActive)) r else if (leaderOf(r.view) == r.id) r.propose().vote() else r.vote()
+    if (not(r.isActive)) r else (if (leaderOf(r.view) == r.id) r.propose() else r).vote().voteFinal()
 
   pure def deliver(r: Replica, cut: Cut): Replica =
     { ...r, delivered: longer(r.delivered, cut), executed: r.executed.union(0.to(length(cut)).map(h => cut.prefix(h))) }
@@ -179,7 +187,9 @@ module agreement {
 
   val prepareCertificates: Set[Point] = certified(r => r.prepared)
   val commitCertificates: Set[Point] = certified(r => r.committed)
-  val finalCuts: Set[Cut] = certified(r => r.executed).filter(cut => length(cut) <= FINAL_HEIGHT_MAX)
+  /// P-11: a finality certificate consists of plain FINALs, or of FINALs that name the same view.
+  val certifiedCuts: Set[Cut] = certified(r => r.executed).union(certified(r => r.finals).map(p => p.cut))
+  val finalCuts: Set[Cut] = certifiedCuts.filter(cut => length(cut) <= FINAL_HEIGHT_MAX)
   val sentViewChanges: Set[ViewChange] = correct.map(r => r.viewChanges).flatten()
 
   /// The Byzantine validator cannot forge a certificate, but it can hide any.
@@ -213,7 +223,7 @@ module agreement {
   /// P-6: COMMITs of any view count.
   action receiveCommits(r: Replica): bool = {
     nondet point = commitCertificates.filter(p => r.isBuffered(p) and height(p) == length(r.delivered) + 1).oneOf()
-    apply("commits", point, Set(), r.deliver(point.cut))
+    apply("commits", point, Set(), { ...r.deliver(point.cut), decided: r.decided.union(Set(point)) })
   }
 
   action receiveFinals(r: Replica): bool = {
@@ -253,7 +263,8 @@ module agreement {
       byzantine' = id,
       replicas' = VALIDATORS.exclude(Set(id)).mapBy(it => {
         id: it, view: 0, isActive: true, chosen: [], final: [], stored: Set(),
-        proposed: Set(), prepared: Set(), committed: Set(), executed: Set([]), viewChanges: Set(), newViews: Set(),
+        proposed: Set(), prepared: Set(), committed: Set(), decided: Set(), finals: Set(), executed: Set([]),
+        viewChanges: Set(), newViews: Set(),
         delivered: [], proposals: Set(), certificates: Set(), claims: Set(),
       }.react()),
       input' = { kind: "start", replica: id, point: NO_POINT, viewChanges: Set() },
@@ -285,14 +296,18 @@ module agreement {
     tuples(cuts, cuts).forall(it => it._1.isCompatible(it._2))
   }
 
+  /// P-11: every finality certificate names a cut that is committed, by itself or through a descendant.
+  val finalIsDecided: bool =
+    certifiedCuts.forall(cut => cut == [] or commitCertificates.exists(p => cut.isPrefixOf(p.cut)))
+
   /// Once a cut can be committed, no correct replica prepares a conflicting cut in a later view.
   val locksHold: bool =
     tuples(commitCertificates, correct.map(r => r.prepared).flatten()).forall(it =>
       it._2.view <= it._1.view or it._1.cut.isCompatible(it._2.cut))
 
   /// A correct replica signs one cut per view and height in each phase.
-  val noEquivocation: bool = correct.forall(r => Set(r.proposed, r.prepared, r.committed).forall(points =>
+  val noEquivocation: bool = correct.forall(r => Set(r.proposed, r.prepared, r.committed, r.finals).forall(points =>
     size(points) == size(points.map(p => (p.view, height(p))))))
 
-  val safety: bool = noFork and locksHold and noEquivocation
+  val safety: bool = noFork and finalIsDecided and locksHold and noEquivocation
 }

@@ -6,7 +6,7 @@ export { ADVERSARIES } from "./adversaries/registry.ts";
 export { PROPERTY_NAMES } from "./checker/property.ts";
 export { BRIEF_CASES, CASES } from "./explore/cases.ts";
 export { type Exploration, explore } from "./explore/explore.ts";
-export { executedOf } from "./explore/instant-host.ts";
+export { executedOf, speculatedOf } from "./explore/instant-host.ts";
 export { type Leader, measureProtocol, orderPairsUnderAttack } from "./fairness/fairness.ts";
 export type { Measurement } from "./fairness/measurements.ts";
 export type { OrderedPair } from "./fairness/pairs.ts";

@@ -13,7 +13,7 @@ const ENDING = ".scenario";
 const NAMES = globSync(`**/*${ENDING}`, { cwd: DIRECTORY })
   .map((file) => file.slice(0, -ENDING.length))
   .sort();
-const TRACES = "abcdefghijklmnopqrstuvw";
+const TRACES = "abcdefghijklmnopqrstuvwxy";
 
 function load(name: string): Scenario {
   const scenario = parseScenario(readFileSync(join(DIRECTORY, name + ENDING), "utf8"));

@@ -65,7 +65,9 @@ export class FinalVoting {
       this.sign(instance, body, state.view);
     }
     const view = instance.finalSentIn;
-    const needsPlain = view === undefined || instance.finals.hasVoteOutside(view);
+    const needsPlain =
+      view === undefined ||
+      (state.rules.agreement.fallsBackToPlainFinal && instance.finals.hasVoteOutside(view));
     if (executed !== undefined && needsPlain && !instance.hasSentPlainFinal) this.sign(instance, executed);
   }
 
@@ -86,7 +88,7 @@ export class FinalVoting {
     const { state } = this.context;
     if (state.self === undefined) return;
     this.persistCommitCertificate(instance);
-    const vote = view === undefined ? body : { ...body, view };
+    const vote = view === undefined || !state.rules.agreement.namesViewInFinal ? body : { ...body, view };
     const signature = state.signer.sign(finalVoteDigest(state.chain, vote));
     instance.recordFinal(view);
     state.out.persistAndBroadcast({ kind: "final", ...vote, validator: state.self, signature });

@@ -128,6 +128,10 @@ export interface AgreementRules {
   readonly sendsCommitCertificates: boolean;
   /** K-5: whether the commit certificate is durable before FINAL is sent. */
   readonly persistsCommitCertificates: boolean;
+  /** P-11: whether a FINAL that may precede the commit names its view. */
+  readonly namesViewInFinal: boolean;
+  /** P-11: whether a plain FINAL follows one with a view, if the validators' views differ. */
+  readonly fallsBackToPlainFinal: boolean;
   /** P-6: whether NEW-VIEW is retransmitted and forwarded to peers that are behind. */
   readonly repeatsNewView: boolean;
   /** P-6: whether a peer in a past epoch is sent that epoch's last certificate. */
@@ -156,6 +160,8 @@ const AGREEMENT_RULES: AgreementRules = {
   isResent: () => true,
   sendsCommitCertificates: true,
   persistsCommitCertificates: true,
+  namesViewInFinal: true,
+  fallsBackToPlainFinal: true,
   repeatsNewView: true,
   respondsToPastEpochs: true,
   // P-8: a full block indicates overload, unless the leader proposed it late.

@@ -3,6 +3,7 @@ import { createBogusTips } from "./bogus-tips.ts";
 import { createCorruptedMessages } from "./corrupted-messages.ts";
 import { createEquivocatingLane } from "./equivocating-lane.ts";
 import { createEquivocatingLeader } from "./equivocating-leader.ts";
+import { createFalseFinals } from "./false-finals.ts";
 import { createJunkTxids, createReplayedTransactions } from "./false-sightings.ts";
 import { createFutureTimestamps, createLyingClocks, createPastTimestamps } from "./false-time.ts";
 import { createForgedViewChanges } from "./forged-view-changes.ts";
@@ -46,5 +47,6 @@ export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string,
   ["lying-clocks", createLyingClocks],
   [LANE_POISON, createLanePoison],
   ["bogus-tips", createBogusTips],
+  ["false-finals", createFalseFinals],
   [CORRUPTED_MESSAGES, createCorruptedMessages],
 ]);

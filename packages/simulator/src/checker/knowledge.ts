@@ -1,4 +1,10 @@
-import type { FinalityCertificate, Message, PrepareCertificate, ViewChange } from "@touchmark/consensus";
+import type {
+  FinalityCertificate,
+  Message,
+  MessageOf,
+  PrepareCertificate,
+  ViewChange,
+} from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
 import type { RunLog } from "./run-log.ts";
 import { textOf, type VotePosition, voteStatement } from "./statements.ts";
@@ -10,10 +16,12 @@ import { textOf, type VotePosition, voteStatement } from "./statements.ts";
 export class Knowledge {
   private readonly log: RunLog;
   private readonly voters = new Map<string, Set<number>>();
-  /** The statements of proposals and of prepare certificates. */
+  /** The statements of proposals, prepare certificates and commit certificates. */
   private readonly statements = new Set<string>();
   /** The views with a prepare certificate, by height. */
   private readonly certifiedViews = new Map<number, Set<number>>();
+  /** The views that the FINALs of a height name. A plain FINAL counts as `undefined`. */
+  private readonly finalViews = new Map<number, Set<number | undefined>>();
   private readonly committed = new Set<string>();
   private readonly final = new Set<string>();
   private highestFinal = 0;
@@ -33,6 +41,18 @@ export class Knowledge {
 
   isPreparedAfter({ height, view }: VotePosition): boolean {
     return [...(this.certifiedViews.get(height) ?? [])].some((it) => it > view);
+  }
+
+  isCommitted(at: VotePosition, digest: string): boolean {
+    return this.statements.has(textOf(voteStatement("commit", at, digest)));
+  }
+
+  hasFinalsOfSeveralViews(height: number): boolean {
+    return (this.finalViews.get(height)?.size ?? 0) > 1;
+  }
+
+  addFinalView({ height, view }: MessageOf<"final">): void {
+    this.finalViews.set(height, (this.finalViews.get(height) ?? new Set<number | undefined>()).add(view));
   }
 
   isFinal(digest: string): boolean {
@@ -55,13 +75,14 @@ export class Knowledge {
         if (this.completesQuorum(message)) this.addPrepared(message);
         break;
       case "commit":
-        if (this.completesQuorum(message)) this.committed.add(bytesToKey(message.digest));
+        if (this.completesQuorum(message)) this.addCommitted(message);
         break;
       case "final":
+        this.addFinalView(message);
         if (this.completesQuorum(message)) this.addFinal(message);
         break;
       case "committed":
-        this.committed.add(bytesToKey(message.digest));
+        this.addCommitted(message);
         break;
       case "finality":
       case "block":
@@ -97,6 +118,11 @@ export class Knowledge {
       it.height,
       (this.certifiedViews.get(it.height) ?? new Set<number>()).add(it.view),
     );
+  }
+
+  private addCommitted(it: Omit<PrepareCertificate, "signers">): void {
+    this.statements.add(textOf(voteStatement("commit", it, bytesToKey(it.digest))));
+    this.committed.add(bytesToKey(it.digest));
   }
 
   private addFinal({ height, digest }: Omit<FinalityCertificate, "signers">): void {

@@ -12,9 +12,9 @@ interface Suspect {
 }
 
 /**
- * P-7: a correct key never equivocates, even across crashes. It signs at most one PRE-PREPARE, PREPARE and
- * COMMIT per epoch, view and height, one VIEW-CHANGE and NEW-VIEW per epoch and view, and one FINAL per
- * height.
+ * P-7: a correct key never equivocates, even across crashes. It signs at most one PRE-PREPARE, PREPARE,
+ * COMMIT and FINAL per epoch, view and height, one VIEW-CHANGE and NEW-VIEW per epoch and view, and one plain
+ * FINAL per height.
  *
  * A host that restarts without its WAL (S-3) signs no new message, complaint or batch. Replies to clock pings
  * are exempt because they cannot conflict. Only messages sent by their signer are checked, since forwarded
@@ -47,7 +47,7 @@ export class NoDoubleSign implements Property {
     if (key === undefined || statement === undefined) return;
     if (message.kind === "custom" && !this.signedCustom.has(message)) return;
     const { slot, value } = statement;
-    // A validator's index can change between epochs, but it signs one FINAL per height under any index.
+    // A validator's index can change between epochs, but it signs one plain FINAL per height under any index.
     const name = `${key} ${slot} ${"validator" in message && message.kind !== "final" ? message.validator : ""}`;
     const first = this.values.get(name);
     if (first === undefined) {

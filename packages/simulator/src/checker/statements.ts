@@ -27,13 +27,14 @@ export function voteStatement(
   return { slot: `${kind} of view ${view}, height ${height}, epoch ${epoch}`, value: digest };
 }
 
-/** A validator signs one FINAL per height, regardless of epoch. */
-export function finalStatement(body: FinalBody): Statement {
-  const { epoch, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash } = body;
+/** P-11: a validator signs one plain FINAL per height, regardless of epoch, and one FINAL per view. */
+export function finalStatement(body: FinalBody & { readonly view?: number | undefined }): Statement {
+  const { epoch, view, height, digest, blockHash, stateRoot, nextValidatorsHash, liveHash } = body;
   const hashes = [digest, blockHash, stateRoot, nextValidatorsHash, liveHash].map(
     (it) => it && bytesToKey(it),
   );
-  return { slot: `final of height ${height}`, value: `${epoch} ${hashes.join(" ")}` };
+  const position = view === undefined ? `height ${height}` : `view ${view}, height ${height}, epoch ${epoch}`;
+  return { slot: `final of ${position}`, value: `${epoch} ${hashes.join(" ")}` };
 }
 
 /** The signature covers the contents of the certificates, but not who signed them. */

@@ -5,7 +5,7 @@ import { nameOfKey } from "./helpers.ts";
 import { Knowledge } from "./knowledge.ts";
 import type { Property, PropertyName } from "./property.ts";
 import type { RunLog } from "./run-log.ts";
-import type { VotePosition } from "./statements.ts";
+import { textOf, type VotePosition, voteStatement } from "./statements.ts";
 
 /** A PRE-PREPARE, PREPARE or COMMIT. */
 interface Vote extends VotePosition {
@@ -41,6 +41,7 @@ function isBinding(message: Message): message is Binding {
  * - P-1, P-2: a vote extends a chain of its view's certificates, within the window above a final height.
  * - P-4: a vote follows the NEW-VIEW of its view, and a VIEW-CHANGE reports every cut that its signer committed.
  * - P-7: a replica signs nothing twice and never returns to a view that it has left, even after a restart.
+ * - P-11: a FINAL with a view follows a COMMIT or a commit certificate of that view, and a plain one a delivery.
  * - No replica prepares a cut against its lock: a different cut that an earlier view may have committed.
  */
 export class Voting implements Property {
@@ -127,6 +128,9 @@ class Voter {
   private readonly signed = new Map<string, { readonly message: Binding; readonly isSent: boolean }>();
   /** By epoch and view. A crash may erase an accepted NEW-VIEW, so a view can have several. */
   private readonly choices = new Map<string, readonly Choice[]>();
+  /** The COMMITs that the host has signed. One that was not sent before a crash may still be in the WAL. */
+  private readonly commits = new Set<string>();
+  private readonly delivered = new Set<string>();
   private lastReceived: Message | undefined;
   private finalHeight = 0;
 
@@ -161,6 +165,7 @@ class Voter {
         return undefined;
       case "delivered": {
         const { height, digest } = event.block;
+        this.delivered.add(bytesToKey(digest));
         const isDecided = this.knowledge.isDecided(height, bytesToKey(digest));
         return isDecided ? undefined : `delivered height ${height} without a commit or finality certificate`;
       }
@@ -202,8 +207,11 @@ class Voter {
     const reason =
       this.leftView(message) ??
       (vote && (this.againstNewView(vote) ?? this.unjustified(vote))) ??
+      (message.kind === "final" ? this.unjustifiedFinal(message) : undefined) ??
       (message.kind === "viewChange" ? this.omission(message) : undefined);
     this.record(message, false);
+    if (vote?.kind === "commit") this.commits.add(textOf(voteStatement("commit", vote, vote.digest)));
+    if (message.kind === "final") this.knowledge.addFinalView(message);
     // O-5: a leader votes for its own proposal without waiting for it to return.
     if (message.kind === "preprepare") this.knowledge.learn(message);
     if (reason === undefined) return undefined;
@@ -211,9 +219,9 @@ class Voter {
   }
 
   private leftView(message: Binding): string | undefined {
-    if (message.kind === "final") return undefined;
+    if (message.view === undefined) return undefined;
     for (const { message: it } of this.signed.values()) {
-      if (it.kind !== "final" && it.epoch === message.epoch && it.view > message.view)
+      if (it.view !== undefined && it.epoch === message.epoch && it.view > message.view)
         return `after its ${it.kind} of view ${it.view}`;
     }
     return undefined;
@@ -241,6 +249,31 @@ class Voter {
     const gap = ancestors.find((it) => !knowledge.isPrepared(it, it.digest));
     if (gap !== undefined) return `without that view's certificate for its ancestor at height ${gap.height}`;
     return ancestors.length < this.log.setup.params.window ? undefined : "outside the window";
+  }
+
+  private unjustifiedFinal(message: MessageOf<"final">): string | undefined {
+    const { epoch, view, height } = message;
+    const digest = bytesToKey(message.digest);
+    if (view === undefined) return this.unjustifiedPlainFinal(height, digest);
+    if (view > 0 && !this.choices.has(`${epoch}/${view}`)) return "before it accepted a NEW-VIEW";
+    if ((message.liveHash ?? message.nextValidatorsHash) !== undefined)
+      return "at a height that has only plain FINALs";
+    const at = { epoch, view, height };
+    if (this.knowledge.isCommitted(at, digest)) return undefined;
+    if (!this.commits.has(textOf(voteStatement("commit", at, digest))))
+      return "without a COMMIT or a commit certificate of that view";
+    const parent = this.log.statements.cutOf(digest)?.parent;
+    const isParentFinal = parent === undefined || this.knowledge.isFinal(bytesToKey(parent));
+    return isParentFinal ? undefined : "without the finality certificate of its parent";
+  }
+
+  private unjustifiedPlainFinal(height: number, digest: string): string | undefined {
+    if (!this.delivered.has(digest)) return "before it delivered the block";
+    if (this.knowledge.hasFinalsOfSeveralViews(height)) return undefined;
+    for (const { message } of this.signed.values())
+      if (message.kind === "final" && message.height === height)
+        return "although all FINALs name the same view";
+    return undefined;
   }
 
   /** The same vote for each ancestor of the cut, downwards, up to but excluding the first that `isEnd`. */

@@ -2,7 +2,7 @@ import {
   batchDigest,
   type Cut,
   cutDigest,
-  finalDigest,
+  finalVoteDigest,
   type LaneBatch,
   type MessageOf,
   type PrepareCertificate,
@@ -136,9 +136,9 @@ export class ByzantineLeader {
     const found = new Map<string, SentMessage>();
     for (const { message } of state.flatMap((it) => it.sent)) {
       if (message.kind !== "final" || message.height !== height) continue;
-      const name = `final ${height} ${bytesToKey(message.blockHash)}`;
+      const name = `final ${message.view} ${height} ${bytesToKey(message.blockHash)}`;
       const sent = this.cached(name, () => {
-        const signature = this.sign(finalDigest(this.fixture.chain, message));
+        const signature = this.sign(finalVoteDigest(this.fixture.chain, message));
         return { ...message, validator: this.self, signature };
       });
       found.set(name, sent);

@@ -7,6 +7,7 @@ import {
   type Message,
   ownMessage,
   type Replica,
+  type SpeculativeResult,
   type WalRecord,
 } from "@touchmark/consensus";
 import { Height, must, type Nanos } from "@touchmark/core";
@@ -130,6 +131,9 @@ export class InstantHost {
         outputs.push({ kind: "delivered", block: effect.block, recordCount });
         queue.push({ now, kind: "executed", executed: executedOf(effect.block) });
         break;
+      case "speculate":
+        queue.push({ now, kind: "speculated", ...speculatedOf(effect.block) });
+        break;
       case "wake":
         this.wakeAt = effect.at;
         break;
@@ -141,6 +145,11 @@ export class InstantHost {
         break;
     }
   }
+}
+
+/** P-11: the same state root as in `executedOf`. */
+export function speculatedOf({ height, blockHash }: Block): SpeculativeResult {
+  return { height, blockHash, stateRoot: executedOf({ height, blockHash }).stateRoot };
 }
 
 /** An execution result with only a state root: no timers and no validator changes. */

@@ -238,7 +238,7 @@ export class LocalStates {
 
   private affectsLaterPhases({ message }: SentMessage, host: InstantHost, phase: number): boolean {
     if (this.options.isDeliverableAfter(phase, message)) return true;
-    const view = "view" in message && message.kind !== "final" ? message.view : host.view;
+    const view = message.view ?? host.view;
     return host.incarnation > 1 && view >= host.view;
   }
 

@@ -44,7 +44,7 @@ export function slotOf(message: SignedOnce): string {
     case "commit":
       return `${message.kind} ${message.height}, view ${message.view}`;
     case "final":
-      return `final ${message.height}`;
+      return `final ${message.height}${message.view === undefined ? "" : `, view ${message.view}`}`;
     case "viewChange":
     case "newView":
       return `${message.kind}, view ${message.view}`;

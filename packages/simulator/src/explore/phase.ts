@@ -57,7 +57,7 @@ export function viewChangePhases(view: number, subsets: DeliveryPhase["subsets"]
   ];
 }
 
-/** A FINAL matches in any view, because it names no view and is resent in later ones (P-6). */
+/** A FINAL matches in any view, because it is resent in later ones and still counts there (P-6). */
 function matchesSlot({ kind, view, height }: MessageSlot, message: Message): boolean {
   if (message.kind !== kind) return false;
   switch (message.kind) {

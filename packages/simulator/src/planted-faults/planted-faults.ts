@@ -319,6 +319,20 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map<string,
     },
   ],
   [
+    "early-final-without-view",
+    {
+      description: "P-11: a FINAL that is sent with COMMIT names no view",
+      rules: withAgreement({ namesViewInFinal: false }),
+    },
+  ],
+  [
+    "no-plain-final",
+    {
+      description: "P-11: a replica that has sent a FINAL with a view never sends a plain one",
+      rules: withAgreement({ fallsBackToPlainFinal: false }),
+    },
+  ],
+  [
     "clock-compared-with-heads",
     {
       description: "S-7: the local clock is compared with lane heads instead of peer clocks",

@@ -34,8 +34,10 @@ export function messageToText(message: Message): string {
     case "prepare":
     case "commit":
       return `${message.kind} v${message.view} h${message.height} ${shortName(message.digest)}`;
-    case "final":
-      return `final h${message.height} ${shortName(message.blockHash)} root ${shortName(message.stateRoot)}`;
+    case "final": {
+      const view = message.view === undefined ? "" : ` v${message.view}`;
+      return `final${view} h${message.height} ${shortName(message.blockHash)} root ${shortName(message.stateRoot)}`;
+    }
     case "viewChange": {
       const prepared = message.prepared.map((it) => `h${it.cut.height}:v${it.certificate.view}`).join(" ");
       return `viewChange v${message.view} final ${message.finality?.height ?? 0} [${prepared}]`;

@@ -10,6 +10,7 @@ import { AssertionFailed, Duration } from "@touchmark/core";
 import { ADVERSARIES, TWINS } from "../adversaries/registry.ts";
 import { PROPERTY_NAMES } from "../checker/property.ts";
 import { PLANTED_FAULTS } from "../planted-faults/planted-faults.ts";
+import type { HostTraits } from "../world/host.ts";
 import { MICROS, MILLIS } from "../world/time.ts";
 import type { PlannedSetChange } from "../world/world.ts";
 import { parseStep } from "./parse-step.ts";
@@ -29,6 +30,7 @@ class ScenarioParser {
   readonly scenario: Mutable<Omit<Scenario, "validators">> & { validators: number | undefined };
   private readonly params = new Map<string, bigint | number>();
   private readonly byzantine = new Map<number, string | undefined>();
+  private readonly speculation = new Map<number, HostTraits["speculation"]>();
   private readonly twins: number[] = [];
   private readonly setChanges: PlannedSetChange[] = [];
   private readonly expectedFailures: ExpectedFailure[] = [];
@@ -37,7 +39,7 @@ class ScenarioParser {
   private repeat: { readonly times: number; readonly from: number; readonly line: number } | undefined;
 
   constructor() {
-    const { params, byzantine, twins, setChanges, expectedFailures, steps } = this;
+    const { params, byzantine, speculation, twins, setChanges, expectedFailures, steps } = this;
     this.scenario = {
       validators: undefined,
       seed: 1,
@@ -54,6 +56,7 @@ class ScenarioParser {
       joiners: 0,
       params,
       byzantine,
+      speculation,
       twins,
       setChanges,
       expectedFailures,
@@ -104,9 +107,18 @@ class ScenarioParser {
     else if (tokens.accept("execution takes")) scenario.execution = tokens.range();
     else if (tokens.accept("disk takes")) scenario.disk = tokens.range();
     else if (tokens.accept("verification takes")) scenario.verification = tokens.range();
+    else if (tokens.accept("no speculation")) this.setSpeculation(tokens, "off");
+    else if (tokens.accept("speculation is late by"))
+      this.setSpeculation(tokens, { delayMax: tokens.duration() });
     else if (tokens.accept("clocks are off by")) scenario.clockOffsetMax = tokens.duration();
     else return false;
     return true;
+  }
+
+  private setSpeculation(tokens: Tokens, speculation: HostTraits["speculation"]): void {
+    tokens.expect("at");
+    for (const host of tokens.numbers("a host number", this.maxHostNumber(tokens)))
+      this.speculation.set(host, speculation);
   }
 
   private parseMembership(tokens: Tokens): boolean {

@@ -50,6 +50,7 @@ function planOf(scenario: Scenario): Plan {
         ...speedOf(execution),
         perTransaction: execution.max > execution.min ? TIME_PER_TRANSACTION : 0,
       },
+      speculation: scenario.speculation.get(host),
       bodyTiming: { checkMin: verification.min, checkSpread: verification.max - verification.min },
     };
   });

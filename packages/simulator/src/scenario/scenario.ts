@@ -1,5 +1,6 @@
 import type { Message } from "@touchmark/consensus";
 import type { PropertyName } from "../checker/property.ts";
+import type { HostTraits } from "../world/host.ts";
 import type { SimTime } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
 import type { PlannedSetChange } from "../world/world.ts";
@@ -108,6 +109,8 @@ export interface Scenario {
   readonly duplicates: boolean;
   readonly encodes: boolean;
   readonly execution: Range;
+  /** P-11: the hosts that do not execute speculatively, or report the result late. */
+  readonly speculation: ReadonlyMap<number, HostTraits["speculation"]>;
   readonly disk: Range;
   readonly verification: Range;
   readonly clockOffsetMax: SimTime;

@@ -34,7 +34,7 @@ const OTHER_TRAFFIC = [
   "finality committed",
   "everything",
 ];
-/** A host signs a COMMIT when it has a prepare certificate, and a FINAL when it has a commit certificate. */
+/** A host signs a COMMIT when it has a prepare certificate, and a FINAL with it or after the commit (P-11). */
 const SIGNED = ["preprepare", "prepare", "prepare", "commit", "commit", "commit", "final"];
 const PAUSES_MS = [1, 5, 20, 60, 200, 600, 1_100, 2_500];
 

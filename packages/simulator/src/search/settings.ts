@@ -63,6 +63,15 @@ function* drawTiming(prng: Prng, isLong: boolean): Generator<string> {
   if (prng.chance(0.8)) yield `clocks are off by ${prng.pick([1, 20, 20, 200])} ms`;
 }
 
+/** P-11: the validators of one run send their FINALs at different stages. */
+function* drawSpeculation(prng: Prng, validators: number): Generator<string> {
+  const share = prng.pick([0, 0, 0.3, 0.6, 1]);
+  for (const host of range(validators).filter(() => prng.chance(share)))
+    yield prng.chance(0.5)
+      ? `no speculation at ${host}`
+      : `speculation is late by ${prng.pick([5, 50, 2_000])} ms at ${host}`;
+}
+
 /** Lowers some limits to values that a short run can reach. */
 function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes: boolean): Generator<string> {
   const share = prng.pick([0, 0.2, 0.4, 0.6]);
@@ -110,6 +119,7 @@ export function* drawSettings(
   for (const [key, name] of adversaries)
     yield name === TWINS ? `twin of ${key}` : `byzantine ${key} running ${name}`;
   yield* drawTiming(prng, isLong);
+  yield* drawSpeculation(prng.fork("speculation"), validators);
   // Heartbeats are most of a run's messages.
   if (prng.chance(0.9)) yield "set heartbeatsBeforeBackoff 2, set spareHeartbeatInterval 400 ms";
   yield* drawLimits(

@@ -1,5 +1,5 @@
-import type { Block, FinalityCertificate } from "@touchmark/consensus";
-import { equalBytes, must, type Prng } from "@touchmark/core";
+import type { Block, FinalityCertificate, SpeculativeResult } from "@touchmark/consensus";
+import { type Digest, equalBytes, must, type Prng } from "@touchmark/core";
 import type { ModelLedger, ModelState } from "./model-state.ts";
 import type { Scheduler, SimTime } from "./time.ts";
 
@@ -12,15 +12,19 @@ export interface ExecutionSpeed {
 export interface ExecutorPorts {
   /** Receives the state after a delivered block. */
   readonly onExecuted: (state: ModelState) => void;
-  /** Called when the replica delivers a block that a correct replica never would. */
+  /** P-11: receives the state root of a block that may never be delivered. */
+  readonly onSpeculated: (result: SpeculativeResult) => void;
+  /** Called when the replica passes on a block that a correct replica never would. */
   readonly onInvalidBlock: (diagnosis: string) => void;
 }
 
 /** Installing a snapshot takes this multiple of the time to execute a block. */
 const INSTALL_FACTOR = 20;
+/** P-11: storing the result of a speculative execution takes this share of the time to execute the block. */
+const STORE_SHARE = 0.2;
 
 type Task =
-  | { readonly kind: "block"; readonly block: Block }
+  | { readonly kind: "block" | "speculate"; readonly block: Block }
   /** Y-1: continue from the state at this height. */
   | { readonly kind: "adopt"; readonly finality: FinalityCertificate };
 
@@ -40,6 +44,8 @@ export class Executor {
   /** The highest height whose state is known to be durable. A crash never rolls back below it. */
   private durableHeight = 0;
   private queue: Task[] = [];
+  /** The hash of the block that was executed speculatively, until the next task ends. */
+  private speculated: Digest | undefined;
   /** Incremented to cancel the callbacks of `whenDurable`. */
   private incarnation = 0;
   private factor = 1;
@@ -73,6 +79,11 @@ export class Executor {
 
   deliver(block: Block): void {
     this.enqueue({ kind: "block", block });
+  }
+
+  /** P-11: a speculative execution delays the blocks that are delivered after it. */
+  speculate(block: Block): void {
+    this.enqueue({ kind: "speculate", block });
   }
 
   /** Y-1: discards queued blocks and installs the snapshot. */
@@ -111,6 +122,7 @@ export class Executor {
   private rollBack(newest: number): void {
     this.incarnation += 1;
     this.queue = [];
+    this.speculated = undefined;
     for (const height of this.states.keys()) if (height > newest) this.states.delete(height);
     this.newestState = must(this.states.get(newest), "the state to roll back to");
   }
@@ -127,9 +139,11 @@ export class Executor {
       // The task was cancelled, or it was started again and has finished.
       if (this.queue[0] !== task) return;
       this.queue.shift();
+      this.speculated = task.kind === "speculate" ? task.block.blockHash : undefined;
       this.startNext();
-      if (task.kind === "block") this.execute(task.block);
-      else this.install(task.finality);
+      if (task.kind === "adopt") this.install(task.finality);
+      else if (task.kind === "block") this.execute(task.block);
+      else this.executeSpeculatively(task.block);
     });
   }
 
@@ -137,8 +151,11 @@ export class Executor {
     const sample = this.prng.fraction();
     const { min, perTransaction, spread } = this.speed;
     const jitter = spread * sample * sample * sample;
-    if (task.kind === "block") return min + perTransaction * task.block.transactions.length + jitter;
-    return this.states.has(task.finality.height) ? min : INSTALL_FACTOR * (min + jitter);
+    if (task.kind === "adopt")
+      return this.states.has(task.finality.height) ? min : INSTALL_FACTOR * (min + jitter);
+    const time = min + perTransaction * task.block.transactions.length + jitter;
+    const isExecuted = this.speculated !== undefined && equalBytes(this.speculated, task.block.blockHash);
+    return isExecuted ? time * STORE_SHARE : time;
   }
 
   /** Y-1: verifies the state against the certified root, and makes it durable before reporting it. */
@@ -165,15 +182,25 @@ export class Executor {
       else this.ports.onInvalidBlock(`two blocks delivered at height ${block.height}`);
       return;
     }
-    const parent = this.states.get(block.height - 1);
-    if (parent === undefined || !equalBytes(parent.blockHash, block.parentBlockHash)) {
-      this.ports.onInvalidBlock(
-        `the block delivered at height ${block.height} does not extend the previous block`,
-      );
-      return;
-    }
-    const state = this.ledger.apply(parent, block);
+    const state = this.stateAfter(block, "delivered");
+    if (state === undefined) return;
     this.store(state);
     this.ports.onExecuted(state);
+  }
+
+  private executeSpeculatively(block: Block): void {
+    const { height, blockHash } = block;
+    const state = this.stateAfter(block, "speculated");
+    if (state !== undefined) this.ports.onSpeculated({ height, blockHash, stateRoot: state.root });
+  }
+
+  private stateAfter(block: Block, how: "delivered" | "speculated"): ModelState | undefined {
+    const parent = this.states.get(block.height - 1);
+    if (parent !== undefined && equalBytes(parent.blockHash, block.parentBlockHash))
+      return this.ledger.apply(parent, block);
+    this.ports.onInvalidBlock(
+      `the block ${how} at height ${block.height} does not extend the previous block`,
+    );
+    return undefined;
   }
 }

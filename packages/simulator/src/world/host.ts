@@ -9,6 +9,7 @@ import {
   type ReplicaConfig,
   RULES,
   type Rules,
+  type SpeculativeResult,
   type StateMachine,
   serveFromArchive,
   startingPoint,
@@ -39,6 +40,8 @@ export interface HostTraits {
   readonly clock: { readonly offset: number; readonly driftPpm: number };
   readonly disk: DiskSpeed;
   readonly execution: ExecutionSpeed;
+  /** P-11: the host ignores requests to execute speculatively, or reports each result up to `delayMax` late. */
+  readonly speculation?: "off" | { readonly delayMax: SimTime } | undefined;
   readonly bodyTiming: BodyTiming;
   /** Y-1: the host is an archive node and stores all blocks. */
   readonly archives?: true;
@@ -102,6 +105,7 @@ export class Host implements Endpoint {
     this.disk = new Disk(scheduler, this.prng.fork("disk"), traits.disk, behaviour.waitsForDisk);
     this.executor = new Executor(world.ledger, scheduler, this.prng.fork("executor"), traits.execution, {
       onExecuted: (state) => this.executed(state),
+      onSpeculated: (result) => this.speculated(result),
       onInvalidBlock: (diagnosis) => this.fail("delivery", diagnosis),
     });
     this.bodies = new BodyStore(
@@ -288,6 +292,7 @@ export class Host implements Endpoint {
         disk.whenDurable(() => this.deliver(effect));
         break;
       case "speculate":
+        if (this.setup.traits.speculation !== "off") this.executor.speculate(effect.block);
         break;
       case "final":
         disk.whenDurable(() => this.finalize(effect));
@@ -376,6 +381,13 @@ export class Host implements Endpoint {
     this.bodies.mempool.executed(executed.height);
     events.emit({ at: events.at, host: this.number, kind: "executed", executed });
     this.step({ kind: "executed", now: this.time, executed });
+  }
+
+  private speculated(result: SpeculativeResult): void {
+    const { speculation } = this.setup.traits;
+    const report = () => this.step({ kind: "speculated", now: this.time, ...result });
+    if (typeof speculation === "object") this.after(this.prng.below(speculation.delayMax + 1), report);
+    else report();
   }
 
   /** Halts the host. This counts as a failure of the run only if the host is correct. */

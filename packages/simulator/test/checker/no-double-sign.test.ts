@@ -1,5 +1,5 @@
 import type { Message, MessageOf } from "@touchmark/consensus";
-import { Height } from "@touchmark/core";
+import { Height, View } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { digest, goodRun, ms, RunBuilder } from "./run-builder.ts";
 
@@ -58,6 +58,16 @@ test("P-3 two different FINALs for one height are a violation", () => {
   run.send(0, final("one")).send(0, final("one"));
   expect(run.violated()).toEqual([]);
   expect(run.send(0, final("two")).violated()).toEqual(VIOLATED);
+});
+
+test("P-11 a validator may sign one FINAL in each view and a plain one, but not two in one view", () => {
+  const run = goodRun();
+  const { signers: _, ...body } = run.finality(run.makeBlock({ horizon: ms(40) }));
+  const plain = { kind: "final", ...body, ...run.by(0) } as const;
+  const inView = (view: number, cut: string) => ({ ...plain, view: View.of(view), digest: digest(cut) });
+  run.send(0, inView(0, "a")).send(0, inView(1, "b")).send(0, plain);
+  expect(run.violated()).toEqual([]);
+  expect(run.send(0, inView(1, "a")).violated()).toEqual(VIOLATED);
 });
 
 test("P-4 two VIEW-CHANGEs for one view with different certificates are a violation", () => {

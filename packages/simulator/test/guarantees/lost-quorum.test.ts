@@ -20,7 +20,7 @@ test("K-5 a block whose commit certificate lacks a quorum or repeats a signer is
   const cluster = clusterAfter(
     "submit A to 0",
     "expect final 1 within 1 s",
-    "drop commit",
+    "drop commit final",
     "submit B to 0",
     "run 300 ms",
   );

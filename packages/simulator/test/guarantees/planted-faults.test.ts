@@ -16,6 +16,7 @@ const BY_SEARCH = [
   ["unchained-votes", "voting"],
   ["vote-before-persist", "voting"],
   ["certificates-not-persisted", "voting"],
+  ["early-final-without-view", "voting"],
   ["checkpoint-drops-records", "lane-integrity"],
   ["timestamp-after-verify", "ordering-linearizability-arrivals"],
   ["time-before-timer", "bounded-time"],

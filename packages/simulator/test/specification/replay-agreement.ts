@@ -45,6 +45,8 @@ interface SpecReplica {
   readonly proposed: readonly Point[];
   readonly prepared: readonly Point[];
   readonly committed: readonly Point[];
+  readonly finals: readonly Point[];
+  readonly executed: readonly Choices[];
   readonly viewChanges: readonly SpecViewChange[];
   readonly newViews: readonly { readonly view: number; readonly viewChanges: readonly SpecViewChange[] }[];
   readonly delivered: Choices;
@@ -231,7 +233,8 @@ function apply(
   }
 }
 
-const pointText = (view: number, cut: Choices | undefined) => `view ${view} cut [${cut ?? "unknown"}]`;
+const pointText = (view: number | undefined, cut: Choices | undefined) =>
+  `view ${view ?? "none"} cut [${cut ?? "unknown"}]`;
 const nameOf = (digest: Digest) => NAMES.get(bytesToKey(digest));
 
 function specified({
@@ -279,6 +282,17 @@ function observed({ signed, delivered }: ReplayHost): readonly string[] {
   return [...messages, `delivered [${nameOf(delivered.at(-1)?.digest ?? GENESIS.digest)}]`].sort();
 }
 
+/** P-11: the FINALs that the replica has signed although the specification does not allow them. */
+function forbiddenFinals({ signed }: ReplayHost, { finals, executed }: SpecReplica): readonly string[] {
+  const allowed = [
+    ...finals.map((it) => pointText(it.view, it.cut)),
+    ...executed.map((it) => pointText(undefined, it)),
+  ];
+  return signed
+    .flatMap((it) => (it.kind === "final" ? pointText(it.view, nameOf(it.digest)) : []))
+    .filter((it) => !allowed.includes(it));
+}
+
 /** Throws at the first step after which a real replica differs from the specification. */
 export function replayAgreement(trace: readonly AgreementState[], options: ReplayOptions = {}): void {
   const ids = must(trace[0], "an initial state").replicas.map(([id]) => id);
@@ -289,7 +303,9 @@ export function replayAgreement(trace: readonly AgreementState[], options: Repla
       const host = must(hosts.get(id), "a host");
       apply(host, input, replica);
       const expected = specified(replica);
-      expect(observed(host), `replica ${id} after step ${step}: ${JSON.stringify(input)}`).toEqual(expected);
+      const where = `replica ${id} after step ${step}: ${JSON.stringify(input)}`;
+      expect(observed(host), where).toEqual(expected);
+      expect(forbiddenFinals(host, replica), where).toEqual([]);
     }
   }
 }

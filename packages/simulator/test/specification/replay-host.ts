@@ -36,7 +36,7 @@ import {
   toTxid,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { ACCEPT_ALL, executedOf } from "../../src/explore/instant-host.ts";
+import { ACCEPT_ALL, executedOf, speculatedOf } from "../../src/explore/instant-host.ts";
 import { SimSignatures, simHasher } from "../../src/world/crypto.ts";
 import { RUN_EPOCH } from "../../src/world/time.ts";
 
@@ -162,6 +162,7 @@ export class ReplayHost {
       this.delivered.push(effect.block);
       return [{ kind: "executed", executed: executedOf(effect.block) }];
     }
+    if (effect.kind === "speculate") return [{ kind: "speculated", ...speculatedOf(effect.block) }];
     if (effect.kind !== "broadcast") return [];
     // A specification delivers certificates only in steps of their own.
     const message =

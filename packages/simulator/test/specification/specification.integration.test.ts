@@ -15,12 +15,12 @@ describe("agreement.qnt", () => {
   let traces: readonly (readonly AgreementState[])[];
 
   beforeAll(async () => {
-    const result = await simulate<AgreementState>("agreement.qnt", { seed: 1, traces: 8, steps: 150 });
+    const result = await simulate<AgreementState>("agreement.qnt", { seed: 1, traces: 24, steps: 150 });
     expect(result.isSafe).toBe(true);
     ({ traces } = result);
   });
 
-  test("P-1, P-4, P-7 real replicas sign exactly what the specification does, after every kind of step", () => {
+  test("P-1, P-4, P-7, P-11 real replicas sign what the specification does, after every kind of step", () => {
     for (const trace of traces) replayAgreement(trace);
     const kinds = [
       "proposal",
@@ -35,7 +35,7 @@ describe("agreement.qnt", () => {
     expect(traces.flat().map((it) => it.input.kind)).toEqual(expect.arrayContaining(kinds));
   });
 
-  test.each(["unchained-votes", "certificates-not-persisted"])(
+  test.each(["unchained-votes", "certificates-not-persisted", "early-final-without-view"])(
     "the replay fails for a replica with %s",
     (name) => {
       expect(() => traces.map((it) => replayAgreement(it, withFault(name)))).toThrow(/after step \d+/);
@@ -44,6 +44,13 @@ describe("agreement.qnt", () => {
 
   test("P-4 an invariant fails if replicas ignore the choice of a new view", async () => {
     const change = [" and r.followsChoice(p)", ""] as const;
+    expect((await simulate("agreement.qnt", { seed: 1, traces: 100, steps: 150, change })).isSafe).toBe(
+      false,
+    );
+  });
+
+  test("P-11 an invariant fails if FINALs of different views add up", async () => {
+    const change = ["r.finals).map(p => p.cut)", "r.finals.map(p => p.cut))"] as const;
     expect((await simulate("agreement.qnt", { seed: 1, traces: 100, steps: 150, change })).isSafe).toBe(
       false,
     );
