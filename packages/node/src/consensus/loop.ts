@@ -101,6 +101,8 @@ export class ConsensusLoop {
   private readonly prepared = new Map<Height, Digest>();
   /** The number of effects that wait for the WAL. */
   private waitingEffects = 0;
+  /** The finality certificate that became durable most recently. */
+  private durableFinality: FinalityCertificate | undefined;
   private truncation: Truncation | undefined;
   private wakeTimer: NodeJS.Timeout | undefined;
   private executedHeight = 0;
@@ -260,13 +262,13 @@ export class ConsensusLoop {
         break;
       case "final":
         this.peerHeights.ownHeight = effect.height;
-        this.whenDurable(() => {
+        this.whenCertified(effect.finality, () => {
           executor.final(effect.height, effect.finality);
           listener.final(effect.height, effect.finality);
         });
         break;
       case "archive":
-        this.whenDurable(() => {
+        this.whenCertified(effect.block.finality, () => {
           executor.archive(effect.block);
           listener.archived?.(effect.block);
         });
@@ -297,6 +299,12 @@ export class ConsensusLoop {
     });
   }
 
+  /** N-1: an executed block's cut and batches are durable, so its finality needs only the certificate. */
+  private whenCertified(finality: FinalityCertificate, run: () => void): void {
+    if (this.waitingEffects === 0 && finality === this.durableFinality) run();
+    else this.whenDurable(run);
+  }
+
   /** Gives the replica a "tick" input at `deadline`. Each call replaces the previous deadline. */
   private wakeAt(deadline: Nanos): void {
     const { clock } = this.options;
@@ -314,6 +322,11 @@ export class ConsensusLoop {
     if (record.kind === "cut") this.persistedCuts.add(record.cut.height);
     if (record.kind === "sent" && record.message.kind === "prepare")
       this.prepared.set(record.message.height, record.message.digest);
+    // P-11: a certificate often arrives before the block's execution ends, and is then written meanwhile.
+    if (record.kind === "finality")
+      wal.whenDurable(() => {
+        this.durableFinality = record.finality;
+      });
     if (record.kind !== "checkpoint") return;
     // N-384: truncation discards every body before the checkpoint, so store the pending ones again.
     for (const it of record.checkpoint.retained) {

@@ -92,6 +92,7 @@ class TestValidator {
       }
     };
     this.executor.onExecuted = (report) => loop.executed(report);
+    this.executor.onSpeculated = (result) => loop.step({ kind: "speculated", ...result });
     return loop;
   }
 
@@ -261,6 +262,27 @@ test.each([
     validator.loop.step({ kind: "tick" });
     expect(validator.blocks.has(1)).toBe(isAtOnce);
     await until(() => validator.blocks.has(1));
+  },
+);
+
+test.each([true, false])(
+  "N-1 a height is announced as final at once only if its certificate is durable (%s)",
+  async (isDurable) => {
+    const validator = must(createValidators()[0], "a validator");
+    const record = checkpointOf(1, 0, 0);
+    if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
+    const { finality } = record.checkpoint;
+    const steps: Effect[][] = [
+      [{ kind: "persist", record: { kind: "finality", finality } }],
+      [{ kind: "final", height: finality.height, finality }],
+    ];
+    validator.loop = validator.createLoop(() => ({ step: () => steps.shift() ?? [] }));
+    validator.start();
+    if (isDurable) await until(() => validator.wal.durable.length > 0);
+    validator.loop.step({ kind: "tick" });
+    expect(validator.final).toBe(isDurable ? 1 : 0);
+    await until(() => validator.final === 1);
+    expect(validator.wal.durable).toEqual([{ kind: "finality", finality }]);
   },
 );
 
