@@ -9,7 +9,7 @@ import { ReplayMarkers, SEGMENT_MARKERS } from "../../src/engine/replay-markers.
 import { StateStore } from "../../src/engine/state-store.ts";
 import { TimerQueue } from "../../src/engine/timers/timer-queue.ts";
 import { registry } from "../../src/modules/all.ts";
-import { PARAMETERS } from "../../src/records/parameters.ts";
+import { PARAMETERS, parameters as parameterSpace } from "../../src/records/parameters.ts";
 import { NO_SECRET } from "../../src/store/key-table.ts";
 import { MemoryStore } from "../../src/store/store.ts";
 import { UndoLog } from "../../src/store/undo-log.ts";
@@ -171,6 +171,19 @@ test("N-397 a speculated block is executed once, and discarding it reloads nothi
   apply(ledger, { ...block });
   expect(run).toHaveBeenCalledTimes(2);
   expect(scan).not.toHaveBeenCalled();
+});
+
+test("N-397 a parameter that a discarded block changed has its old value again", () => {
+  const ledger = toyLedger();
+  const seen: number[] = [];
+  vi.spyOn(toyRegistry.operation("toy.exit"), "run").mockImplementation((ctx) => {
+    seen.push(ctx.parameter("quotaOps"));
+    ctx.put(parameterSpace, PARAMETERS.quotaOps.number, { kind: "number", value: 200 });
+    seen.push(ctx.parameter("quotaOps"));
+  });
+  ledger.engine.speculate(exitBlock(ledger));
+  apply(ledger, exitBlock(ledger));
+  expect(seen).toEqual([100, 200, 100, 200]);
 });
 
 test("N-397 a fatal error stops the engine only when the block is applied", () => {
