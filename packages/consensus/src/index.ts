@@ -14,6 +14,8 @@ export { mayBeSighted, RULES, type Rules, type Validity } from "./protocol/rules
 export * from "./protocol/signing.ts";
 export * from "./protocol/snapshot.ts";
 export * from "./protocol/verify.ts";
+export type { Position } from "./recovery/collected-records.ts";
+export { EPOCH_END_ROUND, omitsParent } from "./recovery/manifest.ts";
 export { type OfflineHost, OfflineReplica } from "./recovery/offline-replica.ts";
 export * from "./recovery/votes.ts";
 export { Replica } from "./replica/replica.ts";

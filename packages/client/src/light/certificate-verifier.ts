@@ -6,6 +6,7 @@ import {
   isValidatorSet,
   MessageVerifier,
   namesNextSet,
+  omitsParent,
 } from "@touchmark/consensus";
 import { decode, type Epoch, encode, isRejection } from "@touchmark/core";
 import { type CertificateVerifier, chainCertificate } from "@touchmark/state";
@@ -24,6 +25,10 @@ export function certificateVerifier({ hasher, verifier }: LightCrypto): Certific
     isNextSet({ chainId, validators }, certificate) {
       const keys = validators.filter(isValidatorKey);
       return keys.length === validators.length && namesNextSet({ chainId, hasher }, certificate, keys);
+    },
+    omitsParent(chainId, manifest, parentBlockHash) {
+      const finality = decode(finalityCertificate, encode(chainCertificate, manifest));
+      return isRejection(finality) || omitsParent({ chainId, hasher }, finality, parentBlockHash);
     },
   };
 }

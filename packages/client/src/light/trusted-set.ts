@@ -16,6 +16,7 @@ import {
   finalityCertificate,
   MessageVerifier,
   namesNextSet,
+  omitsParent,
   type SetChange,
   setFingerprint,
   type VerifyCode,
@@ -254,10 +255,11 @@ export class TrustedSet {
   private compare(a: FinalityCertificate, b: FinalityCertificate): void {
     const [lower, higher] = a.height <= b.height ? [a, b] : [b, a];
     const firstEpochAfter = lower.epoch + (lower.nextValidatorsHash === undefined ? 0 : 1);
+    const isOmitted = higher.height === lower.height + 1 && omitsParent(this.chain, higher, lower.blockHash);
     const isConsistent =
       a.height === b.height
         ? equalBytes(finalDigest(this.chain, a), finalDigest(this.chain, b))
-        : higher.epoch >= firstEpochAfter;
+        : higher.epoch >= firstEpochAfter && !isOmitted;
     if (!isConsistent) this.stop([a, b]);
   }
 

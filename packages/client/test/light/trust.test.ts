@@ -1,11 +1,24 @@
 import {
+  blockHash,
   endorsementDigest,
   type FinalityCertificate,
   recoveryVoteDigest,
   type SetChange,
   setFingerprint,
 } from "@touchmark/consensus";
-import { DAY, Duration, Epoch, Height, MILLISECOND, must, Nanos, utf8ToBytes, View } from "@touchmark/core";
+import {
+  DAY,
+  Duration,
+  Epoch,
+  Height,
+  MILLISECOND,
+  must,
+  Nanos,
+  toDigest,
+  utf8ToBytes,
+  View,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { currencies, MemoryStore, StateStore, storeKey, ZERO_SECRET } from "@touchmark/state";
 import { expect, test } from "vitest";
@@ -303,8 +316,9 @@ test("N-157 a read-only store keeps the newest set in memory, and a damaged stor
 });
 
 /** The recovery keys of the retired set hand over to the current set at this height. */
-function recoveredAt(height: number, signerIndexes = [0, 1, 2]): State {
-  const certificate = certify({ epoch: 0, height, by: RETIRED, next: CURRENT, signerIndexes });
+function recoveredAt(height: number, signerIndexes = [0, 1, 2], parent = ZERO_DIGEST): State {
+  const signed = certify({ epoch: 0, height, by: RETIRED, next: CURRENT, signerIndexes });
+  const certificate = { ...signed, blockHash: blockHash(CHAIN, signed.epoch, signed.digest, parent, []) };
   const offline = validatorsOf(11, 12, 13, 14);
   const [round, at] = [View.of(1), <T>(all: readonly T[], index: number) => must(all[index], "a signer")];
   const vote = recoveryVoteDigest(CHAIN, "precommit", round, certificate);
@@ -332,6 +346,13 @@ test.each([
     expect(await user.read(recoveredAt(height))).toBe(result);
   },
 );
+
+test("K-7 a client that has verified height 30 refuses a manifest that extends another block at height 30", async () => {
+  const user = new User();
+  await user.read(FORGED);
+  const other = toDigest(new Uint8Array(32).fill(1));
+  expect(await user.read(recoveredAt(31, [0, 1, 2], other))).toBe("TRUST_CONFLICT");
+});
 
 test("K-6 a client accepts a fork only after its user pins the new validators", async () => {
   const [user, fork] = [new User(), recoveredAt(31, [0, 1])];

@@ -68,15 +68,22 @@ export class MessageVerifier {
     const collector = new SignatureCollector(this.chain, this.committeeOf);
     const failure = collector.collect(message);
     if (failure !== undefined) return failure;
-    const { items } = collector;
-    const [first] = items;
-    const isValid =
-      items.length === 1 && first !== undefined
-        ? this.verifier.verify(first)
-        : this.verifier.verifyBatch(items).every((it) => it === 1);
-    if (!isValid) return reject("BAD_SIGNATURE", { kind: message.kind });
+    if (!this.areSigned(collector.items)) return reject("BAD_SIGNATURE", { kind: message.kind });
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: the checks above establish the Verified brand
     return message as Verified;
+  }
+
+  /** K-5: verifies a certificate that is not part of a message. */
+  isPrepareCertificate(certificate: PrepareCertificate): boolean {
+    const collector = new SignatureCollector(this.chain, this.committeeOf);
+    return collector.prepareCertificate(certificate) === undefined && this.areSigned(collector.items);
+  }
+
+  private areSigned(items: readonly SignedItem[]): boolean {
+    const [first] = items;
+    return items.length === 1 && first !== undefined
+      ? this.verifier.verify(first)
+      : this.verifier.verifyBatch(items).every((it) => it === 1);
   }
 }
 
@@ -213,7 +220,7 @@ class SignatureCollector {
     return undefined;
   }
 
-  private prepareCertificate(certificate: PrepareCertificate): Failure {
+  prepareCertificate(certificate: PrepareCertificate): Failure {
     const digest = voteDigest(this.chain, "prepare", certificate);
     return this.signers(certificate.epoch, certificate.signers, digest);
   }

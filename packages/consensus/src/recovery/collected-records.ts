@@ -1,11 +1,19 @@
-import { bytesToKey, type Digest, type Epoch, isRejection, type Txid } from "@touchmark/core";
-import type { Cut, LaneBatch, Message, Tip } from "../protocol/messages.ts";
+import { bytesToKey, type Digest, type Epoch, equalBytes, isRejection, type Txid } from "@touchmark/core";
+import type { Cut, LaneBatch, Message, PrepareCertificate, Tip } from "../protocol/messages.ts";
 import { batchInfo, type Chain, cutDigest } from "../protocol/signing.ts";
 import type { MessageVerifier } from "../protocol/verify.ts";
 import type { WalEntry } from "../wal/records.ts";
 
 type Certificate = Extract<WalEntry, { readonly kind: "committed" | "finality" }>;
 type Body = Extract<WalEntry, { readonly kind: "body" }>;
+
+/** The place of a cut in the chain. */
+export type Position = Pick<Cut, "height" | "parent">;
+
+/** Whether a chain that continues at `next` cannot contain this cut. Only its parent's height has rivals. */
+export function isOmittedBy(next: Position, height: number, digest: Digest): boolean {
+  return height >= next.height || (height === next.height - 1 && !equalBytes(digest, next.parent));
+}
 
 /** The digest of a committed cut. It has no certificate if it is final only through a later height. */
 export interface Decision {
@@ -24,6 +32,7 @@ function signedPartOf(record: Certificate) {
 export class CollectedRecords {
   private readonly messages: MessageVerifier;
   private readonly certificates: readonly Certificate[];
+  private readonly prepareCertificates: readonly PrepareCertificate[];
   private readonly cuts = new Map<string, Cut>();
   private readonly bodies = new Map<string, Body>();
   /** A batch's digest excludes its signature, so forged copies can have the same digest. */
@@ -36,6 +45,7 @@ export class CollectedRecords {
       ...records.filter((it) => it.kind === "committed"),
       ...records.filter((it) => it.kind === "finality"),
     ];
+    this.prepareCertificates = records.flatMap((it) => (it.kind === "certificate" ? it.certificate : []));
     const batches = records.flatMap((it) => (it.kind === "batch" ? it.batch : []));
     this.batches = Map.groupBy(batches, (it) => batchInfo(chain, it).key);
     for (const it of records) {
@@ -77,14 +87,24 @@ export class CollectedRecords {
     });
     // An earlier recovery may have given up certified blocks. Its manifest replaces their certificates.
     const manifest = valid.find((it) => this.cut(signedPartOf(it).digest)?.recovery !== undefined);
+    const recoveryCut = manifest && this.cut(signedPartOf(manifest).digest);
     const decisions = new Map<number, Decision>();
     for (const certificate of valid) {
       const { height, digest } = signedPartOf(certificate);
-      if (manifest === undefined || certificate === manifest || height < signedPartOf(manifest).height)
+      if (recoveryCut === undefined || certificate === manifest || !isOmittedBy(recoveryCut, height, digest))
         decisions.set(height, { digest, certificate });
     }
     this.addAncestors(decisions, after);
     return decisions;
+  }
+
+  /** The valid prepare certificates for a position, highest view first. A missing cut may extend its parent. */
+  prepared(epoch: Epoch, { height, parent }: Position): readonly PrepareCertificate[] {
+    return this.prepareCertificates
+      .filter((it) => it.epoch === epoch && it.height === height)
+      .filter((it) => equalBytes(this.cut(it.digest)?.parent ?? parent, parent))
+      .filter((it) => this.messages.isPrepareCertificate(it))
+      .sort((a, b) => b.view - a.view);
   }
 
   /** Y-1: a finality certificate also decides all lower heights. */

@@ -1,14 +1,14 @@
-import { assert, Height, must, type Nanos, type SignatureVerifier } from "@touchmark/core";
+import { assert, equalBytes, Height, must, type Nanos, type SignatureVerifier } from "@touchmark/core";
 import type { OpenCut } from "../agreement/open-chain.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { Committee } from "../protocol/committee.ts";
-import type { Cut, FinalBody, Recovery } from "../protocol/messages.ts";
+import type { Cut, FinalBody, PrepareCertificate, Recovery } from "../protocol/messages.ts";
 import { RULES } from "../protocol/rules.ts";
 import { MessageVerifier } from "../protocol/verify.ts";
 import { Incarnation } from "../replica/replica.ts";
 import type { Effect, ReplicaConfig } from "../state/io.ts";
 import type { Checkpoint, WalEntry } from "../wal/records.ts";
-import { CollectedRecords, type Decision } from "./collected-records.ts";
+import { CollectedRecords, type Decision, isOmittedBy, type Position } from "./collected-records.ts";
 
 type Result = Omit<ExecutionResult, "admission">;
 
@@ -17,6 +17,8 @@ export interface OfflineHost {
   readonly verifier: SignatureVerifier;
   /** Executes a block, or returns the stored result of one that is already executed. */
   execute(block: Block): Result;
+  /** Like `execute`, but does not store the block, because only a manifest can make it final. */
+  preview(block: Block): Result;
   /** The stored result of the checkpoint's height. */
   resultAt(height: Height): Result;
 }
@@ -24,26 +26,32 @@ export interface OfflineHost {
 const NO_ADMISSION = { accepts: () => false };
 
 /**
- * K-5: derives the committed blocks from the WAL records that the operators have collected, without a
+ * K-5: derives every block that may be final from the WAL records that the operators have collected, without a
  * network. The checkpoint and the metadata of bodies must be trustworthy. All other records are verified.
  */
 export class OfflineReplica {
   private readonly replica: Incarnation;
   private readonly host: OfflineHost;
   private readonly collected: CollectedRecords;
-  /** The records that the delivered blocks needed. A WAL with these and the checkpoint delivers the same blocks. */
+  /** The records that the delivered blocks needed. */
   readonly records: WalEntry[] = [];
   /** The highest height that a valid certificate shows to be committed. */
   certifiedHeight = 0;
+  /** The highest delivered height that is committed. Later blocks are only previewed. */
+  readonly committedHeight: Height = Height.max;
+  /** P-11: the highest-view certificate of the next height. Only its block can be final there. */
+  readonly highestPrepared: PrepareCertificate | undefined;
+  /** The certificate of the block that was delivered after the committed ones, if there is one. */
+  readonly prepared: PrepareCertificate | undefined;
   /** Why the replica stopped, if the records contradict each other or the ledger. */
   diagnosis: string | undefined;
 
-  /** Delivers no block above the height that `limitOf` returns for its validators. */
+  /** If `targetOf` returns the position of a recovery block, delivers only the ancestors of that block. */
   constructor(
     config: ReplicaConfig,
     start: { readonly checkpoint: Checkpoint | undefined; readonly records: readonly WalEntry[] },
     host: OfflineHost,
-    limitOf: (committee: Committee) => number = () => Height.max,
+    targetOf: (committee: Committee) => Position | undefined = () => undefined,
   ) {
     this.host = host;
     const messages = new MessageVerifier(config.chain, () => this.committee, host.verifier);
@@ -57,7 +65,14 @@ export class OfflineReplica {
       observeOnly: true,
     };
     this.perform(this.replica.step({ kind: "start", now: state.now, recovered }));
-    while (this.deliverEpoch(limitOf(this.committee)));
+    let target = targetOf(this.committee);
+    while (this.deliverEpoch(target)) target = targetOf(this.committee);
+    this.committedHeight = this.height;
+    // An epoch's last block is never final before it is committed, and no recovery block could follow it.
+    const isOpen = this.next.height < state.epochEnd && !state.halted;
+    const certificates = isOpen ? this.collected.prepared(this.committee.epoch, this.next) : [];
+    this.highestPrepared = certificates[0];
+    this.prepared = this.deliverPrepared(certificates, target);
   }
 
   /** The validators of the next height. */
@@ -70,9 +85,14 @@ export class OfflineReplica {
     return this.replica.state.delivered.height;
   }
 
+  /** The position after the highest delivered block. */
+  get next(): Position {
+    return { height: Height.of(this.height + 1), parent: this.replica.state.delivered.digest };
+  }
+
   /**
-   * K-2: delivers the recovery block after the last committed block, and returns what its manifest must
-   * sign. Its horizon is at least `resumeAt`. The host must not store that block yet. Can be called only once.
+   * K-2: delivers the recovery block after the last block, and returns what its manifest must sign. Its
+   * horizon is at least `resumeAt`. Can be called only once.
    */
   recover(recovery: Recovery, resumeAt: Nanos): { readonly cut: Cut; readonly body: FinalBody } {
     const { state, lanes, open, instances } = this.replica;
@@ -80,8 +100,8 @@ export class OfflineReplica {
       this.uncertifiedEpochEnd === undefined,
       "K-2: a recovery block needs a height in the current epoch",
     );
-    const { digest: parent, horizon } = state.delivered;
-    const height = Height.of(this.height + 1);
+    const { horizon } = state.delivered;
+    const { height, parent } = this.next;
     const tips = state.roster.map((key) => {
       const { seq, digest } = must(lanes.get(key), "a lane of the roster").settled;
       return { seq, digest };
@@ -100,19 +120,35 @@ export class OfflineReplica {
   }
 
   /** Returns true if the next epoch has started. */
-  private deliverEpoch(limit: number): boolean {
+  private deliverEpoch(target: Position | undefined): boolean {
     const { epoch } = this.committee;
     const decisions = this.collected.decisions(epoch, this.height);
     this.certifiedHeight = Math.max(this.height, ...decisions.keys());
-    // The limit is for a recovery in progress. An earlier recovery's block is part of the chain.
+    // The target is for a recovery in progress. An earlier recovery's block is part of the chain.
     const isRecovered = [...decisions.values()].some(
       (it) => this.collected.cut(it.digest)?.recovery !== undefined,
     );
     while (this.committee.epoch === epoch) {
-      const next = decisions.get(this.height + 1);
-      if (next === undefined || (this.height >= limit && !isRecovered) || !this.deliver(next)) return false;
+      const { height } = this.next;
+      const decision = decisions.get(height);
+      if (decision === undefined) return false;
+      const isOmitted = target !== undefined && !isRecovered && isOmittedBy(target, height, decision.digest);
+      if (isOmitted || !this.deliver(decision)) return false;
     }
     return true;
+  }
+
+  /** A lower view is no substitute for missing data: a decided cut is the cut of every later view (P-4). */
+  private deliverPrepared(
+    certificates: readonly PrepareCertificate[],
+    target: Position | undefined,
+  ): PrepareCertificate | undefined {
+    const certificate = certificates.find((it) =>
+      target === undefined ? it.height > this.certifiedHeight : equalBytes(it.digest, target.parent),
+    );
+    if (certificate === undefined || !this.deliver({ digest: certificate.digest })) return undefined;
+    this.records.push({ kind: "certificate", certificate });
+    return certificate;
   }
 
   /** Returns false if the block's data is incomplete, or if the replica has halted. */
@@ -178,6 +214,8 @@ export class OfflineReplica {
 
   private resultOf(effect: Effect): Result | undefined {
     if (effect.kind === "adopt") return this.host.resultAt(effect.finality.height);
-    return effect.kind === "deliver" ? this.host.execute(effect.block) : undefined;
+    if (effect.kind !== "deliver") return undefined;
+    const { block } = effect;
+    return block.height > this.committedHeight ? this.host.preview(block) : this.host.execute(block);
   }
 }

@@ -141,13 +141,6 @@ export class BlockExecutor {
     return this.engine.speculate(inputOf(block, bodies));
   }
 
-  /** K-5: executes the next block, which must be empty, without storing it. The executor can then only be closed. */
-  preview(block: BlockRecord): OutcomeRecord {
-    assert(block.transactions.length === 0, "a recovery block has no transactions");
-    this.store.flush();
-    return outcomeOf(block, this.engine.applyBlock({ ...block, transactions: [] }));
-  }
-
   /** Y-1: returns the outcome of a final height, or undefined if this node does not have its state. */
   adopt({ height, stateRoot }: FinalityCertificate): BlockResult | undefined {
     this.engine.discardSpeculation();
@@ -184,7 +177,7 @@ export class BlockExecutor {
   }
 }
 
-function inputOf(block: BlockRecord, bodies: readonly Uint8Array[]): BlockInput {
+export function inputOf(block: BlockRecord, bodies: readonly Uint8Array[]): BlockInput {
   assert(bodies.length === block.transactions.length, "each transaction must have a body");
   const transactions = block.transactions.map(({ txid, time }, i) => {
     return { txid, time, body: must(bodies[i], "the body of a transaction") };

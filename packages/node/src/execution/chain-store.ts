@@ -197,8 +197,8 @@ export class ChainStore implements ArchiveStore {
     this.store.write([recordWrite(tables.finalities, finality.height, finality)]);
   }
 
-  hasFinality(height: Height): boolean {
-    return readRecord(this.store, tables.finalities, height) !== undefined;
+  finality(height: Height): FinalityCertificate | undefined {
+    return readRecord(this.store, tables.finalities, height);
   }
 
   /** N-44: stores the cut and the encoded batches of a final height. Store its certificate first. */

@@ -9,11 +9,13 @@ import {
   Committee,
   type Cut,
   castRecoveryVotes,
+  EPOCH_END_ROUND,
   endorsementDigest,
   type FinalBody,
   type FinalityCertificate,
   type OfflineReplica,
   type Params,
+  type Position,
   recoveryVoteDigest,
   setFingerprint,
 } from "@touchmark/consensus";
@@ -23,7 +25,6 @@ import {
   compareBytes,
   Epoch,
   equalBytes,
-  Height,
   MILLISECOND,
   MINUTE,
   must,
@@ -42,11 +43,10 @@ import { NodeError } from "../runtime/errors.ts";
 import { type Operator, operatorsOf, recoveryOf, stopTime } from "./operators.ts";
 import { addRecoveredPeers } from "./peers.ts";
 import type { RecoveryKey } from "./recovery-key.ts";
-import { RecoveryReport, riskOf } from "./report.ts";
+import { findLosses, RecoveryReport, riskOf } from "./report.ts";
 import {
   type Ballot,
   type ChainData,
-  EPOCH_END_ROUND,
   SharedDirectory,
   type Statement,
   statementDigest,
@@ -171,7 +171,13 @@ class RecoveryRun {
     report.known.push(
       `Epoch ${epoch} has ${n} validators, and a recovery needs ${quorum}. You are ${operator.name}.`,
     );
-    report.known.push(`The highest committed block that this node can execute has height ${replica.height}.`);
+    report.known.push(
+      `The highest committed block that this node can execute has height ${replica.committedHeight}.`,
+    );
+    if (replica.prepared !== undefined)
+      report.known.push(
+        `Height ${replica.height} is prepared and may be final, so the recovery includes it.`,
+      );
     const homeKey = await readPublicKey(this.paths.validatorKey);
     const owner = this.tally.operators.find(
       (it) =>
@@ -185,7 +191,7 @@ class RecoveryRun {
     const decided = this.tally.withQuorum("precommit");
     if (decided !== undefined) return await this.follow(replica, decided);
     const hasStatement = operator.statements.some((it) => equalBytes(it.nextKey, homeKey));
-    if (!hasStatement && !(await this.retireKey(voter))) return undefined;
+    if (!hasStatement && !(await this.retireKey(voter, replica))) return undefined;
     if (replica.uncertifiedEpochEnd !== undefined)
       return this.certifyEpochEnd(key, replica.uncertifiedEpochEnd);
     return await this.vote(voter, replica);
@@ -209,18 +215,17 @@ class RecoveryRun {
   private replay(): OfflineReplica {
     const { node, local, shared } = this;
     const { height } = node;
-    const replica = node.replay([local.data, shared.data], (it) => this.heightLimit(this.tallyOf(it)));
-    if (node.height > height) local.addData(node.verifiedData(replica));
+    const replica = node.replay([local.data, shared.data], (it) => this.target(this.tallyOf(it)));
+    if (node.height > height || replica.prepared !== undefined) local.addData(node.verifiedData(replica));
     this.update(replica.committee);
     return replica;
   }
 
-  /** An operator executes no block beyond a manifest that it may have to sign or install. */
-  private heightLimit(tally: Tally): number {
+  /** An operator executes no block that is omitted by a manifest that it may have to sign or install. */
+  private target(tally: Tally): Position | undefined {
     const { lock } = tally.voter;
     const prevoted = lock !== undefined || this.options.acceptsLoss ? tally.withQuorum("prevote") : undefined;
-    const proposal = tally.withQuorum("precommit") ?? prevoted ?? (lock && tally.proposal(lock.manifest));
-    return proposal === undefined ? Height.max : proposal.height - 1;
+    return tally.withQuorum("precommit") ?? prevoted ?? (lock && tally.proposal(lock.manifest));
   }
 
   /** Whether this node has the directory's manifest, and the operators have not begun another recovery. */
@@ -252,12 +257,13 @@ class RecoveryRun {
   }
 
   /** A follower needs only the new keys, because it fetches the manifest from its peers. */
-  private addPeers({ height, manifest, recovery }: Proposal): undefined {
+  private addPeers(decided: Proposal): undefined {
     const { report, node } = this;
+    const { manifest, recovery } = decided;
     const hasManifest = this.ballots.some(
       ({ body }) => this.tally.fingerprintOf(body) === manifest && node.hasBlock(body),
     );
-    if (!hasManifest) this.requireNoBlocksAbove(Height.of(height - 1));
+    if (!hasManifest) this.requireNoBlocksOmittedBy(decided);
     report.fingerprint = manifest;
     report.done.push(
       `Added ${addRecoveredPeers(this.paths.config, recovery.changes)} peers with new keys to config.toml.`,
@@ -268,15 +274,15 @@ class RecoveryRun {
     );
   }
 
-  private requireNoBlocksAbove(height: Height): void {
-    if (this.node.hasBlocksAbove(height))
+  private requireNoBlocksOmittedBy(position: Position): void {
+    if (this.node.hasBlocksOmittedBy(position))
       throw refused(
-        `the manifest continues from height ${height}, and omits blocks that this node has executed. Tell the operators, and keep this node's data as evidence. To give up those blocks, import the backup of a node that lacks them.`,
+        `the manifest continues from height ${position.height - 1}, and omits blocks that this node has executed. Tell the operators, and keep this node's data as evidence. To give up those blocks, import the backup of a node that lacks them.`,
       );
   }
 
   /** Returns false if the operator has not consented. */
-  private async retireKey({ operator, key, homeKey }: Voter): Promise<boolean> {
+  private async retireKey({ operator, key, homeKey }: Voter, replica: OfflineReplica): Promise<boolean> {
     const { paths, report, options, node } = this;
     if (options.retire === undefined) {
       report.risks.push(
@@ -307,7 +313,8 @@ class RecoveryRun {
       nextKey: must(toValidatorKeys([signer.publicKey])[0], "the new key"),
       endorsement: signer.sign(endorsementDigest(chain, key.publicKey)),
       at: now(),
-      height: node.height,
+      height: node.height > replica.height ? node.height : replica.committedHeight,
+      preparedView: node.height > replica.height ? undefined : replica.prepared?.view,
       hasWal,
     };
     this.statements.push({ ...body, signature: key.signer.sign(statementDigest(chain, body)) });
@@ -371,18 +378,14 @@ class RecoveryRun {
     return true;
   }
 
-  /** `claimants` are the operators whose unproven heights count. */
-  private waitsForData({ height, certifiedHeight }: OfflineReplica, claimants: readonly Operator[]): boolean {
+  /** `claimants` are the operators whose unproven blocks count. */
+  private waitsForData(replica: OfflineReplica, claimants: readonly Operator[]): boolean {
     const { report, tally, node, options } = this;
-    const proven = Math.max(certifiedHeight, node.height);
-    const losses = claimants.flatMap(({ name, index }) => {
-      const claimed = tally.selection[index]?.height ?? 0;
-      return claimed > proven
-        ? `${name} claims height ${claimed}, but nobody has supplied its certificate.`
-        : [];
+    const claims = claimants.flatMap(({ name, index }) => {
+      const statement = tally.selection[index];
+      return statement === undefined ? [] : { name, ...statement };
     });
-    if (proven > height)
-      losses.push(`Height ${proven} is committed, but the manifest continues from height ${height}.`);
+    const losses = findLosses(replica, node.height, claims);
     report.risks.push(...losses);
     if (losses.length === 0 || options.acceptsLoss) return false;
     report.wait(
@@ -414,7 +417,7 @@ class RecoveryRun {
   private async vote({ operator, key }: Voter, replica: OfflineReplica): Promise<Outcome> {
     const { report, tally } = this;
     this.reportStatements(replica);
-    const supported = tally.preferred.find((it) => it.height === replica.height + 1);
+    const supported = tally.preferred.find((it) => equalBytes(it.parent, replica.next.parent));
     if (supported !== undefined && this.waitsForData(replica, [])) return undefined;
     const proposal = supported ?? this.propose(replica);
     if (proposal === undefined) return undefined;
@@ -431,8 +434,8 @@ class RecoveryRun {
   }
 
   private preview(replica: OfflineReplica, { recovery, horizon }: Pick<Proposal, "recovery" | "horizon">) {
-    this.requireNoBlocksAbove(replica.height);
-    const { cut, body } = this.node.preview(replica, recovery, horizon);
+    this.requireNoBlocksOmittedBy(replica.next);
+    const { cut, body } = replica.recover(recovery, horizon);
     const manifest = this.tally.fingerprintOf(body);
     this.report.fingerprint = manifest;
     return { cut, body, manifest };
@@ -441,7 +444,6 @@ class RecoveryRun {
   /** Once a manifest is valid, a late operator gains nothing by retiring its key. */
   private async follow(replica: OfflineReplica, decided: Proposal): Promise<Outcome> {
     const { paths, node } = this;
-    const height = Height.of(decided.height - 1);
     const hasSigned = existsSync(paths.signed);
     // S-3: the installed WAL would hide the loss, and the key could sign a second batch with the same number.
     const isWalLost = hasSigned
@@ -451,15 +453,17 @@ class RecoveryRun {
       throw refused(
         "this home has a validator's key, but not its WAL. Create a new home, and import a backup.",
       );
-    this.requireNoBlocksAbove(height);
-    const isReached = replica.height === height && replica.uncertifiedEpochEnd === undefined;
+    this.requireNoBlocksOmittedBy(decided);
+    const isReached =
+      equalBytes(replica.next.parent, decided.parent) && replica.uncertifiedEpochEnd === undefined;
+    if (isReached && this.waitsForData(replica, [])) return undefined;
     const block = isReached ? this.preview(replica, decided) : undefined;
     const certificate = block && this.tally.certificateOf(block.body);
     if (block === undefined || certificate === undefined)
       throw refused(
-        `this node cannot reproduce the signed manifest after height ${height}. Get every file of the shared directory, or import a newer backup.`,
+        `this node cannot reproduce the signed manifest after height ${decided.height - 1}. Get every file of the shared directory, or import a newer backup.`,
       );
-    return this.waitsForData(replica, []) ? undefined : await this.install(replica, block.cut, certificate);
+    return await this.install(replica, block.cut, certificate);
   }
 
   private reportVotes(manifest: string, cut: Cut): undefined {
@@ -480,9 +484,10 @@ class RecoveryRun {
       next.push(
         `Some operators voted for another manifest. If the round cannot finish, merge your directories, and all run this command with --round ${round + 1}.`,
       );
-    if ((tally.withQuorum("prevote") ?? cut).height < cut.height)
+    const prevoted = tally.withQuorum("prevote") ?? cut;
+    if (prevoted.height <= cut.height && !equalBytes(prevoted.parent, cut.parent))
       next.push(
-        "A quorum has prevoted for a manifest that omits committed blocks. If no new round finishes, support it with --accept-loss.",
+        "A quorum has prevoted for a manifest that omits blocks which may be final. If no new round finishes, support it with --accept-loss.",
       );
     return report.wait("votes", ...next);
   }

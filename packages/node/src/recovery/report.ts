@@ -1,5 +1,7 @@
 /** What `recover quorum` tells the operator after each run. */
-import type { Committee } from "@touchmark/consensus";
+import type { Committee, OfflineReplica } from "@touchmark/consensus";
+import { equalBytes } from "@touchmark/core";
+import type { Statement } from "./shared-directory.ts";
 
 /** What the recovery is waiting for. */
 type RecoveryStatus = "import" | "retire" | "statements" | "data" | "expiry" | "votes" | "complete";
@@ -32,6 +34,28 @@ export class RecoveryReport {
       .map(([title, lines]) => [`${title}:`, ...lines.map((it) => `  ${it}`)].join("\n"))
       .join("\n\n");
   }
+}
+
+/** K-5: describes the known or claimed blocks that may be final, and that the replica has not delivered. */
+export function findLosses(
+  { height, next, committedHeight, certifiedHeight, highestPrepared }: OfflineReplica,
+  executedHeight: number,
+  claims: readonly (Statement & { readonly name: string })[],
+): readonly string[] {
+  const proven = Math.max(certifiedHeight, executedHeight);
+  const losses = claims.flatMap(({ name, height: claimed, preparedView }) => {
+    if (claimed > proven) return `${name} claims height ${claimed}, but nobody has supplied its certificate.`;
+    if (claimed < committedHeight || preparedView === undefined) return [];
+    if (claimed === committedHeight && preparedView <= (highestPrepared?.view ?? -1)) return [];
+    return `${name} claims that height ${claimed + 1} was prepared in view ${preparedView}, but nobody has supplied its certificate.`;
+  });
+  if (certifiedHeight > committedHeight || executedHeight > height)
+    losses.push(`Height ${proven} is committed, but the manifest omits that block.`);
+  else if (highestPrepared !== undefined && !equalBytes(highestPrepared.digest, next.parent))
+    losses.push(
+      `Height ${highestPrepared.height} was prepared in view ${highestPrepared.view} and may be final, but the manifest omits that block.`,
+    );
+  return losses;
 }
 
 /** K-5: a final block has the votes of a quorum, and each voter wrote the block to its WAL first. */

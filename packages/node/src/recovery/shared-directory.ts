@@ -10,6 +10,7 @@ import {
   type Chain,
   cutDigest,
   cut as cutSchema,
+  EPOCH_END_ROUND,
   endorsementDigest,
   finalBody,
   recoveryVoteDigest,
@@ -54,8 +55,10 @@ const statementFields = {
   endorsement: signatureSchema,
   /** When the operator retired its key. */
   at: Nanos.schema,
-  /** The highest block that the operator had executed. */
+  /** The highest committed block that the operator had executed. */
   height: Height.schema,
+  /** P-11: the view of the operator's prepare certificate for the next height, whose block may be final. */
+  preparedView: optional(View.schema),
   /** Whether the operator still has every vote that its validator signed. */
   hasWal: boolean,
 } as const;
@@ -80,9 +83,6 @@ export interface ChainData {
   readonly records: readonly WalEntry[];
   readonly bodies: readonly Uint8Array[];
 }
-
-/** Votes that only certify the last block of an epoch cannot conflict, so they all use this round. */
-export const EPOCH_END_ROUND = View.of(0);
 
 const NAME_DIGITS = 32;
 const JSON_BYTES_MAX = 64 * 1024;

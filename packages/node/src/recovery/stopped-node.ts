@@ -10,7 +10,7 @@ import {
   type FinalityCertificate,
   OfflineReplica,
   type Params,
-  type Recovery,
+  type Position,
   startingPoint,
   type WalEntry,
 } from "@touchmark/consensus";
@@ -33,9 +33,16 @@ import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { createWal, readWal } from "../storage/wal/offline-wal.ts";
 import type { RecoveredWal } from "../storage/wal/wal-recovery.ts";
+import { PreviewState } from "./preview-state.ts";
 import type { ChainData } from "./shared-directory.ts";
 
-const SHARED_KINDS: ReadonlySet<WalEntry["kind"]> = new Set(["batch", "cut", "committed", "finality"]);
+const SHARED_KINDS: ReadonlySet<WalEntry["kind"]> = new Set([
+  "batch",
+  "cut",
+  "certificate",
+  "committed",
+  "finality",
+]);
 
 /** Other nodes may have stopped shortly before this node's checkpoint. A node further behind needs a backup. */
 const HEIGHTS_BEFORE_CHECKPOINT = 32;
@@ -57,11 +64,12 @@ export class StoppedNode {
   private readonly entries: readonly WalEntry[];
   /** The bodies that the last replay could use, by txid. */
   private readonly bodies = new Map<string, Uint8Array>();
-  private isPreviewing = false;
+  private readonly previewed: PreviewState;
 
   private constructor(paths: HomePaths, executor: BlockExecutor, wal: RecoveredWal, params: Partial<Params>) {
     this.paths = paths;
     this.executor = executor;
+    this.previewed = new PreviewState(executor);
     this.wal = wal;
     this.start = readHomeGenesis(paths);
     this.params = { ...defaultParams(this.start.genesis.validators.length), ...params };
@@ -92,24 +100,27 @@ export class StoppedNode {
     return this.executor.store.height;
   }
 
+  /** After a replay, the state includes the prepared block. */
   get view(): StateView {
-    return viewOf(this.executor.store.state.store);
+    return viewOf(this.previewed);
   }
 
   get hasWal(): boolean {
     return this.wal.records.length > 0;
   }
 
-  hasBlock({ height, digest }: FinalBody): boolean {
+  hasBlock({ height, digest }: Pick<FinalBody, "height" | "digest">): boolean {
     const block = this.executor.store.blocks.block(height);
     return block !== undefined && equalBytes(block.digest, digest);
   }
 
   /** Also true after a rollback, which keeps the certificates and cuts of final blocks. */
-  hasBlocksAbove(height: Height): boolean {
+  hasBlocksOmittedBy({ height, parent }: Position): boolean {
     const { store } = this.executor;
-    const next = Height.of(height + 1);
-    return this.height > height || store.hasFinality(next) || store.block(next) !== undefined;
+    const parentHeight = Height.of(height - 1);
+    const known = store.blocks.block(parentHeight) ?? store.finality(parentHeight);
+    if (known !== undefined && !equalBytes(known.digest, parent)) return true;
+    return this.height >= height || store.finality(height) !== undefined || store.block(height) !== undefined;
   }
 
   /** Everything that this node knows about its latest heights. A backup has it only in its archive. */
@@ -131,8 +142,14 @@ export class StoppedNode {
     return { records, bodies };
   }
 
-  /** Executes the blocks that this node's data and the supplied data show to be committed. */
-  replay(supplied: readonly ChainData[], limitOf: (committee: Committee) => number): OfflineReplica {
+  /**
+   * Executes the blocks that this node's data and the supplied data show to be committed, and previews the
+   * prepared block after them. Can be called only once.
+   */
+  replay(
+    supplied: readonly ChainData[],
+    targetOf: (committee: Committee) => Position | undefined,
+  ): OfflineReplica {
     const own = this.data;
     const { chain, genesis } = this.start;
     const { executor, params, checkpoint } = this;
@@ -151,14 +168,22 @@ export class StoppedNode {
     // Only `install` may add a recovery block, because it also replaces the WAL and the peers' keys.
     const isUsable = (it: WalEntry) =>
       SHARED_KINDS.has(it.kind) && (it.kind !== "cut" || it.cut.recovery === undefined);
-    const records = [...bodies, ...own.records, ...supplied.flatMap((it) => it.records).filter(isUsable)];
+    // A crash can lose the commit certificate of an executed block. No other block can be final at its height.
+    const isSuperseded = (it: WalEntry) =>
+      it.kind === "certificate" && it.certificate.height <= this.height && !this.hasBlock(it.certificate);
+    const all = [...bodies, ...own.records, ...supplied.flatMap((it) => it.records).filter(isUsable)];
+    const records = all.filter((it) => !isSuperseded(it));
     const host = {
       verifier: nativeVerifier,
       resultAt: (height: Height) => executor.store.outcome(height),
       execute: (block: Block) => this.execute(block),
+      preview: (block: Block) =>
+        block.height <= this.height
+          ? this.execute(block)
+          : this.previewed.execute(block, this.bodiesOf(block)),
     };
     const config = { chain, params, genesis, signer: nativeSigner(OBSERVER) };
-    const replica = new OfflineReplica(config, { checkpoint, records }, host, limitOf);
+    const replica = new OfflineReplica(config, { checkpoint, records }, host, targetOf);
     if (replica.diagnosis !== undefined) throw refused(replica.diagnosis);
     for (const it of replica.records) if (it.kind === "finality") executor.store.storeFinality(it.finality);
     executor.store.flush();
@@ -172,15 +197,11 @@ export class StoppedNode {
   }
 
   private execute(block: Block) {
-    if (block.keyChanges !== undefined && this.isPreviewing) return this.executor.preview(block);
-    const bodies = block.transactions.map(({ txid }) => must(this.bodies.get(bytesToKey(txid)), "a body"));
-    return this.executor.execute(block, bodies).outcome;
+    return this.executor.execute(block, this.bodiesOf(block)).outcome;
   }
 
-  /** The recovery block after the replayed blocks. Afterwards, only `install` and `close` may be called. */
-  preview(replica: OfflineReplica, recovery: Recovery, resumeAt: Nanos) {
-    this.isPreviewing = true;
-    return replica.recover(recovery, resumeAt);
+  private bodiesOf({ transactions }: Block): readonly Uint8Array[] {
+    return transactions.map(({ txid }) => must(this.bodies.get(bytesToKey(txid)), "a body"));
   }
 
   /** Replaces the WAL with one from which the node delivers the recovery block. A key that has signed keeps its records (S-3). */
@@ -188,8 +209,9 @@ export class StoppedNode {
     const { wal } = this.paths;
     const { checkpoint } = this;
     const keepsRecords = existsSync(this.paths.signed);
+    // The replay has selected the certificate of the manifest's parent, if that block has one.
     const isKept = (it: WalEntry) =>
-      keepsRecords && (it.kind !== "finality" || it.finality.height < cut.height);
+      keepsRecords && (it.kind !== "finality" || it.finality.height < cut.height - 1);
     const bodies = [...this.verifiedData(replica).bodies, ...(keepsRecords ? this.wal.bodies.values() : [])];
     const records = [
       ...(checkpoint === undefined

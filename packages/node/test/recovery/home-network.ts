@@ -56,7 +56,7 @@ export class HomeNetwork {
   now: Nanos;
   /** The txids of the blocks that were delivered since the start. */
   readonly ordered = new Set<string>();
-  drops: Message["kind"] | undefined;
+  drops: (message: Message) => boolean = () => false;
   private readonly hosts: Host[] = [];
   private readonly queue: (readonly [Host, Input])[] = [];
   private refs = 0;
@@ -129,7 +129,7 @@ export class HomeNetwork {
   }
 
   private send({ key: from }: Host, message: Message, to?: ValidatorKey): void {
-    if (message.kind === this.drops) return;
+    if (this.drops(message)) return;
     for (const host of this.hosts.filter((it) => equalBytes(it.key, to ?? it.key)))
       this.queue.push([host, { kind: "message", now: this.now, from, message: ownMessage(message) }]);
   }

@@ -69,7 +69,7 @@ test("K-5 a payment that one survivor holds is recovered, although its files are
   const it = stopped.copy();
   const [old, payment] = [await it.backup(0), it.payment()];
   await it.run(ALL, (network) => {
-    network.drops = "final";
+    network.drops = ({ kind }) => kind === "final";
     network.submit([payment]);
   });
   for (const node of [1, 2, 3]) await it.rebuild(node, old);
@@ -213,7 +213,7 @@ test("K-5 operators first certify an epoch's last block if its finality certific
   const it = stopped.copy();
   await it.run(ALL, (network) => {
     for (const drops of [undefined, "final"] as const) {
-      network.drops = drops;
+      network.drops = ({ kind }) => kind === drops;
       network.submit([it.payment()]);
     }
   });

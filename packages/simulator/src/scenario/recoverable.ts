@@ -1,10 +1,10 @@
 /** K-5: runs the offline part of a recovery on the disks of simulated hosts. */
-import { OfflineReplica, startingPoint, type WalEntry } from "@touchmark/consensus";
+import { type Block, OfflineReplica, startingPoint, type WalEntry } from "@touchmark/consensus";
 import { bytesToHex, Height, must } from "@touchmark/core";
 import type { Cluster } from "../run/cluster.ts";
 import type { ScenarioObserver } from "./expectations.ts";
 
-/** Derives the committed blocks from the hosts' durable records, and from `supplied` ones. */
+/** Derives the blocks that may be final from the hosts' durable records, and from `supplied` ones. */
 export function replayDisks(
   { world, hosts }: Cluster,
   survivors: readonly number[],
@@ -23,19 +23,13 @@ export function replayDisks(
   const blocks = new Map<number, string>();
   const config = { chain, params, genesis, signer: world.signerOf(world.keyAt(0)) };
   const records = [...disks.flatMap((it) => it.records), ...supplied];
-  const replica = new OfflineReplica(
-    config,
-    { checkpoint, records },
-    {
-      verifier: world.signatures,
-      resultAt: () => state.executed,
-      execute(block) {
-        blocks.set(block.height, bytesToHex(block.blockHash));
-        state = ledger.apply(state, block);
-        return state.executed;
-      },
-    },
-  );
+  const execute = (block: Block) => {
+    blocks.set(block.height, bytesToHex(block.blockHash));
+    state = ledger.apply(state, block);
+    return state.executed;
+  };
+  const offline = { verifier: world.signatures, resultAt: () => state.executed, execute, preview: execute };
+  const replica = new OfflineReplica(config, { checkpoint, records }, offline);
   return { replica, blocks };
 }
 

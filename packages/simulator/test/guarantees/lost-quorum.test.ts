@@ -15,7 +15,7 @@ function clusterAfter(...lines: readonly string[]) {
   return run.cluster;
 }
 
-test("K-5 a block whose commit certificate lacks a quorum or repeats a signer is not recovered", () => {
+test("K-5 a block whose commit certificate lacks a quorum or repeats a signer does not count as committed", () => {
   // The next cut is valid and prepared, but nobody has committed it.
   const cluster = clusterAfter(
     "submit A to 0",
@@ -45,12 +45,33 @@ test("K-5 a block whose commit certificate lacks a quorum or repeats a signer is
     });
     const record: WalEntry = { kind: "committed", certificate: { kind: "committed", ...vote, signers } };
     const { replica } = replayDisks(cluster, [0, 1], [record]);
-    return [replica.height, replica.certifiedHeight];
+    return [replica.committedHeight, replica.certifiedHeight];
   };
   expect([heightWith([2, 3]), heightWith([2, 3, 3]), heightWith([1, 2, 3])]).toEqual([
     [1, 1],
     [1, 1],
     [2, 2],
+  ]);
+});
+
+test("K-5 P-11 the first prepared block is recovered, unless it is the last of its epoch", () => {
+  const heights = ["window 4", "window 1, set epochHeights 2"].map((settings) => {
+    const cluster = clusterAfter(
+      settings,
+      "submit A to 0",
+      "expect final 1 within 1 s",
+      "drop commit final",
+      "submit B to 0",
+      "run 300 ms",
+      "submit C to 0",
+      "run 300 ms",
+    );
+    const { replica } = replayDisks(cluster, [0, 1]);
+    return [replica.committedHeight, replica.height];
+  });
+  expect(heights).toEqual([
+    [1, 2],
+    [1, 1],
   ]);
 });
 

@@ -4,6 +4,7 @@
  */
 import {
   binary,
+  type Digest,
   digestSchema,
   Epoch,
   Height,
@@ -46,10 +47,12 @@ export interface ChainValidators {
   readonly validators: readonly Uint8Array[];
 }
 
-/** Both functions are deterministic, and never throw. */
+/** All functions are deterministic, and never throw. */
 export interface CertificateVerifier {
   /** Whether the signers are a quorum of distinct validators of the set, and all signatures are valid. */
   isSigned(set: ChainValidators, certificate: ChainCertificate): boolean;
   /** Whether the set is well-formed, and the certificate ends an epoch and names it as the next set. */
   isNextSet(set: ChainValidators, certificate: ChainCertificate): boolean;
+  /** K-7: whether a manifest does not extend this block of the height before it. */
+  omitsParent(chainId: string, manifest: ChainCertificate, parentBlockHash: Digest): boolean;
 }

@@ -69,7 +69,8 @@ export function firstAnchor(
   time: Nanos,
 ): ChannelAnchor {
   const height = Height.of(0);
-  return { chainId, epoch, validators, provenHeight: height, height, stateRoot: ZERO_DIGEST, time };
+  const proven = { provenHeight: height, provenHash: ZERO_DIGEST };
+  return { chainId, epoch, validators, ...proven, height, stateRoot: ZERO_DIGEST, time };
 }
 
 export function isAscending(keys: readonly Uint8Array[]): boolean {

@@ -200,8 +200,9 @@ const anchor = tuple({
   /** The first epoch of the trusted validator set. */
   epoch: Epoch.schema,
   validators: validatorKeys,
-  /** The highest height of any certificate that this chain has accepted. */
+  /** The highest height of any certificate that this chain has accepted, and the hash of its block. */
   provenHeight: Height.schema,
+  provenHash: digestSchema,
   /** The latest anchored block. The height is 0 until the first anchor. */
   height: Height.schema,
   stateRoot: digestSchema,

@@ -51,6 +51,12 @@ export function precommitDigest(chainId: string, epoch: Epoch, round: number, ma
   return domainDigest(nativeHasher, { type: "recovery-precommit", chainId, epoch }, fields);
 }
 
+/** K-2: the hash of an empty block. */
+export function recoveryBlockHash(chainId: string, epoch: Epoch, cut: Digest, parent: Digest): Digest {
+  const order = domainDigest(nativeHasher, { type: "order", chainId, epoch }, u64ToBytes(0n));
+  return domainDigest(nativeHasher, { type: "block", chainId, epoch }, concatBytes(cut, parent, order));
+}
+
 export function quorumOf(validators: number): number {
   const faults = Math.floor((validators - 1) / 3);
   return Math.ceil((validators + faults + 1) / 2);
@@ -90,5 +96,9 @@ export const referenceCertificates: CertificateVerifier = {
       isAscending(set.validators, compareBytes) &&
       equalBytes(validatorsHash(set, epoch), nextValidatorsHash)
     );
+  },
+  omitsParent(chainId, { epoch, digest, blockHash, recovery }, parent) {
+    const isRecoveryBlock = recovery !== undefined && recovery.round > 0;
+    return isRecoveryBlock && !equalBytes(blockHash, recoveryBlockHash(chainId, epoch, digest, parent));
   },
 };

@@ -1,6 +1,7 @@
 /** The other chain of a channel. A test chooses its state, and its validators certify a real Merkle root. */
 import {
   compareBytes,
+  type Digest,
   Epoch,
   encode,
   equalBytes,
@@ -17,7 +18,14 @@ import { keyHashOf, valueHashOf } from "../../src/merkle/digest.ts";
 import type { StateProof } from "../../src/merkle/proof.ts";
 import { StateTree } from "../../src/merkle/tree.ts";
 import { type Keyspace, SINGLETON_KEY, storeKey } from "../../src/store/keyspace.ts";
-import { endorsementDigest, finalDigest, precommitDigest, quorumOf, validatorsHash } from "./certificates.ts";
+import {
+  endorsementDigest,
+  finalDigest,
+  precommitDigest,
+  quorumOf,
+  recoveryBlockHash,
+  validatorsHash,
+} from "./certificates.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
 
 export interface ForeignEntry {
@@ -42,6 +50,8 @@ export interface ForeignBlock {
   readonly next?: readonly string[];
   /** The validators that sign. The default is the smallest quorum. */
   readonly signers?: readonly string[];
+  /** Distinguishes a block from the default one at its height. */
+  readonly blockHash?: Digest;
 }
 
 export interface CertifiedBlock {
@@ -73,10 +83,17 @@ function treeOf(entries: readonly ForeignEntry[]): StateTree {
   return StateTree.fromLeaves(nativeHasher, leaves);
 }
 
-/** K-3: the same block as a manifest, which the signers' recovery keys sign. */
+function blockHashAt(chainId: string, height: number): Digest {
+  return digestOf(`block ${height} of ${chainId}`);
+}
+
+/** K-3: a manifest that extends the default block of the previous height, which the signers' recovery keys sign. */
 export function certifyRecovery(block: ForeignBlock): CertifiedBlock {
   const certified = certify(block);
-  const { certificate } = certified;
+  const { epoch, digest, height } = certified.certificate;
+  const parent = blockHashAt(block.chainId, height - 1);
+  const blockHash = recoveryBlockHash(block.chainId, epoch, digest, parent);
+  const certificate = { ...certified.certificate, blockHash };
   const names = block.validators.toSorted((a, b) => compareBytes(keyOf(a), keyOf(b)));
   const round = View.of(1);
   const vote = precommitDigest(
@@ -100,7 +117,7 @@ export function certifyRecovery(block: ForeignBlock): CertifiedBlock {
 export function certify(block: ForeignBlock): CertifiedBlock {
   const { chainId, time, entries = [], next } = block;
   const [epoch, height] = [Epoch.of(block.epoch ?? 0), Height.of(block.height)];
-  const blockHash = digestOf(`block ${height} of ${chainId}`);
+  const blockHash = block.blockHash ?? blockHashAt(chainId, height);
   const digests = { receiptsRoot: ZERO_DIGEST, txidsDigest: ZERO_DIGEST, parent: ZERO_DIGEST };
   const value = { header: { height, blockHash, time, ...digests }, peaks: [] };
   const head = entryOf(ledgerHead, SINGLETON_KEY, value);

@@ -21,7 +21,14 @@ import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
 import { requireSide, type Side } from "./guards.ts";
-import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, signaturesIn } from "./proofs.ts";
+import {
+  CertifiedState,
+  headProof,
+  PROOF_CODES,
+  requireSignedBy,
+  signaturesIn,
+  withProven,
+} from "./proofs.ts";
 import { MEMBER_EVENTS, updateMembers } from "./registration.ts";
 
 export const ANCHOR_CHANGES_MAX = 8;
@@ -80,7 +87,12 @@ function confirmRecovery(
   const before = ctx.require(channelAnchors, channel);
   const { height, blockHash, stateRoot, nextValidatorsHash = ZERO_DIGEST } = certificate;
   const manifest = ctx.chain.hasher.sha256(concatBytes(blockHash, stateRoot, nextValidatorsHash));
-  check(height > before.provenHeight, "RECOVERY_CONFLICT", { height, provenHeight: before.provenHeight });
+  const { chainId, provenHeight, provenHash } = before;
+  const isOmitted =
+    height === provenHeight + 1
+      ? ctx.chain.certificates.omitsParent(chainId, certificate, provenHash)
+      : height <= provenHeight;
+  check(!isOmitted, "RECOVERY_CONFLICT", { height, provenHeight });
   const members = side.link.members.filter((it) => !it.isRemoved).map((it) => it.participant);
   check(includesId(members, ctx.acting), "NOT_A_MEMBER");
   // A relayer may hold a member's session key, but it must not decide for the member.
@@ -111,8 +123,7 @@ function followChange(
   check(isNext && certificate.epoch < Epoch.max, "CERTIFICATE_INVALID");
   if (certificate.recovery !== undefined && !confirmRecovery(ctx, channel, side, certificate)) return;
   const epoch = Epoch.of(certificate.epoch + 1);
-  const provenHeight = certificate.height > before.provenHeight ? certificate.height : before.provenHeight;
-  ctx.put(channelAnchors, channel, { ...before, epoch, validators, provenHeight });
+  ctx.put(channelAnchors, channel, { ...withProven(before, certificate), epoch, validators });
   ctx.emit(validatorsChanged, { channel, epoch, validators });
 }
 

@@ -17,13 +17,19 @@ export function signaturesIn({ certificate }: { readonly certificate: ChainCerti
 }
 
 export function requireSignedBy(ctx: Context, anchor: ChannelAnchor, certificate: ChainCertificate): void {
-  // K-7: the recovered chain has not locked the money of a deposit in a block that the recovery omits.
+  // K-7: the recovered chain has not locked the money of a deposit in a block that the recovery omits. It
+  // may also have replaced the block before the manifest.
   const isOmitted =
     certificate.recovery === undefined &&
-    anchor.confirmations?.some((it) => certificate.height >= it.height) === true;
+    anchor.confirmations?.some((it) => certificate.height >= it.height - 1) === true;
   const isValid =
     !isOmitted && certificate.epoch >= anchor.epoch && ctx.chain.certificates.isSigned(anchor, certificate);
   check(isValid, "CERTIFICATE_INVALID", { epoch: certificate.epoch, anchoredEpoch: anchor.epoch });
+}
+
+/** The anchor after this chain has accepted the certificate. */
+export function withProven(anchor: ChannelAnchor, { height, blockHash }: ChainCertificate): ChannelAnchor {
+  return height > anchor.provenHeight ? { ...anchor, provenHeight: height, provenHash: blockHash } : anchor;
 }
 
 export const headProof = tuple({ value: ledgerHead.value, proof: stateProof });
@@ -43,7 +49,7 @@ export class CertifiedState {
     check(certificate.recovery === undefined, "CERTIFICATE_INVALID");
     requireSignedBy(ctx, this.anchor, certificate);
     if (certificate.height > this.anchor.provenHeight)
-      ctx.put(channelAnchors, channel, { ...this.anchor, provenHeight: certificate.height });
+      ctx.put(channelAnchors, channel, withProven(this.anchor, certificate));
   }
 
   requireClaim(claim: Claim, proof: StateProof): void {

@@ -1,3 +1,4 @@
+import { ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { anchor } from "../../../src/modules/channels/anchoring.ts";
 import { validatorSetOf } from "../../support/foreign-chain.ts";
@@ -33,6 +34,12 @@ test("K-7 a channel refuses a manifest that omits a block from which it has acce
   expect(codes).toEqual(["RECOVERY_CONFLICT", "ok"]);
 });
 
+test("K-7 a channel refuses a manifest whose parent replaces a block from which it has accepted a deposit", () => {
+  const it = new ChannelFixture();
+  it.mustSend("Cy", it.ops.receive(9, it.incoming("Reg", 5), { height: 50, blockHash: ZERO_DIGEST }));
+  expect(it.code("Reg", it.ops.follow(it.ops.recovery(NEXT, { height: 51 })))).toBe("RECOVERY_CONFLICT");
+});
+
 test("K-7 confirmations of two manifests with the same next validators are counted separately", () => {
   const it = new ChannelFixture();
   const { validators } = it.anchor;
@@ -52,11 +59,11 @@ test("K-7 a member's session key cannot confirm a manifest", () => {
   expect(it.code("relayer", it.ops.follow(it.ops.recovery(NEXT, { height: 50 })))).toBe("NOT_PERMITTED");
 });
 
-test("K-7 after the first confirmation, a channel refuses a deposit from a block that the manifest omits", () => {
+test("K-7 after the first confirmation, a channel refuses a deposit from a block that the manifest may omit", () => {
   const it = new ChannelFixture();
   it.mustSend("Reg", it.ops.follow(it.ops.recovery(NEXT, { height: 50 })));
-  const codes = [50, 49].map((height) => it.relay(it.ops.receive(9, it.incoming("Reg", 5), { height })));
-  expect(codes).toEqual(["CERTIFICATE_INVALID", "ok"]);
+  const codes = [50, 49, 48].map((height) => it.relay(it.ops.receive(9, it.incoming("Reg", 5), { height })));
+  expect(codes).toEqual(["CERTIFICATE_INVALID", "CERTIFICATE_INVALID", "ok"]);
 });
 
 test("K-7 a manifest's state proves no deposit, and the main chain follows no channel's manifest", () => {
