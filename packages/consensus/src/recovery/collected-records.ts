@@ -15,7 +15,7 @@ export function isOmittedBy(next: Position, height: number, digest: Digest): boo
   return height >= next.height || (height === next.height - 1 && !equalBytes(digest, next.parent));
 }
 
-/** The digest of a committed cut. It has no certificate if it is final only through a later height. */
+/** The digest of a committed cut. It has no certificate if only a later height shows that it is committed. */
 export interface Decision {
   readonly digest: Digest;
   readonly certificate?: Certificate;
@@ -107,13 +107,12 @@ export class CollectedRecords {
       .sort((a, b) => b.view - a.view);
   }
 
-  /** Y-1: a finality certificate also decides all lower heights. */
+  /** P-1, Y-1: a certificate also decides all lower heights. After an early FINAL, they may have none of their own. */
   private addAncestors(decisions: Map<number, Decision>, after: number): void {
     const visited = new Set<number>();
-    for (const { digest, certificate } of [...decisions.values()]) {
-      let cut = certificate?.kind === "finality" ? this.cut(digest) : undefined;
+    for (const { digest } of [...decisions.values()]) {
       for (
-        ;
+        let cut = this.cut(digest);
         cut !== undefined && cut.height > after + 1 && !visited.has(cut.height);
         cut = this.cut(cut.parent)
       ) {

@@ -77,8 +77,8 @@ test.each(["prepared", "committed"])(
     expect(await it.each([0])).toEqual(["complete"]);
     const ordered = await it.pay(CORRECT);
     expect([ordered.has(txid), ordered.has(later.txid)]).toEqual([true, false]);
-    const follower = later.it.quorum(3, { ...FOLLOWER, directory: it.shared.path });
-    if (state === "committed") await expect(follower).rejects.toThrow("omits blocks");
+    const follow = () => later.it.quorum(3, { ...FOLLOWER, directory: it.shared.path });
+    if (state === "committed") await expect(follow()).rejects.toThrow("omits blocks");
   },
 );
 
