@@ -21,5 +21,5 @@ export * from "./recovery/votes.ts";
 export { Replica } from "./replica/replica.ts";
 export type * from "./state/io.ts";
 export { type ArchiveStore, serveFromArchive } from "./sync/archive.ts";
-export { type EncodedWalRecord, type WalChunk, WalCodec, type WalErrorCode } from "./wal/codec.ts";
+export { type EncodedWalRecord, WalCodec, type WalErrorCode } from "./wal/codec.ts";
 export * from "./wal/records.ts";

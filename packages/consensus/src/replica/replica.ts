@@ -30,7 +30,13 @@ import { Checkpoints } from "../sync/checkpoints.ts";
 import { Requests } from "../sync/requests.ts";
 import { SyncServer } from "../sync/server.ts";
 import { type FetchedSnapshot, SnapshotFetch } from "../sync/snapshot-fetch.ts";
-import { type Checkpoint, type RecoveredState, type StartingPoint, startingPoint } from "../wal/records.ts";
+import {
+  type Checkpoint,
+  type RecoveredState,
+  type StartingPoint,
+  startingPoint,
+  type WalChunk,
+} from "../wal/records.ts";
 import { Inbox } from "./inbox.ts";
 import { initializeFrom, WalRecovery } from "./restore.ts";
 import { screenMessage } from "./screen.ts";
@@ -78,6 +84,12 @@ export class Replica implements StateMachine<Input, Effect> {
 
   screen(message: Message): Message | undefined {
     return screenMessage(this.incarnation, message);
+  }
+
+  *completeChunks(): Iterable<WalChunk> {
+    const { open, state } = this.incarnation;
+    for (const chunk of open.engine.completeChunks)
+      yield { digest: chunk.digest(state.chain), bytes: () => chunk.bytes };
   }
 
   private startIncarnation(recovered: RecoveredState, now: Nanos): void {

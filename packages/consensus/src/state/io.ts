@@ -10,7 +10,13 @@ import type { ValidatorIndex, ValidatorKey } from "../protocol/committee.ts";
 import type { FinalityCertificate, Message, MessageOf, Verified } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";
 import type { Chain, DigestSigner } from "../protocol/signing.ts";
-import { Journal, type RecoveredState, type SignedOnce, type WalRecord } from "../wal/records.ts";
+import {
+  Journal,
+  type RecoveredState,
+  type SignedOnce,
+  type WalChunk,
+  type WalRecord,
+} from "../wal/records.ts";
 
 /** The start of the chain: height 0 of epoch 0. */
 export interface Genesis {
@@ -64,6 +70,8 @@ export interface StateMachine<I, E> {
    * message may be forged, so this must change no state.
    */
   screen?(message: Message): Message | undefined;
+  /** Y-1: the chunks that the next checkpoint will probably contain, newest first. A host may store them early. */
+  completeChunks?(): Iterable<WalChunk>;
 }
 
 /**

@@ -37,7 +37,7 @@ import {
 import { PackedChunk } from "../protocol/packed-chunk.ts";
 import type { Chain } from "../protocol/signing.ts";
 import { chunkDigests, type Snapshot, snapshotOf } from "../protocol/snapshot.ts";
-import type { SignedOnce, WalEntry, WalRecord } from "./records.ts";
+import type { SignedOnce, WalChunk, WalEntry, WalRecord } from "./records.ts";
 
 /**
  * P-7: the encoding of WAL records. A "checkpoint" is a snapshot from which a replica can restart. Its data
@@ -113,11 +113,6 @@ export interface EncodedWalRecord {
   readonly records: readonly Uint8Array[];
   /** Chunks to store next to the WAL, unless they are already there. */
   readonly chunks: readonly WalChunk[];
-}
-
-export interface WalChunk {
-  readonly digest: Digest;
-  bytes(): Uint8Array;
 }
 
 export type WalErrorCode = "WAL_RECORD_INVALID" | "WAL_CHUNK_MISSING" | "WAL_CHUNK_INVALID";

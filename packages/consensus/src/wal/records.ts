@@ -1,4 +1,4 @@
-import { bytesToKey, type Epoch, type Height, type Nanos } from "@touchmark/core";
+import { bytesToKey, type Digest, type Epoch, type Height, type Nanos } from "@touchmark/core";
 import type { Admission, TransactionMetadata } from "../protocol/block.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type {
@@ -209,4 +209,10 @@ function slotOf(record: Extract<WalEntry, { readonly kind: "sent" | "acceptedVie
 function heightOf(message: SignedOnce): number | undefined {
   if (message.kind === "preprepare") return message.cut.height;
   return message.kind === "viewChange" || message.kind === "newView" ? undefined : message.height;
+}
+
+/** Y-1: a chunk of a checkpoint, which is stored next to the WAL. */
+export interface WalChunk {
+  readonly digest: Digest;
+  bytes(): Uint8Array;
 }

@@ -357,6 +357,7 @@ export class ConsensusLoop {
   /** Passes a block to the executor. Bodies are collected now, before a later effect can delete them. */
   private deliver(block: Block): void {
     const { wal, executor, listener } = this.options;
+    wal.storeChunks(this.replica.completeChunks?.() ?? []);
     const isNew = block.height > this.executedHeight;
     // N-396: the replica persists only the cuts that it votes for, but a restart must find every delivered one.
     if (isNew && !this.persistedCuts.has(block.height))

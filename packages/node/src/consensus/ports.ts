@@ -12,6 +12,7 @@ import type {
   PeerKey,
   ReplicaEvent,
   ValidatorKey,
+  WalChunk,
   WalEntry,
   WalRecord,
 } from "@touchmark/consensus";
@@ -25,6 +26,8 @@ export interface WalPort {
   append(record: WalRecord): number;
   /** S-1: copies a transaction's signed bytes. They are kept as long as the records of the same iteration. */
   storeBody(bytes: Uint8Array): void;
+  /** N-385: may store chunks in the background, so that a later checkpoint need not write them. */
+  storeChunks(newestFirst: Iterable<WalChunk>): void;
   /** Calls `run` once all earlier records are durable. Callbacks run in order, never synchronously. */
   whenDurable(run: () => void): void;
   /** Y-1: discards the records before this position. */

@@ -139,6 +139,7 @@ export class RemoteSigner implements Signer {
         return wal.append(record);
       },
       storeBody: (bytes) => wal.storeBody(bytes),
+      storeChunks: (chunks) => wal.storeChunks(chunks),
       truncateBefore: (position) => wal.truncateBefore(position),
       whenDurable: (run) => {
         const number = this.loggedCount;

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import type { PeerKey, WalRecord } from "@touchmark/consensus";
+import type { PeerKey, WalChunk, WalRecord } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
 import type { WalPort } from "../consensus/ports.ts";
 import { syncDirectoryOf, writeAndSync } from "../runtime/durable-file.ts";
@@ -49,6 +49,10 @@ export class SigningGuard implements WalPort {
 
   storeBody(bytes: Uint8Array): void {
     this.wal.storeBody(bytes);
+  }
+
+  storeChunks(newestFirst: Iterable<WalChunk>): void {
+    this.wal.storeChunks(newestFirst);
   }
 
   whenDurable(run: () => void): void {

@@ -57,6 +57,8 @@ export class MemoryWal implements WalPort {
     return this.base + this.durable.length + this.pending.length - 1;
   }
 
+  readonly storeChunks = (): void => undefined;
+
   storeBody(bytes: Uint8Array): void {
     this.bodies.push(bytes);
   }

@@ -1,7 +1,7 @@
 /**
  * N-385: stores the chunks of checkpoints (Y-1). Consecutive checkpoints share most of their chunks, which can
- * total tens of megabytes. Each checkpoint therefore writes only its new chunks, to a file of its own that
- * outlives the checkpoint's segment.
+ * total tens of megabytes. Each chunk is therefore written once, to a file that outlives the checkpoint's segment.
+ * Most are written early, because the WAL stalls while a checkpoint waits for its chunks.
  */
 import type { WalChunk } from "@touchmark/consensus";
 import { bytesToKey, DIGEST_BYTES, type Digest } from "@touchmark/core";
@@ -16,24 +16,25 @@ interface ChunkFile {
   lastUsedAt: number;
 }
 
-/** A write covers this many bytes of chunks or slightly more. The event loop runs between writes. */
-const WRITE_BYTES = 256 * 1024;
+/** The size of a write. It exceeds the frame of the largest chunk. The event loop runs between writes. */
+const WRITE_BYTES = 512 * 1024;
+/** About 6,000 txids. Fewer are left to the checkpoint. */
+const EARLY_FILE_BYTES_MIN = 256 * 1024;
 
-/** Each frame holds a digest and its chunk. */
-function* encodeChunks(chunks: readonly WalChunk[], seed: number): Iterable<Uint8Array> {
-  let [frames, size]: [Uint8Array[], number] = [[], 0];
+/** Each frame holds a digest and its chunk. The parts share the buffer, so each is valid only until the next. */
+function* encodeChunks(buffer: Uint8Array, chunks: readonly WalChunk[], seed: number): Iterable<Uint8Array> {
+  let end = 0;
   for (const chunk of chunks) {
     const bytes = chunk.bytes();
-    const frame = new Uint8Array(FRAME_HEADER_BYTES + DIGEST_BYTES + bytes.length);
-    frame.set(chunk.digest, FRAME_HEADER_BYTES);
-    frame.set(bytes, FRAME_HEADER_BYTES + DIGEST_BYTES);
-    size += sealFrame(frame, 0, DIGEST_BYTES + bytes.length, seed);
-    frames.push(frame);
-    if (size < WRITE_BYTES) continue;
-    yield Buffer.concat(frames);
-    [frames, size] = [[], 0];
+    if (end + FRAME_HEADER_BYTES + DIGEST_BYTES + bytes.length > buffer.length) {
+      yield buffer.subarray(0, end);
+      end = 0;
+    }
+    buffer.set(chunk.digest, end + FRAME_HEADER_BYTES);
+    buffer.set(bytes, end + FRAME_HEADER_BYTES + DIGEST_BYTES);
+    end = sealFrame(buffer, end, DIGEST_BYTES + bytes.length, seed);
   }
-  if (size > 0) yield Buffer.concat(frames);
+  yield buffer.subarray(0, end);
 }
 
 export class ChunkFiles {
@@ -42,6 +43,8 @@ export class ChunkFiles {
   private readonly files = new Set<ChunkFile>();
   private readonly fileByDigest = new Map<string, ChunkFile>();
   private readonly unwritten: { readonly number: number; readonly chunks: readonly WalChunk[] }[] = [];
+  private readonly buffer = new Uint8Array(WRITE_BYTES);
+  private writing = Promise.resolve();
   private lastNumber = 0;
 
   constructor(disk: Disk, directory: string) {
@@ -84,13 +87,26 @@ export class ChunkFiles {
     this.unwritten.push({ number: file.number, chunks });
   }
 
-  get hasUnwritten(): boolean {
-    return this.unwritten.length > 0;
+  /** Adds the chunks that are newer than all known ones, if they are worth a file. Returns whether it did. */
+  addEarly(newestFirst: Iterable<WalChunk>, position: number): boolean {
+    const chunks: WalChunk[] = [];
+    for (const chunk of newestFirst) {
+      if (this.fileByDigest.has(bytesToKey(chunk.digest))) break;
+      chunks.push(chunk);
+    }
+    if (chunks.reduce((sum, it) => sum + it.bytes().length, 0) < EARLY_FILE_BYTES_MIN) return false;
+    this.add(chunks, position);
+    return true;
   }
 
-  async write(): Promise<void> {
-    for (const { number, chunks } of this.unwritten.splice(0))
-      await createFile(this.disk, this.pathOf(number), encodeChunks(chunks, number));
+  /** Resolves once every added chunk is durable, including those that an earlier call is still writing. */
+  write(): Promise<void> {
+    const files = this.unwritten.splice(0);
+    this.writing = this.writing.then(async () => {
+      for (const { number, chunks } of files)
+        await createFile(this.disk, this.pathOf(number), encodeChunks(this.buffer, chunks, number));
+    });
+    return this.writing;
   }
 
   /** Forgets the files that only checkpoints before this position use, and returns their paths. */

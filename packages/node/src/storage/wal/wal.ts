@@ -7,7 +7,7 @@
  * deletes the files before it (N-384).
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { type Chain, WalCodec, type WalRecord } from "@touchmark/consensus";
+import { type Chain, type WalChunk, WalCodec, type WalRecord } from "@touchmark/consensus";
 import { assert } from "@touchmark/core";
 import type { WalPort } from "../../consensus/ports.ts";
 import { NodeError } from "../../runtime/errors.ts";
@@ -70,11 +70,12 @@ export class Wal implements WalPort {
   private readonly open = new CommitBuffer();
   private openPosition: number;
   private openCallbacks: (() => void)[] = [];
+  private hasOpenCheckpoint = false;
   private nextPosition: number;
   /** The callbacks of the commit that is being written. */
   private inFlight: (() => void)[] | undefined;
   private writing: Promise<void> | undefined;
-  /** Creates and deletes files, one task at a time. Commits never wait for it. */
+  /** Creates and deletes files, one task at a time. Only a checkpoint waits for it, to have its chunks. */
   private background = Promise.resolve();
   /** Set while the open commit has data that no callback waits for. Forces a write after `FLUSH_DELAY_MS`. */
   private timer: NodeJS.Timeout | undefined;
@@ -133,6 +134,7 @@ export class Wal implements WalPort {
       for (const bytes of records) this.addRecord(bytes);
       this.nextPosition = position + records.length;
       this.chunks.add(chunks, position);
+      this.hasOpenCheckpoint = true;
     } else this.codec.withEncodedEntry(record, this.addRecord);
     this.schedule();
     return position;
@@ -142,6 +144,11 @@ export class Wal implements WalPort {
     if (!this.isWritable()) return;
     this.open.add(BODY_ITEM, bytes);
     this.schedule();
+  }
+
+  storeChunks(newestFirst: Iterable<WalChunk>): void {
+    if (this.isWritable() && this.chunks.addEarly(newestFirst, this.nextPosition))
+      this.runInBackground(() => this.chunks.write());
   }
 
   whenDurable(run: () => void): void {
@@ -225,14 +232,15 @@ export class Wal implements WalPort {
 
   private async commit(): Promise<void> {
     if (this.hasFailed) return;
-    const { truncateAt, segments, chunks } = this;
+    const { truncateAt, segments, chunks, hasOpenCheckpoint } = this;
+    this.hasOpenCheckpoint = false;
     this.truncateAt = undefined;
     if (truncateAt !== undefined) this.head = segments.headAt(truncateAt);
     const commit = segments.prepare(this.open, this.openPosition, this.nextPosition, this.head);
     this.openPosition = this.nextPosition;
     try {
       // N-385: a checkpoint must never be durable without its chunks.
-      if (chunks.hasUnwritten) await chunks.write();
+      if (hasOpenCheckpoint) await chunks.write();
       await segments.write(commit);
     } catch (error) {
       this.fail(error);

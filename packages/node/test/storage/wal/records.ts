@@ -54,6 +54,20 @@ function rememberedOf(number: number): PackedChunk {
 
 /** Shares one chunk with the checkpoint `interval` heights earlier, and carries over `retainedCount` records. */
 export function checkpointOf(number: number, retainedCount = 0, interval = 1): WalRecord {
+  return checkpointWith(number, [rememberedOf(number - interval), rememberedOf(number)], retainedCount);
+}
+
+/** A chunk of the maximum size. */
+export function fullChunkOf(number: number): PackedChunk {
+  const entry = { txid: txidOf(number), at: Nanos.of(2n ** 40n) };
+  return PackedChunk.of(Array.from({ length: 4_096 }, () => entry));
+}
+
+export function checkpointWith(
+  number: number,
+  remembered: readonly PackedChunk[],
+  retainedCount = 0,
+): WalRecord {
   const [epoch, height, digest] = [Epoch.of(0), Height.of(number), digestOf(`cut ${number}`)];
   const names = { epoch, height, digest, blockHash: digestOf("block") };
   const order = {
@@ -61,7 +75,7 @@ export function checkpointOf(number: number, retainedCount = 0, interval = 1): W
     horizon: Nanos.of(2n),
     lastTime: Nanos.of(1n),
     lanes: [{ key: KEY, tip: { seq: Seq.of(0), digest }, head: Nanos.of(0n), dead: false, live: [] }],
-    remembered: [rememberedOf(number - interval), rememberedOf(number)],
+    remembered,
   };
   const memory = { order, validators: [KEY], epochEnd: Height.of(number), joiners: [], past: [] };
   const finality = {

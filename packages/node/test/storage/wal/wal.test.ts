@@ -1,9 +1,12 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import type { PackedChunk } from "@touchmark/consensus";
+import { Prng } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { NodeError } from "../../../src/runtime/errors.ts";
+import type { Wal } from "../../../src/storage/wal/wal.ts";
 import { SimulatedDisk } from "../simulated-disk.ts";
 import { filesOf, openWal, readWal, WAL_PATH } from "./open-wal.ts";
-import { CHAIN, checkpointOf, numberOf, recordOf } from "./records.ts";
+import { CHAIN, checkpointOf, checkpointWith, fullChunkOf, numberOf, recordOf } from "./records.ts";
 import { durable } from "./wal-suite.ts";
 import { bodyOf, lastEntryOf, writeEntry } from "./workload.ts";
 
@@ -127,6 +130,39 @@ test("N-385 a chunk is stored once and deleted with the last checkpoint that ref
   await again.close();
   expect(filesOf(disk, "chunks").map((it) => Number(it.replace(/\D/g, "")))).toEqual([1, 3, 4, 5]);
   expect(readWal(disk).records.map(numberOf)).toEqual([4, 4, 1, 2]);
+});
+
+function storeEarly(wal: Wal, chunks: readonly PackedChunk[]): void {
+  wal.storeChunks(chunks.map((it) => ({ digest: it.digest(CHAIN), bytes: () => it.bytes })).reverse());
+}
+
+test("N-385 chunks are stored early once they fill a file, and deleted if no checkpoint refers to them", async () => {
+  const { disk, wal } = await watchedWal();
+  const chunks = [1, 2, 3, 4, 5, 6].map(fullChunkOf);
+  for (let count = 1; count <= chunks.length; count++) storeEarly(wal, chunks.slice(0, count));
+  wal.append(recordOf(1));
+  await durable(wal);
+  expect(filesOf(disk, "chunks").length).toBeLessThan(3);
+  wal.truncateBefore(wal.append(checkpointWith(2, chunks.slice(2))));
+  await wal.close();
+  expect(filesOf(disk, "chunks").map((it) => Number(it.replace(/\D/g, "")))).toEqual([2, 3]);
+  expect(readWal(disk).records.map(numberOf)).toEqual([2]);
+});
+
+test("N-385 a checkpoint is never durable before its chunks, however far their early write has got", async () => {
+  const chunks = [1, 2, 3, 4].map(fullChunkOf);
+  const prng = new Prng(1);
+  for (const turns of [0, 1, 4]) {
+    const { disk, wal } = await watchedWal();
+    const crashes: SimulatedDisk[] = [];
+    disk.onBoundary = () => void crashes.push(disk.afterPowerLoss(prng));
+    storeEarly(wal, chunks);
+    for (let i = 0; i < turns; i++) await nextTurn();
+    wal.append(checkpointWith(1, chunks));
+    await wal.close();
+    const counts = crashes.map((it) => readWal(it).records.length);
+    expect([counts[0], counts.at(-1), filesOf(disk, "chunks").length]).toEqual([0, 1, 1]);
+  }
 });
 
 test("N-30 closing writes all data and runs all callbacks", async () => {
