@@ -30,8 +30,8 @@ function sqlOf(connection: DatabaseSync): Sql {
 export function openSqlite(path: string): Database {
   const writer = new DatabaseSync(path);
   try {
-    // A power failure may lose the last transactions, with their cursor. They are then applied again.
-    writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL");
+    // The index needs no durability. But the kernel writes unsynced pages in bursts, which stall the consensus WAL.
+    writer.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
     writer.exec(`PRAGMA cache_size = -${WRITER_CACHE_KIB}; PRAGMA wal_autocheckpoint = ${CHECKPOINT_PAGES}`);
     const reader = new DatabaseSync(path, { readOnly: true });
     reader.exec(`PRAGMA cache_size = -${READER_CACHE_KIB}`);

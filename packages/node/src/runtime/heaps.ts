@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { setFlagsFromString } from "node:v8";
 
 /** Semi-space size of each worker thread, in MiB. V8's default is four times as large. */
@@ -13,14 +14,19 @@ export function limitHeapGrowth(): void {
 
 /** Semi-space size of the main thread, in MiB. V8's default of 64 lets its two semi-spaces take 128 MiB. */
 const MAIN_SEMI_SPACE_MIB = 16;
+/**
+ * V8's threads for compilation and garbage collection. Node starts this many on any host. On a small host, a
+ * burst of their work would leave consensus almost no CPU time, so the pool leaves one core free.
+ */
+const V8_THREADS_MAX = 4;
 /** glibc gives each thread its own arena, up to eight per core, and one arena cannot reuse the free memory of another. */
 const MALLOC_DEFAULTS = { MALLOC_ARENA_MAX: "2" };
 const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
 const DESCRIPTOR_PATH = /\/(dev|proc\/self)\/fd\//;
 
 /**
- * V8 sizes the main thread's young generation before any code runs. This function therefore executes the
- * program again with the limit as a flag, keeping the process id. It returns if the flag is already set.
+ * V8 sizes the main thread's young generation and its thread pool before any code runs. This function therefore
+ * executes the program again with flags, keeping the process id. It returns if the semi-space size is already set.
  */
 export function limitMainHeap(): void {
   const { argv, env, execArgv, execPath, platform } = process;
@@ -28,6 +34,10 @@ export function limitMainHeap(): void {
   // Only the standard streams stay open, so a path such as /dev/fd/63 would become unreadable.
   const needsDescriptor = argv.some((it) => DESCRIPTOR_PATH.test(it));
   if (isLimited || needsDescriptor || platform === "win32") return;
-  const flag = `--max-semi-space-size=${MAIN_SEMI_SPACE_MIB}`;
-  process.execve?.(execPath, [execPath, flag, ...execArgv, ...argv.slice(1)], { ...MALLOC_DEFAULTS, ...env });
+  const threads = Math.max(1, Math.min(V8_THREADS_MAX, availableParallelism() - 1));
+  const flags = [`--max-semi-space-size=${MAIN_SEMI_SPACE_MIB}`, `--v8-pool-size=${threads}`];
+  process.execve?.(execPath, [execPath, ...flags, ...execArgv, ...argv.slice(1)], {
+    ...MALLOC_DEFAULTS,
+    ...env,
+  });
 }
