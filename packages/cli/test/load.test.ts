@@ -1,4 +1,6 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { ChildProcess } from "node:child_process";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ApiError, ClientError } from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -8,6 +10,7 @@ import { type RequestResult, runLoad } from "../src/load/load-run.ts";
 import { Measurements } from "../src/load/measurements.ts";
 import { parseMix } from "../src/load/payments.ts";
 import { linePlot } from "../src/load/plot.ts";
+import { actionRows, missedTargets, stageRows } from "../src/load/report.ts";
 import { dueTimeOf, requestCountOf, steadyStage } from "../src/load/schedule.ts";
 import { readSettings } from "../src/load/settings.ts";
 import { chooseIndex } from "../src/load/workload.ts";
@@ -82,6 +85,7 @@ test("a stalled network does not prolong the run, and unsent requests count as f
   const run = await measure({ rate: 100, concurrency: 1, ms: 50 }, resolvesAfter(400, "ok"));
   expect(run.results).toEqual(new Map(Object.entries({ ok: 1, NOT_SENT: 4 })));
   expect([run.completed, run.failedPercent]).toEqual([1, 80]);
+  expect(stageRows(run)).toMatchObject([{ failed: 4 }]);
 });
 
 test("rejections are counted by code, and Retry-After is honoured without --rate", async () => {
@@ -213,6 +217,9 @@ test.each([
   [[...LOAD, "--as", "alice,nobody"], "nobody"],
   [[...LOAD, "--mix", "steal=3"], "pay=8"],
   [[...LOAD, "--rate", "0"], "--rate"],
+  [[...LOAD, "--rate", "0..0"], "rate of 0"],
+  [[...LOAD, "--rate", "1,1", "--seconds", "604800"], "7 days"],
+  [[...LOAD, "--html", "missing/report.html"], "cannot write"],
   [[...LOAD, "--failed", "200"], "--failed"],
   [[...LOAD, "--html", "alice.json"], ".html"],
 ])("%j is rejected with a hint before anything is sent", async (argv, hint) => {
@@ -222,8 +229,51 @@ test.each([
   expect(err).toContain(hint);
 });
 
-test("an unreachable node exits with 4", async () => {
-  expect(await user.run("--node", "http://127.0.0.1:1", ...LOAD)).toMatchObject({ code: EXIT.unreachable });
+test("an unreachable node exits with 4, and leaves no empty report", async () => {
+  const page = join(user.directory, "unreachable.html");
+  const { code } = await user.run("--node", "http://127.0.0.1:1", ...LOAD, "--html", page);
+  expect([code, existsSync(page)]).toEqual([EXIT.unreachable, false]);
+});
+
+test("an interruption during the setup is not reported as a failure of the network", async () => {
+  const { code, err } = await user.runIn({ interrupted: AbortSignal.abort() }, ...LOAD);
+  expect(code).toBe(EXIT.missed);
+  expect(err).toContain("interrupted before the test started");
+});
+
+test("an interruption after the last response does not fail the run", async () => {
+  const run = await measure({ rate: 10, concurrency: 1, ms: 100 }, resolvesAfter(0, "ok"));
+  run.stop(5_000);
+  expect(missedTargets(run, { p50: 1_000, p99: 1_000, failedPercent: 0 })).toEqual([]);
+});
+
+test("a request that fails after the run counts in the stage that sent it", () => {
+  const run = new Measurements([steadyStage(1, 1_000), steadyStage(1, 1_000)]);
+  run.record({ action: "pay", isRead: false, code: "NODE_TIMEOUT", dueAt: 0, endedAt: 40_000 });
+  run.record({ action: "pay", isRead: false, code: "NODE_UNREACHABLE", dueAt: 1_000, endedAt: 3_000 });
+  expect(stageRows(run).map((it) => it.failed)).toEqual([1, 1]);
+  expect(run.timeline.map((it) => it.failed)).toEqual([1, 1]);
+  expect(actionRows(run)).toMatchObject([{ count: 2, failed: 2 }]);
+});
+
+test("if a generator process is killed, the results so far are reported and the run does not pass", async () => {
+  const children: unknown[] = [];
+  const onChild = (message: unknown) => children.push(...Object.values(message ?? {}));
+  const onErr = (text: string) => {
+    if (text.includes(" failed")) children.find((it) => it instanceof ChildProcess)?.kill("SIGKILL");
+  };
+  subscribe("child_process", onChild);
+  const { code, out } = await user
+    .runIn({ onErr }, ...LOAD, "--seconds", "600", "--rate", "10", "--processes", "2")
+    .finally(() => unsubscribe("child_process", onChild));
+  expect(code).toBe(EXIT.missed);
+  expect(out).toContain("MISSED: a generator process exited with SIGKILL");
+});
+
+test("an unknown currency is rejected before the setup creates any record", async () => {
+  const { code, err } = await user.runIn({ input: EXAMPLE }, "load", "-", "--currency", "USD");
+  expect(code).toBe(EXIT.notFound);
+  expect(err).toContain("Choose one of: EUR.");
 });
 
 test("a ramp sends each request when the integral of its rate reaches the request's number", () => {

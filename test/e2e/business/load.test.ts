@@ -4,10 +4,16 @@ import { sharedDevnet } from "../../support/devnet.ts";
 
 const EXAMPLE = join(import.meta.dirname, "../../../examples/load/manufacturing.yaml");
 
-test("the example workload completes its orders on a node in members mode", async () => {
+test("the example workload completes its orders and retires its machines on a node in members mode", async () => {
   const devnet = await sharedDevnet();
   // The preflight takes every step. The run is too short for that, so its orders are completed afterwards.
-  const report = await devnet.json(`load ${EXAMPLE} --rate 4 --seconds 1 --p99 10m`);
+  const output = await devnet.run(`load ${EXAMPLE} --rate 4 --seconds 1 --p99 10m --json`);
+  const report: unknown = JSON.parse(output.trim().split("\n").at(-1) ?? "");
   expect(report).toMatchObject({ results: { ok: 4 }, missed: [], latencies: { "order.place": {} } });
-  expect(JSON.stringify(report)).not.toContain("not completed");
+  expect(output).not.toMatch(/not completed|not retired/);
+});
+
+test("a key that cannot act is rejected before its transactions time out", async () => {
+  const devnet = await sharedDevnet();
+  expect(await devnet.failure("load --as cy,fund --currency EUR")).toContain("community fund");
 });

@@ -1,12 +1,13 @@
-import { writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import type { Command } from "commander";
 import { Session, type SessionOf } from "../session/session.ts";
 import { withCsv } from "../terminal/csv.ts";
-import { EXIT, usageError } from "../terminal/errors.ts";
+import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { type Flag, withExample, withFlags } from "../terminal/flags.ts";
 import { generate, type WorkloadPlan, workloadOf } from "./generator.ts";
 import { htmlReport, type ReportContext } from "./html-report.ts";
+import { retireRecords } from "./manufacturing-setup.ts";
 import { Measurements } from "./measurements.ts";
 import { prepareWorkload, readerOf } from "./prepare.ts";
 import { missedTargets, printReport, progressOf, warningsOf } from "./report.ts";
@@ -18,8 +19,9 @@ import {
   readSettings,
   type Settings,
 } from "./settings.ts";
+import { CLEAN_UP_MS } from "./workload.ts";
 
-const PROGRESS_MS = 1_000;
+const [PROGRESS_MS, MS_PER_SECOND] = [1_000, 1_000];
 
 const FLAGS: readonly Flag[] = [
   [
@@ -53,6 +55,13 @@ function writeReport(path: string, html: string, flag: "a" | "w"): void {
   }
 }
 
+/** An unwritable path must fail before the test, not after it. */
+function checkReportPath(path: string): void {
+  const isNew = !existsSync(path);
+  writeReport(path, "", "a");
+  if (isNew) rmSync(path);
+}
+
 function describe(workload: WorkloadPlan, settings: Settings, startedAt: Date): ReportContext["about"] {
   const { p50, p99, failedPercent } = settings.targets;
   const limits = Object.entries({ p50, p99 }).filter(([, ms]) => Number.isFinite(ms));
@@ -71,6 +80,20 @@ function describe(workload: WorkloadPlan, settings: Settings, startedAt: Date): 
   ];
 }
 
+/** An aborted request would otherwise be reported as a refusal or as a payment with an unknown outcome. */
+function setupFailure({ io }: Session): (error: unknown) => never {
+  return (error) => {
+    if (!io.interrupted.aborted) throw error;
+    throw new CliError("ABORTED", EXIT.missed, "interrupted before the test started", "", error);
+  };
+}
+
+async function preflight({ io }: Session, plan: WorkloadPlan): Promise<void> {
+  io.err("Trying every action once before the test.\n");
+  const workload = workloadOf(plan, io.interrupted);
+  await workload.preflight().finally(() => workload.finish());
+}
+
 /** Prints a progress line every second. */
 async function measure({ io }: Session, workload: WorkloadPlan, settings: Settings) {
   const { stages, targets, concurrency, processes } = settings;
@@ -81,20 +104,25 @@ async function measure({ io }: Session, workload: WorkloadPlan, settings: Settin
     let last = 0;
     timer = setInterval(() => {
       const at = performance.now() - startedAt;
-      if (at < run.total.to + PROGRESS_MS / 2) io.err(progressOf(run, at, run.takeRecent(), at - last));
+      if (at < run.ms + PROGRESS_MS / 2) io.err(progressOf(run, at, run.takeRecent(), at - last));
       else {
-        io.err("Waiting for the remaining requests.\n");
+        const limit = `${CLEAN_UP_MS / MS_PER_SECOND} s`;
+        io.err(`Finishing the remaining requests and orders. After Ctrl-C, this takes at most ${limit}.\n`);
         clearInterval(timer);
       }
       last = at;
     }, PROGRESS_MS);
   };
   try {
-    const openOrders = await generate(
+    const { openOrders, errors } = await generate(
       { workload, concurrency, processes, stopped: io.interrupted, onStart },
       run,
     );
-    return { run, missed: missedTargets(run, targets), warnings: warningsOf(run, openOrders) };
+    return {
+      run,
+      missed: [...missedTargets(run, targets), ...errors],
+      warnings: warningsOf(run, openOrders),
+    };
   } finally {
     clearInterval(timer);
   }
@@ -114,22 +142,25 @@ export function addLoadCommand(
       const { io, options } = session;
       const source = file === undefined ? undefined : { name: file, text: await readText(io, file) };
       const settings = readSettings(source, flags, session.apis.length);
-      // An unwritable path must fail before the test, not after it.
-      if (flags.html !== undefined) writeReport(flags.html, "", "a");
+      if (flags.html !== undefined) checkReportPath(flags.html);
       // --as can name several keys, but a session signs in with one.
       const readAs = options.readAs ?? readerOf(session, settings.workload);
       const reading = readAs === undefined ? session : new Session(io, { ...options, readAs });
-      const workload = await prepareWorkload(reading, settings.workload);
-      io.err("Trying every action once before the test.\n");
-      await workloadOf(workload, io.interrupted).preflight();
-      const about = describe(workload, settings, new Date());
-      const { run, ...verdict } = await measure(session, workload, settings);
-      printReport(session, run, verdict);
-      if (flags.html !== undefined) {
-        writeReport(flags.html, htmlReport(run, { about, ...verdict }), "w");
-        session.out.note(`Wrote ${flags.html}.`);
+      const workload = await prepareWorkload(reading, settings.workload).catch(setupFailure(session));
+      try {
+        await preflight(session, workload).catch(setupFailure(session));
+        const about = describe(workload, settings, new Date());
+        const { run, ...verdict } = await measure(session, workload, settings);
+        printReport(session, run, verdict);
+        if (flags.html !== undefined) {
+          writeReport(flags.html, htmlReport(run, { about, ...verdict }), "w");
+          session.out.note(`Wrote ${flags.html}.`);
+        }
+        if (verdict.missed.length > 0) setExit(EXIT.missed);
+      } finally {
+        const remaining = workload.kind === "manufacturing" ? await retireRecords(workload) : 0;
+        if (remaining > 0) io.err(`Warning: ${remaining} machines or other test records were not retired.\n`);
       }
-      if (verdict.missed.length > 0) setExit(EXIT.missed);
     });
   withExample(
     load,

@@ -77,11 +77,11 @@ export interface Generation extends Pick<LoadPlan, "concurrency"> {
   readonly onStart: () => void;
 }
 
-/** Runs the stages of `measurements`. Returns the number of orders that remain open. */
+/** Runs the stages of `measurements`. If a child process exits, the others stop, and their results are kept. */
 export async function generate(
   { workload, concurrency, processes: count, stopped, onStart }: Generation,
   measurements: Measurements,
-): Promise<number> {
+): Promise<{ readonly openOrders: number; readonly errors: readonly string[] }> {
   const { stages, record } = measurements;
   const children = Array.from({ length: count === 1 ? 0 : count }, () => startChild(record));
   const ended = new AbortController();
@@ -89,25 +89,29 @@ export async function generate(
     await Promise.all(children.map((it) => it.ready));
     onStart();
     const startedAt = performance.now();
+    const stop = () => {
+      measurements.stop(performance.now() - startedAt);
+      for (const child of children) child.stop();
+    };
+    const errors: string[] = [];
     const running = children.map((child, index) => {
       const plan = {
         stages,
         concurrency: Math.floor((concurrency + index) / count),
         share: { index, count },
       };
-      return child.run({ kind: "start", workload, plan });
+      return child.run({ kind: "start", workload, plan }).catch((error: Error) => {
+        errors.push(error.message);
+        stop();
+        return undefined;
+      });
     });
-    const stop = () => {
-      measurements.interrupt(performance.now() - startedAt);
-      for (const child of children) child.stop();
-    };
     if (stopped.aborted) stop();
     else stopped.addEventListener("abort", stop, { signal: ended.signal });
-    const results = await Promise.all(
-      count === 1 ? [runWorkload(workload, { stages, concurrency }, record, stopped)] : running,
-    );
+    const all = count === 1 ? [runWorkload(workload, { stages, concurrency }, record, stopped)] : running;
+    const results = (await Promise.all(all)).filter((it) => it !== undefined);
     for (const { summary } of results) measurements.addSummary(summary);
-    return results.reduce((sum, it) => sum + it.openOrders, 0);
+    return { openOrders: results.reduce((sum, it) => sum + it.openOrders, 0), errors };
   } finally {
     ended.abort();
     for (const child of children) child.kill();

@@ -41,7 +41,11 @@ export interface RunSummary {
   readonly unsent: number;
   /** If the process's CPU usage is near 100, the load generator is the bottleneck, not the network. */
   readonly cpuPercent: number;
+  /** Whether the run was stopped before its last response. */
+  readonly isInterrupted: boolean;
 }
+
+type Counts = Pick<RunSummary, "delayed" | "late" | "unsent">;
 
 /** The retry delay when a node sends no Retry-After. */
 const DEFAULT_RETRY_MS = 100;
@@ -64,7 +68,7 @@ export async function sendOnSchedule(
   { stages, concurrency, share = WHOLE }: LoadPlan,
   send: (seq: number, dueAt: number) => Promise<unknown>,
   stopped: AbortSignal = new AbortController().signal,
-): Promise<Omit<RunSummary, "cpuPercent">> {
+): Promise<Counts> {
   const [startedAt, ms] = [performance.now(), durationOf(stages)];
   const until = startedAt + ms + Math.min(GRACE_MS, GRACE_FACTOR * ms);
   const inFlight = new Set<Promise<unknown>>();
@@ -108,7 +112,7 @@ async function sendInClosedLoop(
   { stages, concurrency, share = WHOLE }: LoadPlan,
   send: (seq: number, dueAt: number) => Promise<number>,
   stopped: AbortSignal,
-): Promise<Omit<RunSummary, "cpuPercent">> {
+): Promise<Counts> {
   const until = performance.now() + durationOf(stages);
   let next = 0;
   const runSender = async (): Promise<void> => {
@@ -144,7 +148,8 @@ export async function runLoad(
   const counts = await (isOpenLoop ? sendOnSchedule : sendInClosedLoop)(plan, send, stopped);
   const { user, system } = process.cpuUsage(cpuBefore);
   const ms = performance.now() - startedAt;
-  return { ...counts, cpuPercent: Math.round((user + system) / (MICROSECONDS_IN_A_PERCENT * ms)) };
+  const cpuPercent = Math.round((user + system) / (MICROSECONDS_IN_A_PERCENT * ms));
+  return { ...counts, cpuPercent, isInterrupted: stopped.aborted };
 }
 
 /**

@@ -17,7 +17,17 @@ import {
 } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { CliError, EXIT } from "../terminal/errors.ts";
-import { apisOf, builderOf, fromNow, itemAt, type Nodes, type Party } from "./workload.ts";
+import { resultOfError } from "./load-run.ts";
+import {
+  allEnded,
+  apisOf,
+  builderOf,
+  CLEAN_UP_MS,
+  fromNow,
+  itemAt,
+  type Nodes,
+  type Party,
+} from "./workload.ts";
 
 /** The parts that keys play in the workload, each with the role that it needs. */
 export const PART_ROLES = {
@@ -57,12 +67,19 @@ export interface Machine {
   readonly key: SecretKey;
 }
 
+/** An operation that retires a record of the setup. */
+interface Retirement {
+  readonly by: Party;
+  readonly operation: Op;
+}
+
 export interface ManufacturingPlan extends ManufacturingOptions {
   readonly kind: "manufacturing";
   readonly version: Id<"vers">;
   readonly contentDigest: Digest;
   readonly fabricators: readonly Machine[];
   readonly instruments: readonly Machine[];
+  readonly retirements: readonly Retirement[];
 }
 
 export const CHARACTERISTICS = ["length", "width", "bore"].map((code) => ({
@@ -96,6 +113,7 @@ export function idOf<Kind extends string>(kind: Kind, txid: Txid, opIndex = 0, i
 }
 
 class Setup {
+  readonly retirements: Retirement[] = [];
   private readonly options: ManufacturingOptions;
   private readonly signal: AbortSignal;
   private readonly submitter: Submitter;
@@ -124,12 +142,13 @@ class Setup {
     });
     // The operation creates the design first, and then its version.
     const version = idOf("vers", await this.send(designer, registration), 0, 1);
+    this.retirements.push({ by: designer, operation: op("design.retire", { version }) });
     return { version, contentDigest: content.contentDigest };
   }
 
   addFabricators(): Promise<readonly Machine[]> {
     const owners = Array.from({ length: MACHINES_PER_MAKER }, () => this.options.parties.maker).flat();
-    return Promise.all(owners.map((owner) => this.addMachine(owner, "fabricator")));
+    return allEnded(owners.map((owner) => this.addMachine(owner, "fabricator")));
   }
 
   async addInstruments(): Promise<readonly Machine[]> {
@@ -140,11 +159,12 @@ class Setup {
     ];
     const edition = { code: randomName(), version: 1, digest: randomDigest(), auditMaxAge: CALIBRATION };
     const standard = idOf("stnd", await this.send(body, op("standard.publish", edition)));
+    this.retirements.push({ by: body, operation: op("standard.withdraw", { standard }) });
     await this.send(
       body,
       op("accreditation.grant", { standard, holder: auditor.id, office: "auditor", until }),
     );
-    return await Promise.all(
+    return await allEnded(
       this.options.parties.inspector.map(async (owner) => {
         const instrument = await this.addMachine(owner, "instrument");
         const calibration = { machine: instrument.id, standard, until, digest: randomDigest() };
@@ -161,7 +181,9 @@ class Setup {
       ...{ type, model: "Load test", serial: randomName(), site: "", region: "", tags: [] },
       ...{ key: signer.publicKey, proof: this.proofs.machineKey(signer, owner.id), parent: undefined },
     });
-    return { owner, key, id: idOf("mach", await this.send(owner, registration)) };
+    const id = idOf("mach", await this.send(owner, registration));
+    this.retirements.push({ by: owner, operation: op("machine.retire", { machine: id }) });
+    return { owner, key, id };
   }
 
   private first(part: Part): Party {
@@ -197,10 +219,37 @@ export async function setUpManufacturing(
   signal: AbortSignal,
 ): Promise<ManufacturingPlan> {
   const setup = new Setup(options, signal);
-  const [design, fabricators, instruments] = await Promise.all([
-    setup.addDesign(),
-    setup.addFabricators(),
-    setup.addInstruments(),
-  ]);
-  return { kind: "manufacturing", ...options, ...design, fabricators, instruments };
+  const { retirements } = setup;
+  try {
+    const [design, fabricators, instruments] = await allEnded([
+      setup.addDesign(),
+      setup.addFabricators(),
+      setup.addInstruments(),
+    ]);
+    return { kind: "manufacturing", ...options, ...design, fabricators, instruments, retirements };
+  } catch (error) {
+    await retireRecords({ ...options, retirements });
+    throw error;
+  }
+}
+
+/**
+ * Retires the records of the setup. Nobody has the machines' keys after the test, and each machine counts
+ * against its owner's `openObjectsMax`. Returns how many records remain.
+ */
+export async function retireRecords({
+  nodes,
+  parties,
+  retirements,
+}: Pick<ManufacturingPlan, "nodes" | "parties" | "retirements">): Promise<number> {
+  const submitter = new Submitter({ apis: apisOf(nodes, itemAt(parties.buyer, 0)) });
+  const results = await Promise.all(
+    retirements.map(({ by, operation }) =>
+      submitter.submit(builderOf(nodes, by.key).build(operation), { timeoutMs: CLEAN_UP_MS }).then(
+        (it) => it.kind,
+        (error: unknown) => resultOfError(error).code,
+      ),
+    ),
+  );
+  return results.filter((it) => it !== "ok").length;
 }

@@ -13,17 +13,30 @@ import { type Height, must, type SecretKey } from "@touchmark/core";
 import { type Request, type RequestResult, resultOfError } from "./load-run.ts";
 import { type ManufacturingPlan, setupError } from "./manufacturing-setup.ts";
 import { orderSteps, type RecentBlock, type Step, type Steps } from "./order-steps.ts";
-import { apisOf, builderOf, chooseIndex, itemAt, submit, type Workload } from "./workload.ts";
+import {
+  afterCleanUpTime,
+  allEnded,
+  apisOf,
+  builderOf,
+  chooseIndex,
+  itemAt,
+  submit,
+  type Workload,
+} from "./workload.ts";
 
 /** A chip's challenge must cite a block that is at most `proofAge` old, which is at least a minute. */
 const BLOCK_AGE_MAX_MS = 15_000;
 /** How long the preflight and the completion of open orders repeat requests that a node did not serve. */
 const RETRY_MS_MAX = 60_000;
+/** After these results the transaction can never execute, but a new one with the same operations can. */
+const SIGN_AGAIN: ReadonlySet<RequestResult> = new Set(["EXPIRED", "QUOTA", "RESUMING"]);
+/** The pause before a step is repeated outside the test, if the node named none. */
+const RETRY_MS = 200;
 
 interface OpenOrder {
   readonly startedAt: number;
-  /** All steps use one node, which therefore has the records that a passport read needs. */
-  readonly api: Api;
+  /** The steps use one node until it fails, so that the node has the records that a passport read needs. */
+  node: number;
   readonly steps: Steps;
   /** Undefined once the order is complete. */
   step: Step | undefined;
@@ -38,6 +51,16 @@ interface Attempt {
   /** Whether the step has failed for good. */
   readonly isRefused: boolean;
   readonly retryMs: number;
+}
+
+/** Whether the order holds money, or may do so because the outcome of its placement is unknown. */
+function hasEscrow({ step, pending, latest }: OpenOrder): boolean {
+  return step !== undefined && "by" in step && (pending ?? latest) !== undefined;
+}
+
+function advance(order: OpenOrder): void {
+  const { transaction } = must(order.latest, "the order's first transaction");
+  order.step = order.steps.next(transaction.txid).value ?? undefined;
 }
 
 export class Manufacturing implements Workload {
@@ -64,21 +87,24 @@ export class Manufacturing implements Workload {
     const lists = [this.apis, ...Object.values(this.plan.parties)];
     const trials = Array.from({ length: Math.max(...lists.map((it) => it.length)) }, async (_, index) => {
       const order = this.newOrder(() => index);
-      const code = await this.complete(order);
+      const code = await this.complete(order, this.signal);
       if (order.step === undefined) return;
+      if (this.signal.aborted) this.ready.push(order);
       const by = "by" in order.step ? ` by ${order.step.by.name}` : "";
       throw setupError(`preflight ${order.step.action}${by}`, code, refusalTitle(code));
     });
-    await Promise.all(trials);
+    await allEnded(trials);
   }
 
   request(seq: number): Request {
     const order =
       this.ready.shift() ?? this.newOrder((dimension, count) => chooseIndex(seq, dimension, count));
     const step = must(order.step, "the next step of an open order");
-    const result = this.attempt(order, step).then(({ code, isRefused }) => {
-      if (isRefused && "by" in step) this.refused++;
-      if (!isRefused && order.step !== undefined)
+    const result = this.attempt(order, step, this.signal).then(({ code, isRefused }) => {
+      // A read that is repeated at once would take the turns of the transactions while it is rate limited.
+      if (code !== "ok" && !("by" in step)) advance(order);
+      if (isRefused && "by" in step) this.refused += Number(hasEscrow(order));
+      else if (order.step !== undefined)
         this.ready.splice(this.ready.findLastIndex((it) => it.startedAt < order.startedAt) + 1, 0, order);
       return code;
     });
@@ -86,9 +112,9 @@ export class Manufacturing implements Workload {
   }
 
   async finish(): Promise<number> {
-    const unsettled = this.ready.splice(0).filter((it) => it.step?.action !== "passport");
-    await Promise.all(unsettled.map((order) => this.complete(order, "passport")));
-    return this.refused + unsettled.filter(({ step }) => step !== undefined && "by" in step).length;
+    const [unsettled, signal] = [this.ready.splice(0).filter(hasEscrow), afterCleanUpTime(this.signal)];
+    await Promise.all(unsettled.map((order) => this.complete(order, signal, "passport")));
+    return this.refused + unsettled.filter(hasEscrow).length;
   }
 
   private newOrder(choose: (dimension: 0 | 1 | 2, count: number) => number): OpenOrder {
@@ -105,62 +131,63 @@ export class Manufacturing implements Workload {
     });
     return {
       startedAt: performance.now(),
-      api: pick(1, this.apis),
+      node: choose(1, this.apis.length),
       steps,
       step: steps.next().value ?? undefined,
     };
   }
 
   /** Takes the order's steps in sequence, up to the first with the action `until`. Returns the last result. */
-  private async complete(order: OpenOrder, until?: string): Promise<RequestResult> {
+  private async complete(order: OpenOrder, signal: AbortSignal, until?: string): Promise<RequestResult> {
     let [code, progressAt] = ["ok", performance.now()];
     while (order.step !== undefined && order.step.action !== until) {
-      const attempt = await this.attempt(order, order.step);
+      const attempt = await this.attempt(order, order.step, signal);
       code = attempt.code;
       if (code === "ok") progressAt = performance.now();
-      if (attempt.isRefused || this.signal.aborted || performance.now() - progressAt > RETRY_MS_MAX) break;
-      if (attempt.retryMs > 0) await systemTimer.sleep(Math.min(attempt.retryMs, RETRY_MS_MAX), this.signal);
+      if (attempt.isRefused || signal.aborted || performance.now() - progressAt > RETRY_MS_MAX) break;
+      if (attempt.retryMs > 0) await systemTimer.sleep(Math.min(attempt.retryMs, RETRY_MS_MAX), signal);
     }
     return code;
   }
 
   /** Sends the step once, and advances the order if the step succeeds. */
-  private async attempt(order: OpenOrder, step: Step): Promise<Attempt> {
+  private async attempt(order: OpenOrder, step: Step, signal: AbortSignal): Promise<Attempt> {
     try {
-      const code = await this.send(order, step);
-      if (code === "ok") {
-        const { transaction } = must(order.latest, "the order's first transaction");
-        order.step = order.steps.next(transaction.txid).value ?? undefined;
-      }
-      return { code, isRefused: code !== "ok" && code !== "RECEIVED", retryMs: 0 };
+      const code = await this.send(order, step, signal);
+      if (code === "ok") advance(order);
+      const isRefused = code !== "ok" && code !== "RECEIVED" && !SIGN_AGAIN.has(code);
+      return { code, isRefused, retryMs: code === "ok" ? 0 : RETRY_MS };
     } catch (error) {
       const { code, retryMs } = resultOfError(error);
+      // The transaction is about to expire. The node reports its outcome a moment later.
+      if (code === "OUTSIDE_WINDOW") return { code, isRefused: false, retryMs: RETRY_MS };
+      // The oldest order goes first. On a node that fails at once, it would take every turn.
+      if ("by" in step) order.node++;
       return { code, isRefused: retryMs === 0, retryMs };
     }
   }
 
-  private async send(order: OpenOrder, step: Step): Promise<RequestResult> {
-    const [{ api }, { signal }] = [order, this];
+  private async send(order: OpenOrder, step: Step, signal: AbortSignal): Promise<RequestResult> {
+    const api = itemAt(this.apis, order.node);
     if (!("by" in step)) {
       await Promise.all([api.thread(step.unit, { signal }), api.proofs(step.keys, { signal })]);
       return "ok";
     }
     const transaction =
-      order.pending ?? this.builderOf(step.by.key).build(...(await step.ops(() => this.recentBlock(order))));
+      order.pending ??
+      this.builderOf(step.by.key).build(...(await step.ops(() => this.recentBlock(api, order, signal))));
     order.pending = transaction;
     const { code, height } = await submit(api, transaction, signal);
-    if (code === "ok") {
-      order.pending = undefined;
-      order.latest = { transaction, height };
-    }
+    if (code !== "RECEIVED") order.pending = undefined;
+    if (code === "ok") order.latest = { transaction, height };
     return code;
   }
 
-  private async recentBlock({ api, latest }: OpenOrder): Promise<RecentBlock> {
+  private async recentBlock(api: Api, { latest }: OpenOrder, signal: AbortSignal): Promise<RecentBlock> {
     const readAt = performance.now();
     if (this.block === undefined || readAt - this.block.readAt > BLOCK_AGE_MAX_MS) {
       const height = must(latest?.height, "the height of the order's latest transaction");
-      const { blockHash } = await api.block(height, { limit: 1, signal: this.signal });
+      const { blockHash } = await api.block(height, { limit: 1, signal });
       this.block = { readAt, value: { height, block: blockHash } };
     }
     return this.block.value;

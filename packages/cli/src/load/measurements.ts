@@ -30,6 +30,8 @@ export class Period {
   readonly reads = new Latencies();
   succeeded = 0;
   failed = 0;
+  /** The requests that were due in the period and have a result. Only stages count them. */
+  due = 0;
 
   constructor(from: number, to: number, target?: number) {
     this.from = from;
@@ -83,7 +85,10 @@ export class Measurements {
   readonly failures = new Map<string, Map<RequestResult, number>>();
   /** By action, in the order of their first results. */
   readonly latencies = new Map<string, Latencies>();
+  /** The number of finished requests, by action. */
+  readonly counts = new Map<string, number>();
   readonly total: Period;
+  isInterrupted = false;
   delayed = 0;
   late = 0;
   /** The CPU usage of the busiest generator process. */
@@ -108,6 +113,7 @@ export class Measurements {
   readonly record = (sample: Sample): void => {
     const { action, code, dueAt, endedAt } = sample;
     increment(this.results, code);
+    increment(this.counts, action);
     if (code !== "ok")
       increment(
         this.failures.get(action) ?? added(this.failures, action, new Map<RequestResult, number>()),
@@ -121,28 +127,39 @@ export class Measurements {
       period.count(sample);
       period.time(sample);
     }
-    // A period has the latency of the requests that were due in it, and the throughput of those that ended in it.
+    // A period has the latency and the failures of the requests that were due in it, because a timeout can end
+    // long after the run. It has the throughput of the requests that ended in it.
+    const countedAt = code === "ok" ? endedAt : dueAt;
     this.intervalAt(dueAt).time(sample);
-    this.intervalAt(endedAt).count(sample);
-    this.periods.find((it) => dueAt < it.to)?.time(sample);
-    this.periods.find((it) => endedAt < it.to)?.count(sample);
+    this.intervalAt(countedAt).count(sample);
+    this.periods.find((it) => countedAt < it.to)?.count(sample);
+    const stage = this.periods.find((it) => dueAt < it.to);
+    if (stage === undefined) return;
+    stage.time(sample);
+    stage.due++;
   };
 
-  /** Adds the summary of one process. */
-  addSummary({ delayed, late, unsent, cpuPercent }: RunSummary): void {
+  /** Adds the summary of one process, after the samples of all processes. */
+  addSummary({ delayed, late, unsent, cpuPercent, isInterrupted }: RunSummary): void {
+    this.isInterrupted ||= isInterrupted;
     this.delayed += delayed;
     this.late += late;
     this.clientCpuPercent = Math.max(this.clientCpuPercent, cpuPercent);
     if (unsent > 0) increment(this.results, NOT_SENT, unsent);
+    // The unsent requests are the last of the schedule.
+    let remaining = unsent;
+    for (const period of this.periods.toReversed()) {
+      const planned = Math.ceil(((period.target ?? 0) * (period.to - period.from)) / MS_PER_SECOND);
+      const count = Math.min(remaining, Math.max(0, planned - period.due));
+      period.failed += count;
+      period.due += count;
+      remaining -= count;
+    }
   }
 
-  /** Marks the run as interrupted at this time. */
-  interrupt(at: number): void {
-    this.stoppedAt = at;
-  }
-
-  get isInterrupted(): boolean {
-    return Number.isFinite(this.stoppedAt);
+  /** Records that no request was sent after this time. */
+  stop(at: number): void {
+    this.stoppedAt = Math.min(this.stoppedAt, at);
   }
 
   /** How long requests were sent. */

@@ -1,6 +1,6 @@
 /** Turns the key names of a workload into accounts and secret keys, and runs the workload's setup. */
 import { bytesToHex, type Id, idFromText, isRejection } from "@touchmark/core";
-import type { Role } from "@touchmark/state";
+import { currencies, type Role } from "@touchmark/state";
 import { accountOfKey } from "../session/accounts.ts";
 import type { Session } from "../session/session.ts";
 import { didYouMean, EXIT, notFoundError, toCliError, usageError } from "../terminal/errors.ts";
@@ -50,6 +50,13 @@ async function requireRole(session: Session, id: Id<"acct">, role: Role, name: s
   );
 }
 
+/** I-13: the community fund's key cannot act. A node accepts its transactions, but they only time out. */
+async function obstacleOf({ api }: Session, id: Id<"acct"> | undefined): Promise<string | undefined> {
+  if (id === undefined) return "it has no account on this network";
+  const { status } = (await api.participant(id)).record;
+  return status === "FUND" ? "it belongs to the community fund" : undefined;
+}
+
 async function partiesOf(
   session: Session,
   { names, source }: KeyNames,
@@ -59,6 +66,9 @@ async function partiesOf(
   // Sequential, because each key may prompt for its passphrase.
   for (const name of names) {
     const id = await requireAccount(session, name, source);
+    const obstacle = await obstacleOf(session, id);
+    if (obstacle !== undefined)
+      throw usageError(`${source}: cannot use key ${name}: ${obstacle}`, "Choose another key.");
     if (role !== undefined) await requireRole(session, id, role, name, source);
     parties.push({ name, id, key: await session.keys.read(name) });
   }
@@ -68,8 +78,9 @@ async function partiesOf(
 async function registeredKeys(session: Session): Promise<KeyNames> {
   const names: string[] = [];
   for (const name of session.keys.names()) {
-    if ((await findAccount(session, name)) !== undefined) names.push(name);
-    else session.io.err(`Skipping key ${name}: it has no account on this network.\n`);
+    const obstacle = await obstacleOf(session, await findAccount(session, name));
+    if (obstacle === undefined) names.push(name);
+    else session.io.err(`Skipping key ${name}: ${obstacle}.\n`);
   }
   return { names, source: "--as" };
 }
@@ -90,8 +101,16 @@ async function arbiterOf(session: Session, { names, source }: KeyNames): Promise
   return id;
 }
 
+async function requireCurrency({ api }: Session, code: string): Promise<void> {
+  const { items, next } = await api.list(currencies);
+  const codes = items.map((it) => it.id);
+  if (next === undefined && !codes.some((it) => it === code))
+    throw notFoundError(`the network has no currency ${code}`, `Choose one of: ${codes.join(", ")}.`);
+}
+
 async function prepareManufacturing(session: Session, nodes: Nodes, settings: ManufacturingSettings) {
   const { currency, order, keys } = settings;
+  await requireCurrency(session, currency);
   const load = (part: Part) => partiesOf(session, keys[part], PART_ROLES[part]);
   const parties = {
     ...{ buyer: await load("buyer"), maker: await load("maker"), inspector: await load("inspector") },
@@ -107,12 +126,25 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
   return await setUpManufacturing(options, session.io.interrupted);
 }
 
+/** Orders move to the next node after a failure, so the preflight would not report a node that is down. */
+async function checkNodes({ apis, io }: Session, expected: string): Promise<void> {
+  for (const api of apis) {
+    const { chainId } = await api.status({ signal: io.interrupted });
+    if (chainId !== expected)
+      throw usageError(
+        `${api.url} is on the chain ${chainId}, expected ${expected}`,
+        "Choose the nodes of one network.",
+      );
+  }
+}
+
 export async function prepareWorkload(
   session: Session,
   workload: Settings["workload"],
 ): Promise<WorkloadPlan> {
   const urls = session.apis.map((it) => it.url);
   const nodes = { urls, chainId: await session.chainId(), timeoutMs: session.timeoutMs };
+  await checkNodes(session, nodes.chainId);
   return workload.kind === "payments"
     ? await preparePayments(session, nodes, workload)
     : await prepareManufacturing(session, nodes, workload);

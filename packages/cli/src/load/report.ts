@@ -2,7 +2,7 @@
 import type { Session } from "../session/session.ts";
 import type { Latencies } from "./latencies.ts";
 import { LATE_MS } from "./load-run.ts";
-import type { Measurements, Period } from "./measurements.ts";
+import { type Measurements, NOT_SENT, type Period } from "./measurements.ts";
 import { rateAt } from "./schedule.ts";
 import type { Targets } from "./settings.ts";
 
@@ -35,7 +35,7 @@ export function missedTargets(run: Measurements, { p50, p99, failedPercent }: Ta
 
 /** Reasons why the figures may describe the generator rather than the network, and money that is still held. */
 export function warningsOf(
-  { clientCpuPercent, delayed, late }: Measurements,
+  { clientCpuPercent, delayed, late, results }: Measurements,
   openOrders: number,
 ): readonly string[] {
   return [
@@ -46,6 +46,9 @@ export function warningsOf(
       ? [`${late} requests were sent over ${LATE_MS} ms late, because the generator or its host was busy.`]
       : []),
     ...(delayed > 0 ? [`${delayed} requests waited because of the concurrency limit.`] : []),
+    ...(results.has(NOT_SENT)
+      ? [`${results.get(NOT_SENT)} requests were never sent. The latencies leave them out, and are too low.`]
+      : []),
     ...(openOrders > 0
       ? [`Orders not completed: ${openOrders}. Their escrow is held until they expire.`]
       : []),
@@ -68,10 +71,10 @@ export function stageRows(run: Measurements) {
 }
 
 export function actionRows(run: Measurements) {
-  return [...new Set([...run.latencies.keys(), ...run.failures.keys()])].map((action) => {
+  return [...run.counts].map(([action, count]) => {
     const failed = [...(run.failures.get(action)?.values() ?? [])].reduce((sum, it) => sum + it, 0);
     const latencies = run.latencies.get(action);
-    return { action, count: 0, failed, ...(latencies && summarise(latencies)) };
+    return { action, failed, ...(latencies && summarise(latencies)), count };
   });
 }
 

@@ -6,7 +6,7 @@ import { usageError } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
 import { DEFAULT_ORDER, type OrderShape, type Part } from "./manufacturing-setup.ts";
 import { type PaymentsPlan, parseMix } from "./payments.ts";
-import { type Stage, steadyStage } from "./schedule.ts";
+import { durationOf, requestCountOf, type Stage, steadyStage } from "./schedule.ts";
 
 export interface LoadFlags {
   readonly as?: string;
@@ -191,6 +191,13 @@ function stagesOf(written: readonly Stage[], { rate, seconds }: LoadFlags): read
   });
 }
 
+function checkStages(stages: readonly Stage[]): void {
+  if (stages.every((it) => it.rates !== undefined) && requestCountOf(stages) === 0)
+    throw usageError("every stage has a rate of 0", "Give a stage a rate above 0.");
+  if (durationOf(stages) > toMs(DURATION_MAX))
+    throw usageError(`the stages last longer than ${DURATION_MAX / DAY} days`, "Shorten the stages.");
+}
+
 function readTargets(section: ConfigSection, flags: LoadFlags): Targets {
   const latency = (name: "p50" | "p99") => {
     const [written, flag] = [section.duration(name, MILLISECOND, LATENCY_MAX), flags[name]];
@@ -225,5 +232,6 @@ export function readSettings(
   const processes = Math.min(concurrency, integer("processes", PROCESSES_MAX) ?? 1);
   const targets = readTargets(file.section("targets"), flags);
   file.rejectUnknownKeys();
+  checkStages(stages);
   return { workload, stages, concurrency, processes, targets };
 }

@@ -43,6 +43,24 @@ export async function submit(api: Api, transaction: SignedTransaction, signal: A
   return { code, height };
 }
 
+/** How long open orders are still completed after an interruption. */
+export const CLEAN_UP_MS = 10_000;
+
+/** A signal that aborts CLEAN_UP_MS after `stopped`. */
+export function afterCleanUpTime(stopped: AbortSignal): AbortSignal {
+  const timeout = new AbortController();
+  const start = () => setTimeout(() => timeout.abort(), CLEAN_UP_MS).unref();
+  if (stopped.aborted) start();
+  else stopped.addEventListener("abort", start, { once: true });
+  return timeout.signal;
+}
+
+/** Like `Promise.all`, but a failure waits for the others, so that the clean-up finds all their records. */
+export async function allEnded<const T extends readonly unknown[]>(promises: T) {
+  await Promise.allSettled(promises);
+  return await Promise.all(promises);
+}
+
 /** Cycles through a list that is not empty. */
 export function itemAt<T>(items: readonly T[], at: number): T {
   return must(items[at % items.length], "an item of the list");
