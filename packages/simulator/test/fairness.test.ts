@@ -39,8 +39,8 @@ describe("a Byzantine leader that tries to reverse concurrent transactions", () 
 
 test("with 10 ms between validators, latency and traffic match each protocol's design", () => {
   const [touchmark, baseline] = [measure(TOUCHMARK, 4).honest, measure(BASELINE, 4).honest];
-  // Finality takes at least 6 and 5 message delays. Jitter and the other transaction of a pair add some.
-  expect([touchmark.latencyMs > 60, touchmark.latencyMs < 100]).toEqual([true, true]);
+  // Finality takes at least 5 message delays. Jitter and the other transaction of a pair add some.
+  expect([touchmark.latencyMs > 50, touchmark.latencyMs < 90]).toEqual([true, true]);
   expect([baseline.latencyMs > 50, baseline.latencyMs < 90]).toEqual([true, true]);
   // A block takes three phases of 12 votes, and holds one or both transactions of a pair.
   expect(baseline.messages).toBeGreaterThan(18);

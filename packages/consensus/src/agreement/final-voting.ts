@@ -80,7 +80,7 @@ export class FinalVoting {
       certificate?.view === view && equalBytes(certificate.digest, body.digest);
     if (certifies(instance.committed)) return true;
     // K-5: the parent's certificate is in the WAL, so a recovery has at most one prepared block to consider.
-    const isParentFinal = state.highestFinalHeight >= instance.height - 1;
+    const isParentFinal = state.highestFinalHeight === instance.height - 1;
     return isParentFinal && instance.committedIn === view && certifies(instance.certificates.forView(view));
   }
 
