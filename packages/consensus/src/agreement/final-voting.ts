@@ -55,8 +55,7 @@ export class FinalVoting {
   /** Sends the FINAL votes that have become possible at one height. */
   vote(instance: Instance): void {
     const { state } = this.context;
-    // A replica that is catching up does not sign heights that are already final.
-    if (state.self === undefined || state.halted || instance.finality !== undefined) return;
+    if (state.self === undefined || state.halted || !this.isVoteNeeded(instance)) return;
     const { body: executed } = instance;
     const body = executed ?? instance.speculation?.body;
     if (body === undefined) return;
@@ -71,14 +70,26 @@ export class FinalVoting {
     if (executed !== undefined && needsPlain && !instance.hasSentPlainFinal) this.sign(instance, executed);
   }
 
+  /**
+   * A Byzantine validator can complete a certificate for this replica alone, and leave the others one vote short.
+   * A replica that is catching up has no proposal for the heights that are already final, and does not sign them.
+   */
+  private isVoteNeeded(instance: Instance): boolean {
+    const { committee, highestFinalHeight, view } = this.context.state;
+    if (instance.finality === undefined) return true;
+    const hasProposal = instance.proposalOf(committee.leaderOf(view), view) !== undefined;
+    return hasProposal && instance.height === highestFinalHeight;
+  }
+
   private mayVoteInView(instance: Instance, body: FinalBody): boolean {
     const { state } = this.context;
     const { view } = state;
     if (!state.viewActive || (instance.finalSentIn ?? -1) >= view) return false;
     if (body.nextValidatorsHash !== undefined || body.liveHash !== undefined) return false;
-    const certifies = (certificate: { readonly view: View; readonly digest: Digest } | undefined) =>
-      certificate?.view === view && equalBytes(certificate.digest, body.digest);
-    if (certifies(instance.committed)) return true;
+    const certifies = (
+      certificate: { readonly view?: View | undefined; readonly digest: Digest } | undefined,
+    ) => certificate?.view === view && equalBytes(certificate.digest, body.digest);
+    if (certifies(instance.committed) || certifies(instance.finality)) return true;
     // K-5: the parent's certificate is in the WAL, so a recovery has at most one prepared block to consider.
     const isParentFinal = state.highestFinalHeight === instance.height - 1;
     return isParentFinal && instance.committedIn === view && certifies(instance.certificates.forView(view));

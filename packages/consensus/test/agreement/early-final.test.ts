@@ -108,6 +108,30 @@ describe("attacks on early FINAL votes", () => {
     expect(eventsOf(cluster.at(0), "stateSplit").length).toBe(1);
   });
 
+  test.each([
+    ["lacks a batch of the cut", "batch"],
+    ["executes slowly", "execution"],
+  ])(
+    "P-11 a validator that helps only a replica that %s to finality cannot stall the others",
+    (_name, lag) => {
+      const [slow, byzantine] = [2, 3];
+      const cluster = oneTransaction((it) => {
+        it.execution = ({ index }) => (lag === "execution" && index === slow ? 2n * MD : 0n);
+        it.drops = (from, to, { kind }) => {
+          if (from.index !== byzantine || from === to) return false;
+          if (to.index === slow) return kind === "prepare" || (kind === "batch" && lag === "batch");
+          return ["commit", "committed", "final", "finality"].includes(kind);
+        };
+        it.submit(SENT_AT + 200n * MS, "two");
+      }, 2_000n * MS);
+      for (const height of [1, 2]) {
+        const finalAt = (index: number) => core.must(cluster.at(index).finalAt.get(height), "a final height");
+        for (const index of [0, 1]) expect(finalAt(index) - finalAt(slow)).toBeLessThanOrEqual(MD);
+      }
+      expectHealthy(cluster);
+    },
+  );
+
   test("P-11 K-5 a replica sends no early FINAL while the parent has no finality certificate", () => {
     const cluster = oneTransaction((it) => {
       it.drops = (from, to, message) =>

@@ -24,6 +24,8 @@ export class Knowledge {
   private readonly finalViews = new Map<number, Set<number | undefined>>();
   private readonly committed = new Set<string>();
   private readonly final = new Set<string>();
+  /** The view and the digest of each finality certificate. */
+  private readonly finalInView = new Set<string>();
   private highestFinal = 0;
 
   constructor(log: RunLog) {
@@ -57,6 +59,10 @@ export class Knowledge {
 
   isFinal(digest: string): boolean {
     return this.final.has(digest);
+  }
+
+  isFinalIn(view: number, digest: string): boolean {
+    return this.finalInView.has(`${view}/${digest}`);
   }
 
   /** Y-1: a finality certificate also decides all lower heights. */
@@ -125,7 +131,8 @@ export class Knowledge {
     this.committed.add(bytesToKey(it.digest));
   }
 
-  private addFinal({ height, digest }: Omit<FinalityCertificate, "signers">): void {
+  private addFinal({ height, digest, view }: Omit<FinalityCertificate, "signers">): void {
+    this.finalInView.add(`${view}/${bytesToKey(digest)}`);
     this.final.add(bytesToKey(digest));
     this.highestFinal = Math.max(this.highestFinal, height);
   }

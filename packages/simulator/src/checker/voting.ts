@@ -259,7 +259,7 @@ class Voter {
     if ((message.liveHash ?? message.nextValidatorsHash) !== undefined)
       return "at a height that has only plain FINALs";
     const at = { epoch, view, height };
-    if (this.knowledge.isCommitted(at, digest)) return undefined;
+    if (this.knowledge.isCommitted(at, digest) || this.knowledge.isFinalIn(view, digest)) return undefined;
     if (!this.commits.has(textOf(voteStatement("commit", at, digest))))
       return "without a COMMIT or a commit certificate of that view";
     const parent = this.log.statements.cutOf(digest)?.parent;
