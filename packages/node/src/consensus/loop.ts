@@ -95,8 +95,6 @@ export class ConsensusLoop {
   readonly committees: CommitteeRegistry;
   readonly peerHeights = new PeerHeights();
   private readonly ownKey: PeerKey;
-  /** The undelivered heights for which the replica has written a cut to the WAL. */
-  private readonly persistedCuts = new Set<Height>();
   /** The cuts for which the replica has signed PREPARE, by undelivered height. */
   private readonly prepared = new Map<Height, Digest>();
   /** The number of effects that wait for the WAL. */
@@ -319,7 +317,6 @@ export class ConsensusLoop {
   private persist(record: WalRecord): void {
     const { wal, mempool } = this.options;
     const position = wal.append(record);
-    if (record.kind === "cut") this.persistedCuts.add(record.cut.height);
     if (record.kind === "sent" && record.message.kind === "prepare")
       this.prepared.set(record.message.height, record.message.digest);
     // P-11: a certificate often arrives before the block's execution ends, and is then written meanwhile.
@@ -359,19 +356,18 @@ export class ConsensusLoop {
     const { wal, executor, listener } = this.options;
     wal.storeChunks(this.replica.completeChunks?.() ?? []);
     const isNew = block.height > this.executedHeight;
+    const prepared = this.prepared.get(block.height);
+    const isPrepared = prepared !== undefined && equalBytes(prepared, block.digest);
+    for (const height of this.prepared.keys()) if (height <= block.height) this.prepared.delete(height);
     // N-396: the replica persists only the cuts that it votes for, but a restart must find every delivered one.
-    if (isNew && !this.persistedCuts.has(block.height))
-      wal.append({ kind: "cut", epoch: block.epoch, cut: block.cut });
-    for (const height of this.persistedCuts) if (height <= block.height) this.persistedCuts.delete(height);
+    if (isNew && !isPrepared) wal.append({ kind: "cut", epoch: block.epoch, cut: block.cut });
     const bodies = isNew ? this.bodiesOf(block) : [];
     const execute = (): void => {
       listener.delivered(block);
       executor.execute(block, bodies);
     };
     // V-1: the cut, its batches and its bodies were all durable before this replica's PREPARE was sent.
-    const prepared = this.prepared.get(block.height);
-    for (const height of this.prepared.keys()) if (height <= block.height) this.prepared.delete(height);
-    if (this.waitingEffects === 0 && prepared !== undefined && equalBytes(prepared, block.digest)) execute();
+    if (this.waitingEffects === 0 && isPrepared) execute();
     else this.whenDurable(execute);
   }
 

@@ -249,8 +249,10 @@ test.each([
       ...{ cut: { height, parent: GENESIS, horizon, tips: [] }, horizon, timersUntil: horizon },
       ...{ transactions: [], isCheckpoint: false, keyChanges: undefined },
     };
+    const preparedCut = isPrepared ? block.cut : { ...block.cut, horizon: Nanos.of(2n) };
     const steps: Effect[][] = [
       [
+        { kind: "persist", record: { kind: "cut", epoch, cut: preparedCut } },
         { kind: "persist", record: vote },
         { kind: "send", to: validator.key, message: vote.message },
       ],
@@ -262,6 +264,9 @@ test.each([
     validator.loop.step({ kind: "tick" });
     expect(validator.blocks.has(1)).toBe(isAtOnce);
     await until(() => validator.blocks.has(1));
+    // N-396: another cut of the same height does not stand in for the delivered one.
+    const cuts = validator.wal.durable.flatMap((it) => (it.kind === "cut" ? [it.cut] : []));
+    expect(cuts).toEqual(isPrepared ? [block.cut] : [preparedCut, block.cut]);
   },
 );
 
