@@ -1,15 +1,29 @@
 import { availableParallelism } from "node:os";
 import { setFlagsFromString } from "node:v8";
+import type { ResourceLimits } from "node:worker_threads";
 
-/** Semi-space size of each worker thread, in MiB. V8's default is four times as large. */
-const SEMI_SPACE_MIB = 4;
 /** Heap growth that triggers the next full garbage collection. V8's default allows fourfold growth. */
 const GROWTH_PERCENT = 50;
 
 /** Limits V8's heap growth. Call it before starting any worker thread. */
 export function limitHeapGrowth(): void {
-  setFlagsFromString(`--max-semi-space-size=${SEMI_SPACE_MIB}`);
+  // The main thread's flag would override the resource limits of every worker.
+  setFlagsFromString("--max-semi-space-size=0");
   setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
+  // A large block outlives a minor collection. V8 would then allocate the objects of later blocks directly in the
+  // old generation, and need more full collections.
+  setFlagsFromString("--no-allocation-site-pretenuring");
+}
+
+/** Semi-space sizes in MiB. V8's default is 16. A thread whose objects die at once gains nothing from a large one. */
+const SEMI_SPACE_MIB = { executor: 4, maintenance: 4, api: 2, index: 2, verifier: 1, database: 1, signer: 1 };
+/** V8 divides the young generation into two semi-spaces and a space of the same size for large objects. */
+const SPACES_PER_YOUNG_GENERATION = 3;
+
+export type WorkerName = keyof typeof SEMI_SPACE_MIB;
+
+export function heapLimitsOf(name: WorkerName): ResourceLimits {
+  return { maxYoungGenerationSizeMb: SPACES_PER_YOUNG_GENERATION * SEMI_SPACE_MIB[name] };
 }
 
 /** Semi-space size of the main thread, in MiB. V8's default of 64 lets its two semi-spaces take 128 MiB. */

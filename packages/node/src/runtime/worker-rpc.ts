@@ -8,6 +8,7 @@ import { parentPort, setEnvironmentData, type Transferable, Worker } from "node:
 import { loadedModules, type ModulePackage } from "@touchmark/client/native";
 import { assert, decode, isRejection, must, type Schema } from "@touchmark/core";
 import { NodeError, type NodeErrorCode } from "./errors.ts";
+import { heapLimitsOf, type WorkerName } from "./heaps.ts";
 import { countWork } from "./work-counters.ts";
 
 /** A `Worker` or a `MessagePort`. */
@@ -220,11 +221,18 @@ function firstFileOf(url: URL): URL {
 /** Starts a worker thread that does not inherit the Node.js flags of this process. */
 export function startWorker(
   url: URL,
-  name: string,
+  name: WorkerName,
   workerData: unknown,
   transferList: Transferable[] = [],
 ): Worker {
-  const worker = new Worker(firstFileOf(url), { name, workerData, transferList, execArgv: [] });
+  const resourceLimits = heapLimitsOf(name);
+  const worker = new Worker(firstFileOf(url), {
+    name,
+    workerData,
+    transferList,
+    resourceLimits,
+    execArgv: [],
+  });
   loading.set(worker, new Promise((resolve) => worker.once("message", resolve).once("exit", resolve)));
   return worker;
 }

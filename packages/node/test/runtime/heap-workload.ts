@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { getHeapStatistics } from "node:v8";
 import { isMainThread, parentPort, Worker } from "node:worker_threads";
-import { limitHeapGrowth } from "../../src/runtime/heaps.ts";
+import { heapLimitsOf, limitHeapGrowth } from "../../src/runtime/heaps.ts";
 
 /**
  * Keeps each object alive for a while, as a node does with transactions, so that it dies in the old
@@ -23,7 +23,9 @@ function work(): number {
 }
 
 if (isMainThread) {
-  if (process.argv.includes("small")) limitHeapGrowth();
-  const [bytes] = await once(new Worker(new URL(import.meta.url)), "message");
+  const isSmall = process.argv.includes("small");
+  if (isSmall) limitHeapGrowth();
+  const resourceLimits = isSmall ? heapLimitsOf("executor") : {};
+  const [bytes] = await once(new Worker(new URL(import.meta.url), { resourceLimits }), "message");
   process.stdout.write(`${bytes}\n`);
 } else parentPort?.postMessage(work());

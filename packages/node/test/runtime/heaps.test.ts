@@ -20,3 +20,8 @@ test("the main thread gets a semi-space of 16 MiB, unless the operator sets anot
   expect(limit).toBe(limitWith("--max-semi-space-size=16"));
   expect(limit).toBeLessThan(limitWith("--max-semi-space-size=32"));
 });
+
+test("each kind of worker gets its own young generation, although the main thread's size is a global flag", () => {
+  const program = fileURLToPath(new URL("./worker-heaps.ts", import.meta.url));
+  expect(Number(execFileSync(process.execPath, [program], { encoding: "utf8" }))).toBe(12 - 3);
+});

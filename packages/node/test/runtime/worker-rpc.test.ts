@@ -95,9 +95,9 @@ test("a call without a response is rejected after the timeout", async () => {
 test("stopWorker lets a worker finish loading, and returns if the worker fails to load", async () => {
   const url = new URL("./loading-worker.ts", import.meta.url);
   const isLoaded = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  await stopWorker(startWorker(url, "loads", isLoaded));
+  await stopWorker(startWorker(url, "verifier", isLoaded));
   expect(isLoaded[0]).toBe(1);
   const errors: unknown[] = [];
-  await stopWorker(startWorker(url, "fails", undefined).on("error", (it) => errors.push(it)));
+  await stopWorker(startWorker(url, "verifier", undefined).on("error", (it) => errors.push(it)));
   expect(errors).toHaveLength(1);
 });

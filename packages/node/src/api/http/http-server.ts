@@ -1,6 +1,6 @@
 /** The Fastify setup that the API port and the metrics port share. */
 
-import { createServer, type RequestListener, type Server } from "node:http";
+import type { RequestListener, Server } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { isIP, type Socket } from "node:net";
 import cors from "@fastify/cors";
@@ -51,6 +51,14 @@ declare module "fastify" {
   }
 }
 
+// An `import` would read every export of the module, and so load Node's WebSocket client and `fetch`.
+const { createServer } = process.getBuiltinModule("node:http");
+
+/** Routes have their own parsers. Without a replacement, Fastify would load its JSON Schema compilers. */
+function refuseJsonSchema(): never {
+  throw new Error("routes must not declare a JSON Schema");
+}
+
 const TIMEOUT_CHECK_MS = 1_000;
 const HEADERS_COUNT_MAX = 100;
 const PREFLIGHT_MAX_AGE_SECONDS = 86_400;
@@ -83,6 +91,9 @@ export class HttpServer {
       trustProxy: this.isProxy,
       // Each parameter has its own parser, which reports the expected length.
       routerOptions: { maxParamLength: limits.headerBytes },
+      schemaController: {
+        compilersFactory: { buildValidator: refuseJsonSchema, buildSerializer: refuseJsonSchema },
+      },
       exposeHeadRoutes: false,
       return503OnClosing: false,
       clientErrorHandler: onClientError,
