@@ -1,5 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { FeedClient } from "../../../packages/node/test/api/feed-client.ts";
@@ -114,6 +115,25 @@ test("P-5 a leader that stops responding is replaced, and catches up when it con
   await expectReplaced();
   cluster.network.signal(leader, "SIGCONT");
   await cluster.expectOneChain();
+});
+
+test("S-3 payments that are received while half of the validators are down are finalized exactly once", async () => {
+  const stopped = [2, 3];
+  await Promise.all(stopped.map((node) => cluster.network.kill(node)));
+  const payments = Array.from({ length: 40 }, () => cluster.payment(0, 1, 1));
+  for (const [i, payment] of payments.entries()) {
+    await cluster.api(i % 2).submit(payment, { wait: "received" });
+    // Spreads the backlog over many batches.
+    await pause(50);
+  }
+  await cluster.startNodes(stopped);
+  const backlog = payments.map((it) => bytesToHex(it.txid));
+  for (const { txid } of payments) {
+    const isFinal = async () => (await cluster.api(0).transaction(txid)).status === "ok";
+    await cluster.until(`the payment ${bytesToHex(txid)}`, isFinal);
+  }
+  const txids = await cluster.expectOneChain();
+  expect(txids.filter((it) => backlog.includes(it)).sort()).toEqual(backlog.sort());
 });
 
 test("a compromised validator is banned for protocol violations, and honest payments are still finalized", async () => {

@@ -10,10 +10,14 @@ import type { ReplicaContext } from "../state/replica-state.ts";
 const SLOW_HEIGHTS = 3;
 const SLOW_WINDOW = 40n;
 
-/** A complaint counts for as long as a slow height does. */
+/** P-12: a complaint is repeated every `resendInterval`, and counts for this many intervals. */
+const COMPLAINT_INTERVALS = 3n;
+
 interface Complaint {
   readonly view: View;
   readonly expiresAt: bigint;
+  /** The highest final height when the complaint arrived. */
+  readonly height: number;
 }
 
 interface DueGroup {
@@ -26,7 +30,10 @@ interface DueGroup {
  * P-8: detects a leader that avoids the view timeout but still delays transactions. The "inclusion delay" is
  * the time that a leader has to include a batch in a cut. A height is slow if, at its delivery, a transaction
  * that f + 1 lanes have sighted has waited more than twice that time. A validator complains after repeated
- * slow heights, and f + 1 complaints start a view change.
+ * slow heights.
+ *
+ * P-12: a replica that complains keeps voting. It leaves the view only with a quorum, so that it does not
+ * wait alone for a view that never starts.
  */
 export class Complaints {
   private readonly context: ReplicaContext;
@@ -35,7 +42,10 @@ export class Complaints {
   private readonly complainers = new Map<ValidatorIndex, Complaint>();
   /** Delivery times of the most recent slow heights, oldest first. */
   private slowAt: readonly Nanos[] = [];
-  private own: { readonly message: MessageOf<"complaint">; readonly expiresAt: bigint } | undefined;
+  /** P-8: the leader counts as slow until this time. */
+  private slowUntil: bigint | undefined;
+  /** P-6: this replica's complaint, for retransmission while it has a reason to complain. */
+  own: MessageOf<"complaint"> | undefined;
   private lastDelivery: Nanos;
   private closedAt: Nanos | undefined;
   private lastClosed: Nanos;
@@ -49,6 +59,8 @@ export class Complaints {
   enterView(): void {
     this.due = [];
     this.slowAt = [];
+    this.slowUntil = undefined;
+    this.own = undefined;
   }
 
   /** Excludes time spent waiting for execution or finality (P-2), which is not the leader's fault. */
@@ -105,7 +117,7 @@ export class Complaints {
   private onSlowHeight(period: bigint): void {
     const { now } = this.context.state;
     this.slowAt = [...this.slowAt.filter((at) => at >= now - period), now];
-    if (this.slowAt.length >= SLOW_HEIGHTS) this.complain(now + period);
+    if (this.slowAt.length >= SLOW_HEIGHTS) this.slowUntil = now + period;
   }
 
   /** Whether the transaction is ordered, expired or unreferenced, and so not delayed by the leader. */
@@ -124,47 +136,61 @@ export class Complaints {
     return oldest;
   }
 
-  /** A correct leader knows that it did not cause the delay, so it never complains about its own view. */
-  private complain(expiresAt: bigint): void {
-    const { state } = this.context;
-    const { view } = state;
-    if (state.self === undefined || state.isLeader || !state.viewActive) return;
-    const sent = this.ownComplaint;
-    if (sent !== undefined) {
-      this.own = { message: sent, expiresAt };
-      return;
-    }
-    const { epoch } = state.committee;
-    const signature = state.signer.sign(complaintDigest(state.chain, epoch, view));
-    state.out.observe({ kind: "complained", view });
-    this.own = { message: { kind: "complaint", epoch, view, validator: state.self, signature }, expiresAt };
-    state.out.broadcast(this.own.message);
+  onComplaint({ validator, view }: MessageOf<"complaint">): void {
+    const { now, params, highestFinalHeight: height } = this.context.state;
+    if (view < (this.complainers.get(validator)?.view ?? 0)) return;
+    const expiresAt = now + COMPLAINT_INTERVALS * params.resendInterval;
+    this.complainers.set(validator, { view, expiresAt, height });
   }
 
   /**
-   * Returns true once f + 1 validators have recently complained about the current view. Complaints expire, or
-   * unrelated stalls that are hours apart would add up to a view change.
+   * P-12: starts or stops this replica's complaint. Returns the reason to leave the view, once a quorum has
+   * complained about the view or left it.
    */
-  onComplaint(message: MessageOf<"complaint">, inclusionDelay: Duration): boolean {
-    const { now, view, committee } = this.context.state;
-    const known = this.complainers.get(message.validator);
-    const expiresAt = now + SLOW_WINDOW * inclusionDelay;
-    if (known === undefined || message.view >= known.view)
-      this.complainers.set(message.validator, { view: message.view, expiresAt });
-    let count = 0;
-    for (const it of this.complainers.values()) if (it.view === view && now <= it.expiresAt) count++;
-    return count > committee.f;
+  review(isTimedOut: boolean, hasLeft: (validator: ValidatorIndex) => boolean): string | undefined {
+    const { committee, self } = this.context.state;
+    let others = 0;
+    for (const it of committee.indexes) if (it !== self && (hasLeft(it) || this.isComplaining(it))) others++;
+    const reason = this.reasonToComplain(isTimedOut, others);
+    if (reason === undefined) this.own = undefined;
+    else if (self !== undefined) this.own ??= this.complain(self, reason);
+    return others + (this.own === undefined ? 0 : 1) >= committee.quorum ? reason : undefined;
   }
 
-  /** P-6: this replica's unexpired complaint about the current view, for retransmission. */
-  get ownComplaint(): MessageOf<"complaint"> | undefined {
-    const { now, view } = this.context.state;
-    return this.own?.message.view === view && now <= this.own.expiresAt ? this.own.message : undefined;
+  /**
+   * Complaints expire, or unrelated stalls that are hours apart would add up to a view change. They do not
+   * expire while the chain is stalled, so that a quorum forms however irregularly they arrive.
+   */
+  private isComplaining(validator: ValidatorIndex): boolean {
+    const { now, view, highestFinalHeight } = this.context.state;
+    const complaint = this.complainers.get(validator);
+    return (
+      complaint?.view === view && (now <= complaint.expiresAt || complaint.height === highestFinalHeight)
+    );
+  }
+
+  private reasonToComplain(isTimedOut: boolean, others: number): string | undefined {
+    const { now, committee, isLeader, viewActive } = this.context.state;
+    if (isTimedOut) return "P-5 TIMER";
+    // A correct leader knows that it did not cause the delay.
+    const isSlow = this.slowUntil !== undefined && now <= this.slowUntil && viewActive && !isLeader;
+    if (isSlow) return "P-8 SLOW LEADER";
+    // One of f + 1 validators is correct. Another may have left already, and needs a quorum to follow it.
+    return others > committee.f ? "P-12 COMPLAINTS" : undefined;
+  }
+
+  private complain(validator: ValidatorIndex, reason: string): MessageOf<"complaint"> {
+    const { chain, committee, out, signer, view } = this.context.state;
+    const { epoch } = committee;
+    const signature = signer.sign(complaintDigest(chain, epoch, view));
+    const message = { kind: "complaint" as const, epoch, view, validator, signature };
+    out.observe({ kind: "complained", view, reason });
+    out.broadcast(message);
+    return message;
   }
 
   reset(): void {
     this.enterView();
     this.complainers.clear();
-    this.own = undefined;
   }
 }

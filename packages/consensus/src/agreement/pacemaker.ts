@@ -1,5 +1,6 @@
 import { type Digest, Duration, Height, Nanos } from "@touchmark/core";
 import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
+import type { ValidatorKey } from "../protocol/committee.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
 import type { Instances } from "./instance.ts";
@@ -27,6 +28,9 @@ const CHECKS_PER_TIMEOUT = 16n;
 /** With at most this many undelivered batches per lane, a `Prospect` is computed on every input. */
 const CHEAP_BATCHES = 8;
 
+/** P-5: a backlog extends the view timer by this many base timeouts. */
+const BACKLOG_TIMEOUTS = 4n;
+
 const NO_PROSPECT: Prospect = { isUseful: false, until: "anything" };
 
 /** Monotonic counters of everything that a prospect depends on. */
@@ -49,7 +53,7 @@ export class Pacemaker {
   private readonly instances: Instances;
   private timeout: Duration;
   private deadline: Nanos | undefined;
-  /** P-9: the part of the deadline that is due to local lag. */
+  /** The part of the deadline that is due to local lag (P-9) or a backlog. */
   private grace = 0n;
   private lastTimeoutChangeHeight = 0;
   private prospect: (Prospect & { readonly versions: Versions }) | undefined;
@@ -69,9 +73,11 @@ export class Pacemaker {
 
   get nextAt(): Nanos | undefined {
     const { now, viewActive } = this.context.state;
+    // An expired timer stays expired until there is progress, and needs no further wake.
+    const deadline = this.deadline !== undefined && now < this.deadline ? this.deadline : undefined;
     // Wake for the next check even while the view timer runs, to stop the timer if the work has gone.
-    const isNext = this.deadline === undefined || this.nextCheckAt < this.deadline;
-    return viewActive && now < this.nextCheckAt && isNext ? Nanos.of(this.nextCheckAt) : this.deadline;
+    const isNext = deadline === undefined || this.nextCheckAt < deadline;
+    return viewActive && now < this.nextCheckAt && isNext ? Nanos.of(this.nextCheckAt) : deadline;
   }
 
   restart(): void {
@@ -87,10 +93,21 @@ export class Pacemaker {
 
   /** P-9: lag that began after the timer started counts too, because the awaited messages may be queued. */
   private extended(deadline: Nanos): Nanos {
-    const { lag, now } = this.context.state;
-    const added = maxTime(lag.grace(now) - this.grace, 0n);
+    const { lag, now, params, viewActive } = this.context.state;
+    const forBacklog = viewActive && this.hasBacklog ? BACKLOG_TIMEOUTS * params.viewTimeout : 0n;
+    const added = maxTime(lag.grace(now) + forBacklog - this.grace, 0n);
     this.grace += added;
     return Nanos.of(deadline + added);
+  }
+
+  /**
+   * P-5: whether f + 1 lanes are ahead by more than one cut can cover, as after an outage. Returning validators
+   * must fetch all of that cut before they vote. Byzantine lanes alone cannot make this true.
+   */
+  private get hasBacklog(): boolean {
+    const { state, lanes } = this.context;
+    const isAhead = (key: ValidatorKey) => (lanes.get(key)?.backlog ?? 0) > state.params.laneAheadBatches;
+    return state.committee.keys.filter(isAhead).length > state.committee.f;
   }
 
   viewLeft(): void {
@@ -114,7 +131,7 @@ export class Pacemaker {
     this.timeout = Duration.of(maxTime(this.timeout / 2n, params.viewTimeout));
   }
 
-  /** Starts or stops the timer. Returns true if the view has timed out. */
+  /** Starts or stops the timer. Returns true for as long as the timer is expired. */
   tick(quorumHasLeft: boolean): boolean {
     const { state } = this.context;
     const runs = state.viewActive

@@ -52,6 +52,11 @@ export class ViewChanger {
     return this.countRequesting(state.view) >= state.committee.quorum;
   }
 
+  /** P-12: whether the validator has requested the view after this replica's. */
+  hasLeft(validator: ValidatorIndex): boolean {
+    return this.claims.get(validator)?.view === this.context.state.view + 1;
+  }
+
   leaveFor(view: View, reason: string): void {
     const { state } = this.context;
     if (view <= state.view || state.halted) return;

@@ -97,6 +97,8 @@ export class Lane {
   private waitingBytes = 0;
   /** An upper bound on the sequence numbers of evictable unlinked batches. Avoids futile searches. */
   private farthestWaiting = 0;
+  /** The highest sequence number that has arrived without its predecessor. */
+  private highestUnlinkedSeq = 0;
   readonly settledDigests: SettledDigests;
   /** The path from the settled position to the newest batch. Without a fork, it contains every held batch. */
   private mainBranch: HeldBatch[] = [];
@@ -129,6 +131,11 @@ export class Lane {
 
   get newestSeq(): Seq {
     return this.mainBranch[this.mainBranch.length - 1]?.batch.seq ?? this.settled.seq;
+  }
+
+  /** How far the owner is known to be ahead of the settled position, including batches that are missing. */
+  get backlog(): number {
+    return Math.max(this.newestSeq, this.highestUnlinkedSeq) - this.settled.seq;
   }
 
   find(key: string): HeldBatch | undefined {
@@ -173,6 +180,7 @@ export class Lane {
    * The first of the two stays queued unless a cut needs the second.
    */
   addUnlinked(batch: LaneBatch, { key, prevKey, bytes }: BatchInfo): LaneBatch | undefined {
+    this.highestUnlinkedSeq = Math.max(this.highestUnlinkedSeq, batch.seq);
     const known = this.unlinked.get(prevKey);
     const isNeeded = this.needed.has(key);
     if (isNeeded) this.needed.set(prevKey, batch.seq - 1);

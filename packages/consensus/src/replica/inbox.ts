@@ -111,9 +111,7 @@ export class Inbox {
         if (message.epoch === this.state.committee.epoch) this.parts.views.onNewView(message);
         break;
       case "complaint":
-        if (message.epoch !== this.state.committee.epoch) break;
-        if (this.parts.complaints.onComplaint(message, this.parts.inclusion.inclusionDelay))
-          this.parts.leaveView("P-8 COMPLAINTS");
+        this.onComplaint(from, message);
         break;
       case "evidence":
         this.parts.lanes.addEvidence(message);
@@ -214,6 +212,14 @@ export class Inbox {
     // S-3: request the missing predecessor from the sender, unless it arrives shortly.
     const isRequested = added.kind === "unlinked" && requests.gap(added.lane, [from]);
     return isRequested || lanes.version !== version;
+  }
+
+  private onComplaint(from: PeerKey, message: MessageOf<"complaint">): void {
+    const { committee, view } = this.state;
+    if (message.epoch > committee.epoch) return;
+    if (message.epoch < committee.epoch || message.view < view) this.sendProgress(from, message.epoch);
+    // P-12: a complaint has no timestamp, so any other peer could replay an expired one.
+    else if (committee.indexOf(from) === message.validator) this.parts.complaints.onComplaint(message);
   }
 
   private onViewChange(from: PeerKey, message: MessageOf<"viewChange">): void {

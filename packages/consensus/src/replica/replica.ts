@@ -347,8 +347,12 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     this.complaints.trackDue(this.sightings.dueSoon);
   }
 
-  leaveView(reason: string): void {
-    this.views.leaveFor(View.of(this.state.view + 1), reason);
+  /** P-5, P-12: complains if the view timer has expired, and leaves the view once a quorum complains. */
+  private reviewView(): void {
+    const { state, views } = this;
+    const isTimedOut = state.self !== undefined && this.pacemaker.tick(views.quorumHasLeft);
+    const reason = this.complaints.review(isTimedOut, (validator) => views.hasLeft(validator));
+    if (reason !== undefined) views.leaveFor(View.of(state.view + 1), reason);
   }
 
   /** Performs all work that has become possible. Each step may enable the next. */
@@ -432,11 +436,12 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     if (this.state.config.archives !== true) this.snapshotFetch.tick();
     this.complaints.tick();
     this.stragglers.tick();
-    if (state.self !== undefined && this.pacemaker.tick(this.views.quorumHasLeft))
-      this.leaveView("P-5 TIMER");
-    if (this.resend.tick(() => this.pacemaker.hasPendingWork || this.sightings.hasUnordered)) {
+    this.reviewView();
+    const complaint = this.complaints.own;
+    const isBusy = () =>
+      complaint !== undefined || this.pacemaker.hasPendingWork || this.sightings.hasUnordered;
+    if (this.resend.tick(isBusy)) {
       this.inclusion.offerAgain();
-      const complaint = this.complaints.ownComplaint;
       if (complaint !== undefined) state.out.broadcast(complaint);
     }
     this.scheduleWake();

@@ -147,7 +147,7 @@ export type ReplicaEvent =
   | { readonly kind: "delivered"; readonly height: Height; readonly transactions: number }
   | { readonly kind: "viewChange"; readonly view: View; readonly reason: string }
   | { readonly kind: "newView"; readonly view: View }
-  | { readonly kind: "complained"; readonly view: View }
+  | { readonly kind: "complained"; readonly view: View; readonly reason: string }
   /** P-3: two replicas computed different states for this height. Reported once per height. */
   | { readonly kind: "stateSplit"; readonly height: Height; readonly fields: readonly string[] }
   | { readonly kind: "equivocation"; readonly lane: ValidatorIndex | undefined }

@@ -52,10 +52,10 @@ test("P-5 a replica that receives only batches and finality certificates does no
   cluster.drops = (from, to, message) => from !== to && to === late && !allowedKinds.has(message.kind);
   for (let i = 0; i < 80; i++) cluster.submit(T0 + MS + BigInt(i) * 100n * MS, `t${i}`);
   cluster.run(T0 + 8_000n * MS);
-  const hasLeftView = (node: SmallNode) => node.events.some(({ event }) => event.kind === "viewChange");
-  expect([late.blocks.size, hasLeftView(late)]).toEqual([0, false]);
+  const hasTimedOut = (node: SmallNode) => node.events.some(({ event }) => event.kind === "complained");
+  expect([late.blocks.size, hasTimedOut(late)]).toEqual([0, false]);
   // It does time out once it sees no progress at all.
   allowedKinds.clear();
   cluster.run(T0 + 12_000n * MS);
-  expect(hasLeftView(late)).toBe(true);
+  expect(hasTimedOut(late)).toBe(true);
 });

@@ -1,4 +1,6 @@
+import { Epoch, must, View } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { Committee, complaintDigest } from "../../src/index.ts";
 import {
   assertOneChain,
   eventsOf,
@@ -8,7 +10,7 @@ import {
   signedTwice,
   submitMany,
 } from "../support/cluster-checks.ts";
-import { SmallCluster, T0 } from "../support/small-cluster.ts";
+import { CHAIN, SmallCluster, T0 } from "../support/small-cluster.ts";
 
 /**
  * The leader crashes when one replica has delivered a height that the others have only prepared. That replica
@@ -121,6 +123,17 @@ test("P-6 a replica counts COMMITs from a view it has left, so the others receiv
   cluster.drops = (from, to, { kind }) =>
     kind === "committed" || (kind === "commit" && from === silent && to === leaver);
   for (let i = 0; i < 8; i++) cluster.submit(T0 + BigInt(10 + 80 * i) * MS, `transaction ${i}`, i % 3);
+  cluster.run(T0 + 1_500n * MS);
+  // P-12: only this replica receives a quorum of complaints.
+  for (const from of [silent, cluster.at(3)]) {
+    const [epoch, view] = [Epoch.of(0), View.of(0)];
+    const validator = must(
+      new Committee(epoch, cluster.config.genesis.validators).indexOf(from.key),
+      "index",
+    );
+    const signature = from.signer.sign(complaintDigest(CHAIN, epoch, view));
+    cluster.inject(from, leaver, { kind: "complaint", epoch, view, validator, signature });
+  }
   cluster.run(T0 + 1_900n * MS);
   expect(eventsOf(leaver, "viewChange").length).toBe(1);
   expect(leaver.blocks.size).toBe(0);

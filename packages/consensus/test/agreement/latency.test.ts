@@ -140,11 +140,11 @@ describe("with a crashed first leader", () => {
         expect(eventsOf(node, "viewChange").map(({ event }) => event.view)).toEqual([...epochs].map(() => 1));
         expect(eventsOf(node, "newView").map(({ event }) => event.view)).toEqual([...epochs].map(() => 1));
       }
-      // 2 md to reach all lanes, the timeout, VIEW-CHANGE, NEW-VIEW with PRE-PREPARE, then two voting phases.
-      const change = core.SECOND + 6n * md;
-      const firsts = eventsOf(witness, "newView").map(({ at }) => at - core.SECOND - 4n * md + md);
+      // 2 md to reach all lanes, the timeout, complaints, VIEW-CHANGE, NEW-VIEW with PRE-PREPARE, two votes.
+      const change = core.SECOND + 7n * md;
+      const firsts = eventsOf(witness, "newView").map(({ at }) => at - core.SECOND - 4n * md);
       const isDelayed = (at: bigint): boolean =>
-        firsts.some((first) => at >= first && at < first + core.SECOND + 2n * md);
+        firsts.some((first) => at >= first && at < first + core.SECOND + 3n * md);
       // P-11: an epoch's last height is not executed speculatively.
       const endsEpoch = (txid: core.Txid): boolean =>
         [...witness.blocks.values()].some(

@@ -7,7 +7,7 @@ import { SmallCluster, T0 } from "../support/small-cluster.ts";
 const OUTAGE_SECONDS = 160;
 const PER_SECOND = 16;
 
-test("S-3, P-8, P-9 after an outage, the backlog is fetched less than twice and is ordered in a tenth of the time", () => {
+test("S-3, P-5, P-8, P-9 after an outage, the backlog is fetched less than twice and is ordered in a tenth of the time", () => {
   const cluster = new SmallCluster(4, { delay: 2n * MS });
   const stopped = [cluster.at(2), cluster.at(3)];
   const count = OUTAGE_SECONDS * PER_SECOND;
@@ -36,9 +36,21 @@ test("S-3, P-8, P-9 after an outage, the backlog is fetched less than twice and 
   expect(received.batches).toBeLessThan(1.5 * batches.size);
   // Requests that time out before the lag has been measured are repeated once.
   expect(received.bodies).toBeLessThan(2 * count);
-  // The outage ends view 0. View 1 can time out while the restarted validators fetch the data of its first cut.
+  // The outage ends view 0. View 1 must outlast the fetching of its first cut.
   for (const node of cluster.nodes) {
-    expect(eventsOf(node, "viewChange").length).toBeLessThanOrEqual(2);
-    expect([...eventsOf(node, "complained"), ...eventsOf(node, "rejectedCut")]).toEqual([]);
+    expect(eventsOf(node, "viewChange").map(({ event }) => event.view)).toEqual([1]);
+    const complaints = eventsOf(node, "complained").map(({ event }) => event);
+    expect(complaints.filter(({ view, reason }) => view > 0 || reason.startsWith("P-8"))).toEqual([]);
+    expect(eventsOf(node, "rejectedCut")).toEqual([]);
   }
+});
+
+test("P-5 a backlog delays the replacement of a silent leader by only four base timeouts", () => {
+  const cluster = new SmallCluster(4, { params: { laneAheadBatches: 8 } });
+  cluster.crash(cluster.at(0));
+  for (let i = 0; i < 100; i++) cluster.submit(T0 + BigInt(i + 1) * 60n * MS, `${i}`, 1);
+  cluster.run(T0 + 4_900n * MS);
+  expect(eventsOf(cluster.at(1), "viewChange")).toEqual([]);
+  cluster.run(T0 + 5_200n * MS);
+  expect(eventsOf(cluster.at(1), "newView")).toHaveLength(1);
 });

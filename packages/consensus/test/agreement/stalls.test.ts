@@ -44,5 +44,5 @@ test.each<Stalls>([
 
 test("P-8 a leader that stalls for more than 2Λ three times within 40Λ is replaced", () => {
   const cluster = runWith({ of: [0], ms: 800, at: [2, 4, 6] });
-  expect(reasonsOf(cluster, "viewChange")).toContain("P-8 COMPLAINTS");
+  expect(reasonsOf(cluster, "viewChange")).toContain("P-8 SLOW LEADER");
 });

@@ -84,6 +84,7 @@ class Rig {
   }
 
   get complained(): readonly MessageOf<"complaint">[] {
+    this.complaints.review(false, () => false);
     const effects = this.context.state.out.take();
     return effects.flatMap((it) =>
       it.kind === "broadcast" && it.message.kind === "complaint" ? [it.message] : [],
@@ -103,6 +104,7 @@ describe("the view timer", () => {
     expect(rig.pacemaker.deadlineAt).toBe(at(6_000n * MS));
     expect(rig.at(6_000n * MS - 1n).tick()).toBe(false);
     expect(rig.at(6_000n * MS).tick()).toBe(true);
+    expect(rig.pacemaker.nextAt).toBe(undefined);
   });
 
   test("P-5, P-9 lag that begins while the timer runs extends it, by at most 1 s", () => {
@@ -356,8 +358,10 @@ describe("complaints", () => {
     const rig = waiting();
     for (const height of [1, 2, 3]) stall(rig, height);
     expect(rig.complained).toHaveLength(1);
-    expect(rig.at(46n * LAMBDA).complaints.ownComplaint).toBeDefined();
-    expect(rig.at(47n * LAMBDA).complaints.ownComplaint).toBeUndefined();
+    expect(rig.at(46n * LAMBDA).complained).toEqual([]);
+    expect(rig.complaints.own).toBeDefined();
+    expect(rig.at(47n * LAMBDA).complained).toEqual([]);
+    expect(rig.complaints.own).toBeUndefined();
     for (const height of [4, 5, 6]) stall(rig, height);
     expect(rig.complained).toHaveLength(1);
   });
@@ -438,25 +442,52 @@ describe("complaints", () => {
     for (const height of [1, 2, 3]) stall(rig, height);
     expect(rig.complained).toEqual([]);
   });
+});
 
-  test("P-8 only f + 1 recent complaints about the current view trigger a view change", () => {
+describe("leaving a view", () => {
+  const LIFETIME = 3n * PARAMS.resendInterval;
+  /** The rig is validator 1. */
+  const receive = (rig: Rig, validator: number, view = 0) =>
+    rig.complaints.onComplaint({
+      kind: "complaint",
+      epoch: core.Epoch.of(0),
+      view: core.View.of(view),
+      validator: core.must(rig.context.state.committee.indexes[validator], "index"),
+      signature: new Uint8Array(64),
+    });
+  const review = (rig: Rig, isTimedOut: boolean, left: readonly number[] = []) =>
+    rig.complaints.review(isTimedOut, (it) => left.includes(it));
+  const finalize = ({ context: { state } }: Rig) => {
+    const hashes = { digest: core.ZERO_DIGEST, blockHash: core.ZERO_DIGEST, stateRoot: core.ZERO_DIGEST };
+    const rest = { nextValidatorsHash: undefined, liveHash: undefined, signers: [] };
+    state.highestFinality = { epoch: core.Epoch.of(0), height: core.Height.of(1), ...hashes, ...rest };
+  };
+
+  test("P-12 a timeout and f complaints are not enough, and the complaint ends with the timeout", () => {
     const rig = new Rig().at(0n);
-    const complain = (validator: number, view: number) =>
-      rig.complaints.onComplaint(
-        {
-          kind: "complaint",
-          epoch: core.Epoch.of(0),
-          view: core.View.of(view),
-          validator: core.must(rig.context.state.committee.indexes[validator], "index"),
-          signature: new Uint8Array(64),
-        },
-        LAMBDA,
-      );
-    expect(complain(3, 0)).toBe(false);
-    rig.at(40n * LAMBDA + 1n);
-    expect(complain(1, 0)).toBe(false);
-    expect(complain(1, 0)).toBe(false);
-    expect(complain(2, 3)).toBe(false);
-    expect(complain(3, 0)).toBe(true);
+    for (const validator of [1, 3, 3]) receive(rig, validator);
+    receive(rig, 2, 3);
+    expect(review(rig, true)).toBeUndefined();
+    expect(rig.complaints.own?.view).toBe(0);
+    expect(review(rig, false)).toBeUndefined();
+    expect(rig.complaints.own).toBeUndefined();
+  });
+
+  test("P-12 a replica joins f + 1 validators that have complained or left, without a timeout", () => {
+    const rig = new Rig().at(0n);
+    receive(rig, 3);
+    expect(review(rig, false, [3])).toBeUndefined();
+    expect(review(rig, false, [2])).toBe("P-12 COMPLAINTS");
+    expect(rig.complaints.own).toBeDefined();
+  });
+
+  test("P-12 a complaint expires after three resend intervals, but only if the chain has advanced", () => {
+    const rig = new Rig().at(0n);
+    receive(rig, 3);
+    expect(review(rig.at(100n * LIFETIME), false, [2])).toBeDefined();
+    receive(rig, 3);
+    finalize(rig);
+    expect(review(rig.at(101n * LIFETIME), false, [2])).toBeDefined();
+    expect(review(rig.at(101n * LIFETIME + 1n), false, [2])).toBeUndefined();
   });
 });

@@ -1,13 +1,16 @@
 import {
   type Admission,
   type Block,
+  Committee,
   type Effect,
   type ExecutionResult,
   type Input,
   type Message,
+  type MessageOf,
   ownMessage,
   type Replica,
   type SpeculativeResult,
+  type ValidatorKey,
   type WalRecord,
 } from "@touchmark/consensus";
 import { Height, must, type Nanos } from "@touchmark/core";
@@ -30,14 +33,14 @@ export class InstantHost {
   readonly fixture: Fixture;
   readonly records: WalRecord[] = [];
   incarnation = 1;
-  /** Batches created while `sendsBatches` was false. A replay sends them once it stops losing messages. */
+  /** Batches created while `isExploring` was true. A replay sends them once it stops losing messages. */
   readonly withheld: Message[] = [];
   /**
-   * Whether the host broadcasts the replica's new batches. This is off during exploration, because the model
-   * checker never delivers batches to peers. If a restarted leader still received its own new batches, it
-   * would propose a cut that no peer could vote for.
+   * The model checker delivers neither batches nor complaints. During exploration, the host therefore:
+   * - withholds new batches, or a restarted leader would propose a cut that no peer could vote for;
+   * - echoes a complaint from every validator, so that any replica whose timer fires leaves its view.
    */
-  sendsBatches = true;
+  isExploring = false;
   wakeAt: Nanos | undefined;
   private replica: Replica;
   private halted = false;
@@ -67,7 +70,7 @@ export class InstantHost {
     const outputs = must(this.fixture.initialInputs[this.index], "the initial inputs").flatMap((it) =>
       this.step(it),
     );
-    this.sendsBatches = false;
+    this.isExploring = true;
     return outputs;
   }
 
@@ -112,10 +115,12 @@ export class InstantHost {
         this.records.push(effect.record);
         break;
       case "broadcast":
-        if (effect.message.kind === "batch" && !this.sendsBatches) {
+        if (effect.message.kind === "batch" && this.isExploring) {
           this.withheld.push(effect.message);
           break;
         }
+        if (effect.message.kind === "complaint" && this.isExploring)
+          queue.push(...echoesOf(effect.message, this.fixture.keys).map((it) => ({ ...it, now })));
         outputs.push({ kind: "sent", message: effect.message, to: undefined, recordCount });
         queue.push({
           now,
@@ -150,6 +155,16 @@ export class InstantHost {
 /** P-11: the same state root as in `executedOf`. */
 export function speculatedOf({ height, blockHash }: Block): SpeculativeResult {
   return { height, blockHash, stateRoot: executedOf({ height, blockHash }).stateRoot };
+}
+
+/** P-12: the inputs by which every validator makes the same complaint. A replica checks no signatures. */
+export function echoesOf(complaint: MessageOf<"complaint">, keys: readonly ValidatorKey[]) {
+  const committee = new Committee(complaint.epoch, keys);
+  return committee.indexes.map((validator) => ({
+    kind: "message" as const,
+    from: committee.keyOf(validator),
+    message: ownMessage({ ...complaint, validator }),
+  }));
 }
 
 /** An execution result with only a state root: no timers and no validator changes. */

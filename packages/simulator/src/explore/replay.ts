@@ -149,7 +149,7 @@ export class ScheduleReplay {
     const events: Event[] = [];
     const end = from + HEALING_SECONDS * SECOND;
     for (const host of this.correctHosts) {
-      host.sendsBatches = true;
+      host.isExploring = false;
       this.wake(events, host, from);
     }
     for (const host of this.correctHosts) {

@@ -74,7 +74,7 @@ export const SYMBOLS: ReadonlyMap<string, readonly [symbol: string, meaning: str
   ["delivered", ["●", "delivered a height"]],
   ["final", ["○", "received the finality certificate"]],
   ["rejectedCut", ["⊘", "rejected a cut (V-2)"]],
-  ["complained", ["!", "complained about the leader (P-8)"]],
+  ["complained", ["!", "complained about the leader (P-12)"]],
   ["attack", ["✗", "attacked"]],
 ]);
 

@@ -36,7 +36,7 @@ import {
   toTxid,
   ZERO_DIGEST,
 } from "@touchmark/core";
-import { ACCEPT_ALL, executedOf, speculatedOf } from "../../src/explore/instant-host.ts";
+import { ACCEPT_ALL, echoesOf, executedOf, speculatedOf } from "../../src/explore/instant-host.ts";
 import { SimSignatures, simHasher } from "../../src/world/crypto.ts";
 import { RUN_EPOCH } from "../../src/world/time.ts";
 
@@ -164,6 +164,8 @@ export class ReplayHost {
     }
     if (effect.kind === "speculate") return [{ kind: "speculated", ...speculatedOf(effect.block) }];
     if (effect.kind !== "broadcast") return [];
+    // In a specification, any replica whose timer fires may leave its view.
+    if (effect.message.kind === "complaint") return echoesOf(effect.message, COMMITTEE.keys);
     // A specification delivers certificates only in steps of their own.
     const message =
       effect.message.kind === "preprepare"
