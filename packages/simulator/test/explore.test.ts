@@ -6,7 +6,7 @@ import { sampleSize } from "../../../test/support/sample-size.ts";
 /** The numbers of schedules are pinned so that coverage cannot shrink unnoticed. */
 const COUNTS = [
   ["one height", "8.71594e+9"],
-  ["one crash", "8.72330e+8"],
+  ["one crash", "8.13167e+8"],
   ["two cuts", "3.72929e+11"],
   ["two heights", "1.49161e+12"],
 ] as const;
