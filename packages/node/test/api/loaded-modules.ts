@@ -1,5 +1,5 @@
 /** Starts an HTTP server, and prints the modules that the process has loaded. */
-import { createRequire } from "node:module";
+import { Session } from "node:inspector";
 import { HttpServer } from "../../src/api/http/http-server.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
 
@@ -7,5 +7,8 @@ const server = await HttpServer.create({ limits: API_LIMITS, onFailure: () => un
 server.app.get("/", () => "");
 await server.listen({ host: "127.0.0.1", port: 0 });
 await server.close();
-const builtIn: unknown = Reflect.get(process, "moduleLoadList");
-process.stdout.write(JSON.stringify([builtIn, Object.keys(createRequire(import.meta.url).cache)]));
+// Enabling the debugger reports every script that has been loaded.
+const session = new Session();
+session.connect();
+session.on("Debugger.scriptParsed", ({ params }) => process.stdout.write(`${params.url}\n`));
+session.post("Debugger.enable");

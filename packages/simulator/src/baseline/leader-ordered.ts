@@ -81,6 +81,7 @@ export class LeaderOrdered implements StateMachine<Input, Effect> {
       case "message":
         this.receive(input.from, input.message);
         break;
+      case "speculated":
       case "tick":
         break;
     }
