@@ -11,7 +11,7 @@ import { Load, NODES } from "./load.ts";
 import { FULL_SIZES, Method, type Sizes, TINY_SIZES } from "./method.ts";
 import { RECORD, SyncedFile } from "./synced-file.ts";
 
-/** Finality takes six consecutive messages, each written to disk before it is sent. */
+/** Without speculation (P-11), finality takes six messages, each written to disk before it is sent. */
 const ROUND_TRIPS = 3;
 const FINALITIES = 15;
 const [VERIFY_MS, VERIFY_MS_TINY] = [1_000, 50] as const;

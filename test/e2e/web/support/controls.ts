@@ -11,20 +11,32 @@ export function card(page: Page, title: string): Locator {
   return page.locator(".card", { has: page.getByRole("heading", { name: title, exact: true }) });
 }
 
+/** Runs in the page. A dialog can open after its code has loaded, and can close again within one frame. */
+const AWAIT_DIALOG = `{
+  const check = () => {
+    globalThis.isAwaitingDialog = document.querySelector(".action-dialog") === null;
+    if (!globalThis.isAwaitingDialog) observer.disconnect();
+  };
+  const observer = new MutationObserver(check);
+  observer.observe(document.body, { childList: true, subtree: true });
+  check();
+}`;
+
 /** Clicks a button that starts an action, and signs until the action has finished. Throws the action's error. */
 export async function press(scope: Page | Locator, name: string | RegExp): Promise<void> {
   const trigger = button(scope, name);
+  await trigger.waitFor();
+  await trigger.page().evaluate(AWAIT_DIALOG);
   await trigger.click();
   await signUntilDone(trigger.page());
 }
 
-/** The click that starts an action also opens its dialog. */
 async function signUntilDone(page: Page): Promise<void> {
   for (;;) {
     // Checked on every frame. A locator would check less and less often, and so wait longer than necessary.
     const state = await page.waitForFunction(() => {
       const dialog = Object(globalThis).document.querySelector(".action-dialog");
-      if (dialog === null) return "done";
+      if (dialog === null) return !Object(globalThis).isAwaitingDialog && "done";
       const canSign = dialog.querySelector("[type=submit]")?.textContent === "Sign";
       return dialog.querySelector("[role=alert]")?.innerText ?? (canSign && "sign");
     });
