@@ -13,12 +13,21 @@ const GRACE_MAX = SECOND;
  */
 export class LaneCensorship implements Property {
   readonly name: PropertyName = "lane-censorship";
-  readonly kinds: readonly RunEventKind[] = ["submitted", "received", "signed", "crashed", "clockSet"];
+  readonly kinds: readonly RunEventKind[] = [
+    "submitted",
+    "received",
+    "signed",
+    "crashed",
+    "clockSet",
+    "replicaEvent",
+  ];
   private readonly log: RunLog;
   /** A restart or a step of the clock invalidates the times that a host has measured. */
   private readonly exempt = new Set<number>();
   /** When a host first received a proposal, by host and digest. */
   private readonly arrivals = new Map<string, bigint>();
+  /** The last height that each host delivered. A vote for a committed cut cannot omit anything more. */
+  private readonly delivered = new Map<number, number>();
   private readonly submitted = { count: 0, bytes: 0 };
   private readonly violations: string[] = [];
 
@@ -32,6 +41,8 @@ export class LaneCensorship implements Property {
     else if (event.kind === "submitted") {
       this.submitted.count++;
       this.submitted.bytes += event.bytes;
+    } else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "delivered") {
+      this.delivered.set(host, event.replicaEvent.height);
     } else if (event.kind === "received" && event.message.kind === "preprepare") {
       const name = `${host} ${this.log.statements.of(event.message)?.value}`;
       if (!this.arrivals.has(name)) this.arrivals.set(name, at);
@@ -59,6 +70,7 @@ export class LaneCensorship implements Property {
     const advances = statements.cutOf(bytesToKey(cut.parent))?.tips[lane]?.seq !== seq;
     if (key === undefined || this.exempt.has(host) || mayBeFull || advances || seq >= laneAheadBatches)
       return;
+    if (cut.height <= (this.delivered.get(host) ?? 0)) return;
     const sentAt = batches.ownOf(key).find((it) => it.batch.seq === seq + 1)?.own.at;
     // The second inclusion delay is time to offer the batch to the leader.
     if (sentAt !== undefined && arrivedAt - sentAt > 2n * inclusionDelay + GRACE_MAX)
