@@ -264,7 +264,7 @@ test.each([
     validator.loop.step({ kind: "tick" });
     expect(validator.blocks.has(1)).toBe(isAtOnce);
     await until(() => validator.blocks.has(1));
-    // N-396: another cut of the same height does not stand in for the delivered one.
+    // N-396: the WAL needs the delivered cut, even if it has another cut of that height.
     const cuts = validator.wal.durable.flatMap((it) => (it.kind === "cut" ? [it.cut] : []));
     expect(cuts).toEqual(isPrepared ? [block.cut] : [preparedCut, block.cut]);
   },
