@@ -58,8 +58,11 @@ const recovery = tuple({
 });
 export type Recovery = ValueOf<typeof recovery>;
 
-/** FUND marks the community fund, which acts only through proposals (I-13). */
-const PARTICIPANT_STATUSES = ["UNVERIFIED", "VERIFIED", "SUSPENDED", "CLOSED", "FUND"] as const;
+/**
+ * FUND marks the community fund, which acts only through proposals (I-13). ADMITTED marks a customer whose
+ * identity no registrar has checked.
+ */
+const PARTICIPANT_STATUSES = ["UNVERIFIED", "VERIFIED", "SUSPENDED", "CLOSED", "FUND", "ADMITTED"] as const;
 export const AFFILIATES_MAX = 16;
 
 const participantSchema = tuple({
@@ -81,7 +84,7 @@ const participantSchema = tuple({
   registrar: optional(acct),
   status: choice(PARTICIPANT_STATUSES),
   /** The status to restore when the suspension ends. */
-  suspendedFrom: optional(choice(["UNVERIFIED", "VERIFIED"])),
+  suspendedFrom: optional(choice(["UNVERIFIED", "VERIFIED", "ADMITTED"])),
   /** When a suspension imposed by a registrar ends. Absent if a proposal made the suspension indefinite. */
   suspendedUntil: optional(Nanos.schema),
   /** The registrar cannot suspend the participant again until after this time. */
@@ -115,6 +118,11 @@ export const participantNames = keyspace(
 /** Whether the participant has the role at `now`. The expiry time is inclusive. */
 export function hasRole(participant: Participant, role: Role, now: Nanos): boolean {
   return participant.roles.some((it) => it.role === role && (it.until === undefined || now <= it.until));
+}
+
+/** Whether the participant may buy and store files. */
+export function isCustomer({ status }: Pick<Participant, "status">): boolean {
+  return status === "VERIFIED" || status === "ADMITTED";
 }
 
 const accountUsageSchema = tuple({

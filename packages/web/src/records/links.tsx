@@ -44,6 +44,7 @@ export function DesignLink({ version }: { readonly version: Id<"vers"> }) {
 export const ParticipantBadge = statusBadge<Participant["status"]>({
   UNVERIFIED: ["Unverified", "warning"],
   VERIFIED: ["Verified", "success"],
+  ADMITTED: ["Customer", "success"],
   SUSPENDED: ["Suspended", "danger"],
   CLOSED: ["Closed", "neutral"],
   FUND: ["Fund", "info"],

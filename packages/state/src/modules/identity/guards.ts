@@ -15,6 +15,7 @@ import {
   accountUsage,
   delegations,
   hasRole,
+  isCustomer,
   type Machine,
   machines,
   type Participant,
@@ -49,6 +50,13 @@ export function requireNotClosed(ctx: Context, id: Id<"acct">): Participant {
 export function requireVerified(ctx: Context, id: Id<"acct">): Participant {
   const participant = ctx.require(participants, id);
   check(participant.status === "VERIFIED", "NOT_VERIFIED");
+  return participant;
+}
+
+/** Returns the participant if it is verified or admitted. Use it for what a private customer may do. */
+export function requireCustomer(ctx: Context, id: Id<"acct">): Participant {
+  const participant = ctx.require(participants, id);
+  check(isCustomer(participant), "NOT_VERIFIED");
   return participant;
 }
 
