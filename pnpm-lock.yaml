@@ -274,6 +274,9 @@ importers:
       '@touchmark/core':
         specifier: workspace:*
         version: link:../core
+      '@touchmark/integrations':
+        specifier: workspace:*
+        version: link:../integrations
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state

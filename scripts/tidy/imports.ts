@@ -71,7 +71,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
       "devnet",
     ],
   ],
-  ["devnet", ["core", "state", "api", "client", "client/native", "tasks"]],
+  ["devnet", ["core", "state", "api", "client", "client/native", "tasks", "standards", "integrations"]],
   ["web", ["core", "state", "api", "client", "tasks", "standards"]],
   // An example stands for a package outside this repository.
   ["examples", ["core", "consensus", "state"]],

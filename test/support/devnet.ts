@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Actors, existingDevnet } from "@touchmark/devnet";
+import { Actors, DevnetServers, existingDevnet } from "@touchmark/devnet";
 import { inject, vi } from "vitest";
 import { type RunOptions, type RunResult, TestUser } from "../../packages/cli/test/support/test-io.ts";
 import { claimPorts } from "./ports.ts";
@@ -97,6 +97,8 @@ export class DevnetCli {
 
 /** A devnet whose `touchmark devnet` command runs in this process. Its node is a child process. */
 export class TestDevnet extends DevnetCli {
+  /** The registrar's and the issuer's servers. A test that needs them calls `servers.start()`. */
+  readonly servers = new DevnetServers(this.actors);
   private readonly nodeEnv: NodeEnv;
   private running: { readonly interrupt: AbortController; readonly ended: Promise<RunResult> } | undefined;
 
@@ -115,13 +117,14 @@ export class TestDevnet extends DevnetCli {
         if (text.includes("Press Ctrl-C")) resolve(output);
       };
       const options = { interrupted: interrupt.signal, onOut, env: this.nodeEnv };
-      const ended = runDevnetCommand(this.user, ["--home", this.home, ...flags], options);
+      const ended = runDevnetCommand(this.user, ["--home", this.home, "--no-servers", ...flags], options);
       this.running = { interrupt, ended };
       ended.then(({ out, err }) => reject(new Error(`the devnet exited:\n${out}${err}`)), reject);
     });
   }
 
   async stop(): Promise<void> {
+    await this.servers.stop();
     this.running?.interrupt.abort("SIGINT");
     await this.running?.ended;
     this.running = undefined;

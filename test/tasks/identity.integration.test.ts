@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { buildTransaction, op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex } from "@touchmark/core";
+import { listServers } from "@touchmark/tasks";
 import * as identity from "@touchmark/tasks/identity";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
@@ -46,6 +47,11 @@ taskStories("identity", {
     const { credential = "" } = await story.example(identity.createCredential);
     await story.example(identity.revokeCredential, { "cred1…": credential });
     expect(await story.run(`participant credential show ${credential} --as mia`)).toContain("REVOKED");
+
+    await story.example(identity.setServer);
+    expect(await listServers(await story.as("cy"), "registrar")).toMatchObject([
+      { url: "https://registrar.example.org" },
+    ]);
 
     await story.example(identity.closeAccount);
     expect(await show(story, "dana")).toMatchObject({ status: "CLOSED" });

@@ -117,9 +117,25 @@ export function channelPortBase({ portBase, validators }: Devnet): number {
   return portBase + PORT_STRIDE * (validators + 1);
 }
 
-/** The port is the last one in the first node's range. */
-export function serviceUrl({ portBase }: Pick<Devnet, "portBase">): string {
-  return `http://127.0.0.1:${portBase + PORT_STRIDE - 1}`;
+/** The ports in the first node's range that the node does not use. */
+const SERVICE_PORT_OFFSETS = {
+  registrar: 4,
+  issuer: 5,
+  smtp: 6,
+  mailViewer: 7,
+  testBank: 8,
+  service: 9,
+} as const;
+
+export function servicePort(
+  { portBase }: Pick<Devnet, "portBase">,
+  name: keyof typeof SERVICE_PORT_OFFSETS,
+): number {
+  return portBase + SERVICE_PORT_OFFSETS[name];
+}
+
+export function serviceUrl(devnet: Pick<Devnet, "portBase">): string {
+  return `http://127.0.0.1:${servicePort(devnet, "service")}`;
 }
 
 export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number): string {

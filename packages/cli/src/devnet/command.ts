@@ -12,6 +12,7 @@ import {
   type Demo,
   type DemoOutput,
   DevnetChannel,
+  DevnetServers,
   DevnetService,
   existingDevnet,
   giveMoney,
@@ -48,6 +49,7 @@ interface DevnetOptions {
   readonly access?: Access;
   readonly demo?: true | readonly string[];
   readonly exit?: boolean;
+  readonly servers?: boolean;
   readonly protocol?: string;
 }
 
@@ -69,6 +71,7 @@ export function addDevnetCommand(
     )
     .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
     .option("--protocol <file>", "Run a consensus fork: a file that exports createReplica")
+    .option("--no-servers", "Do not start the registrar's and the issuer's servers")
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
       const session = sessionOf(command);
@@ -140,7 +143,7 @@ function checkDemoNames(demo: DevnetOptions["demo"]): void {
 async function runDevnet(
   session: Session,
   directory: string,
-  { validators, portBase, access, demo, exit, protocol }: DevnetOptions,
+  { validators, portBase, access, demo, exit, protocol, servers: hasServers }: DevnetOptions,
 ) {
   const { io, out } = session;
   checkDemoNames(demo);
@@ -160,7 +163,8 @@ async function runDevnet(
   const channel = new DevnetChannel(io, actors);
   const failed = AbortSignal.any([nodes.failed, channel.failed]);
   const signal = AbortSignal.any([io.interrupted, failed]);
-  const stop = () => channel.stop().finally(() => nodes.stop());
+  const servers = new DevnetServers(actors);
+  const stop = () => Promise.all([servers.stop(), channel.stop()]).finally(() => nodes.stop());
   const service = new DevnetService(actors, channel);
   try {
     await nodes.waitUntilHealthy(signal);
@@ -169,7 +173,7 @@ async function runDevnet(
     const selection = saveNetwork(session, devnet);
     if (!signal.aborted) await setUp(actors);
     if (!signal.aborted && channel.exists) await channel.start();
-    const unit = await runDemos({ actors, out: demoOutput(out), channel }, nodes, demo).catch(
+    const unit = await runDemos({ actors, out: demoOutput(out), channel, servers }, nodes, demo).catch(
       (error: unknown) => {
         // Users may have changed what the demo needs, and their network must still start.
         const failure = exit === true || signal.aborted ? undefined : toCliError(error);
@@ -182,6 +186,7 @@ async function runDevnet(
         return undefined;
       },
     );
+    if (hasServers && exit !== true && !signal.aborted) await servers.start();
     printWelcome(session, devnet, { selection, unit });
     if (exit !== true) await watch(session, nodes, signal);
     failed.throwIfAborted();

@@ -5,6 +5,8 @@ export const TOP_LEVEL = {
   "Buying and selling": {
     inbox: "Show what waits for you",
     search: "Find designs and makers",
+    shop: "Prices, purchases, rate cards and reviews",
+    message: "Encrypted messages",
     design: "Designs, kits and licences",
     order: "Orders, from escrow to settlement",
     trade: "Offers, requests for quotes, bids and contracts",

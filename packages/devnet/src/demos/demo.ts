@@ -9,6 +9,7 @@ import type { Actors } from "../actors.ts";
 import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
+import type { DevnetServers } from "../servers.ts";
 
 export const POLL_MS = 200;
 
@@ -32,6 +33,8 @@ export interface Demo {
   readonly apis: readonly Api[];
   readonly out: DemoOutput;
   readonly channel: DevnetChannel;
+  /** A demo that needs the servers starts them. */
+  readonly servers: DevnetServers;
 }
 
 export function mismatchError(message: string): DevnetError {

@@ -8,11 +8,12 @@ import {
   tapRequest,
   tapResponse,
 } from "@touchmark/client";
-import { fromJson, idToText, isRejection, type Schema, toJson } from "@touchmark/core";
+import { idToText, type Schema, toJson } from "@touchmark/core";
 import { parseMasterKey, sunKeysOf } from "@touchmark/standards";
 import { requireOwnRole } from "@touchmark/tasks";
-import { HttpError, toHttpError } from "../server/http-error.ts";
+import { toHttpError } from "../server/http-error.ts";
 import type { Call, Integration, ServerContext } from "../server/integration.ts";
+import { parseBody } from "../server/json-body.ts";
 import { errorPage } from "./error-page.ts";
 import { TapVerifier } from "./verifier.ts";
 
@@ -21,13 +22,6 @@ const KEY_FILE = "master-key-file";
 const BODY_BYTES_MAX = 4_096;
 /** SE-1: a seal has at most 16 verifiers. */
 const PEERS_MAX = 15;
-/** The passport of any node may call the verifier. The routes use no cookies or other credentials. */
-const HEADERS = {
-  "access-control-allow-origin": "*",
-  "access-control-allow-headers": "content-type",
-  "cache-control": "no-store",
-  "referrer-policy": "no-referrer",
-};
 
 function readMasterKey(config: ConfigSection, path: string): Uint8Array {
   let text: string;
@@ -53,25 +47,9 @@ function readPeers(config: ConfigSection): readonly string[] {
   );
 }
 
-function parseJson(body: Uint8Array): unknown {
-  try {
-    return JSON.parse(new TextDecoder().decode(body));
-  } catch {
-    return undefined;
-  }
-}
-
-function parseBody<T>(schema: Schema<T>, body: Uint8Array): T {
-  const value = fromJson(schema, parseJson(body));
-  if (isRejection(value))
-    throw new HttpError(400, "BODY_MALFORMED", `Expected the JSON of a tap request (${value}).`);
-  return value;
-}
-
 /** Only redirects. The passport's script submits the tap, so link previews and HEAD requests leave it unused. */
 async function openTap({ settings }: ServerContext, verifier: TapVerifier, { request, reply, client }: Call) {
   const url = settings.publicUrl + request.url;
-  reply.headers(HEADERS);
   if (request.headers.accept?.startsWith("application/json"))
     return toJson(tappedSealResponse, { seal: (await verifier.identify(client, url)).seal });
   try {
@@ -92,19 +70,13 @@ function addPost<T>(
   schema: Schema<T>,
   handle: (request: T) => Promise<TapResponse>,
 ): void {
-  const route = { path: `${TAP_PATH}/${name}`, access: "public", bodyBytesMax: BODY_BYTES_MAX } as const;
   server.route({
-    ...route,
-    method: "OPTIONS",
-    handle: ({ reply }: Call) => void reply.code(204).headers(HEADERS),
-  });
-  server.route({
-    ...route,
     method: "POST",
-    async handle({ reply, body }: Call) {
-      reply.headers(HEADERS);
-      return toJson(tapResponse, await handle(parseBody(schema, body)));
-    },
+    path: `${TAP_PATH}/${name}`,
+    access: "public",
+    cors: true,
+    bodyBytesMax: BODY_BYTES_MAX,
+    handle: async ({ body }: Call) => toJson(tapResponse, await handle(parseBody(schema, body))),
   });
 }
 
@@ -122,6 +94,7 @@ export const ntag: Integration = {
         method: "GET",
         path: TAP_PATH,
         access: "public",
+        cors: true,
         handle: (it) => openTap(server, verifier, it),
       });
       // These two read the seal's counter as the organisation. They reveal only whether the caller's URL is new.

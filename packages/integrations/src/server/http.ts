@@ -18,6 +18,14 @@ const PATH_PARAMETER_MAX = 2_048;
 /** Above this, public requests get 503, so that they cannot use up the server's rate limit at the node. */
 const PUBLIC_REQUESTS_MAX = 64;
 const NO_SNIFF = { "x-content-type-options": "nosniff" };
+/** No route uses cookies, so a page of another origin gains nothing that it could not request itself. */
+const CORS = {
+  "access-control-allow-origin": "*",
+  "access-control-allow-headers": "content-type",
+  "access-control-max-age": "600",
+  "cache-control": "no-store",
+  "referrer-policy": "no-referrer",
+};
 
 export interface HttpOptions {
   readonly settings: ServerSettings;
@@ -85,12 +93,16 @@ export class HttpServer {
   }
 
   add(route: Route): void {
-    const { access } = route;
+    const { access, path: url } = route;
+    const headers = route.access === "public" && route.cors ? CORS : {};
+    if (headers === CORS && !this.app.hasRoute({ method: "OPTIONS", url }))
+      this.app.options(url, (_, reply) => reply.code(204).headers(CORS).send());
     this.app.route({
       method: route.method,
-      url: route.path,
+      url,
       bodyLimit: route.bodyBytesMax ?? BODY_BYTES_MAX,
       onRequest: (request, reply, done) => {
+        reply.headers(headers);
         if (access === "public") this.limitRate(request, reply);
         else this.authorise(request, reply, access.scope);
         done();

@@ -34,7 +34,12 @@ interface RouteBase {
 /** A handler returns the response body. An object is sent as JSON. It throws `HttpError` for a bad request. */
 export type Route = RouteBase &
   (
-    | { readonly access: "public"; handle(call: Call): unknown }
+    | {
+        readonly access: "public";
+        /** Lets pages of any origin call the route. Its responses are not cached. */
+        readonly cors?: true;
+        handle(call: Call): unknown;
+      }
     | { readonly access: { readonly scope: string }; handle(call: Call, caller: ApiKey): unknown }
   );
 

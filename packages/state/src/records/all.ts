@@ -28,6 +28,7 @@ import { reputationManifest } from "./reputation.ts";
 import { rewardsManifest } from "./rewards.ts";
 import { rfqsManifest } from "./rfqs.ts";
 import { sealsManifest } from "./seals.ts";
+import { serversManifest } from "./servers.ts";
 import { unitsManifest } from "./units.ts";
 import { warrantiesManifest } from "./warranties.ts";
 
@@ -55,12 +56,14 @@ export * from "./reputation.ts";
 export * from "./rewards.ts";
 export * from "./rfqs.ts";
 export * from "./seals.ts";
+export * from "./servers.ts";
 export * from "./units.ts";
 export * from "./warranties.ts";
 
 const ALL = [
   engineManifest,
   identityManifest,
+  serversManifest,
   certificationManifest,
   materialsManifest,
   arbitrationManifest,

@@ -1,5 +1,7 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { machines } from "../../src/records/identity.ts";
+import { SERVERS_MAX, servers } from "../../src/records/servers.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {
   code,
@@ -124,6 +126,8 @@ function issue(ledger: Ledger, to = "Mia") {
   const fields = { subject: ledger.id(to), type: "ISO 9001", digest: digestOf("paper"), until: undefined };
   return { kind: "credential.issue", ...fields } as const;
 }
+
+const SET_SERVER = { kind: "participant.setServer", url: "https://example.org" } as const;
 
 function revokeCredential(ledger: Ledger, duration?: bigint) {
   const until = duration === undefined ? undefined : later(ledger, duration);
@@ -281,6 +285,15 @@ const SESSIONS_DELEGATIONS_CREDENTIALS = casesOf(setup, {
     NOT_FOUND: (it) => code(it, "Aud", { ...issue(it), subject: UNKNOWN_ACCOUNT }),
     CLOSED: (it) => [close(it, "Mia"), code(it, "Aud", issue(it))],
     DEADLINE_PASSED: (it) => code(it, "Aud", { ...issue(it), until: it.now }),
+  },
+  "participant.setServer": {
+    ok: (it) => code(it, "Reg", SET_SERVER),
+    ROLE_MISSING: (it) => code(it, "Cy", SET_SERVER),
+    TOO_MANY_SERVERS: (it) => {
+      const other = { participant: it.id("Reg2"), url: SET_SERVER.url };
+      it.plant(servers, SINGLETON_KEY, new Array(SERVERS_MAX).fill(other));
+      code(it, "Reg", SET_SERVER);
+    },
   },
   "credential.revoke": {
     ok: (it) => code(it, "Aud", revokeCredential(it)),

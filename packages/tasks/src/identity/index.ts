@@ -8,4 +8,5 @@ export * from "./participants.ts";
 export * from "./profiles.ts";
 export * from "./registration.ts";
 export { describeScope, operationNamed, type ScopeInput } from "./scopes.ts";
+export * from "./servers.ts";
 export * from "./sessions.ts";

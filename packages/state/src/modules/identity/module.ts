@@ -5,6 +5,7 @@ import * as equipment from "./equipment.ts";
 import { reportCondition } from "./machine-conditions.ts";
 import * as keys from "./participant-keys.ts";
 import * as participants from "./participants.ts";
+import { setServer } from "./servers.ts";
 import * as sessions from "./sessions.ts";
 
 /** Participants, their keys, machines, sessions, delegations and credentials. */
@@ -24,6 +25,7 @@ export const identityModule = {
     "participant.recover": keys.recover,
     "participant.object": keys.raiseObjection,
     "participant.recoverSecond": keys.recoverSecond,
+    "participant.setServer": setServer,
     "participant.close": participants.closeParticipant,
     "machine.register": equipment.register,
     "machine.update": equipment.update,

@@ -262,6 +262,11 @@ function credentialIssue(world: World): WalkAction {
   return world.by(issuer, { kind: "credential.issue", ...fields });
 }
 
+function setServer(world: World): WalkAction {
+  const url = world.chance(0.8) ? "https://example.org" : undefined;
+  return world.by(world.withRole("registrar"), { kind: "participant.setServer", url });
+}
+
 function credentialRevoke(world: World): WalkAction | undefined {
   const found = world.pickLikely(
     credentials,
@@ -344,5 +349,6 @@ export const identityActions: ActionTable<keyof (typeof identityModule)["operati
   "delegation.accept": [2, delegationAccept],
   "delegation.revoke": [0.5, delegationRevoke],
   "credential.issue": [1, credentialIssue],
+  "participant.setServer": [0.5, setServer],
   "credential.revoke": [0.7, credentialRevoke],
 };

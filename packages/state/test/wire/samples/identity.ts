@@ -65,6 +65,7 @@ export const identitySamples: Samples = {
     { kind: "delegation.revoke", from: ada, to: ben },
     { kind: "credential.issue", subject: ada, type: "ISO 9001", digest, until },
     { kind: "credential.revoke", credential },
+    { kind: "participant.setServer", url: "https://example.org" },
   ],
   timers: [
     { kind: "participant.suspensionEnds", participant: ada },
@@ -120,5 +121,6 @@ export const identitySamples: Samples = {
     { kind: "delegation.expired", ...pair },
     { kind: "credential.issued", credential, issuer: reg, subject: ada, type: "ISO 9001", digest, until },
     { kind: "credential.revoked", credential, issuer: reg, subject: ada },
+    { kind: "participant.serverSet", participant: reg, url: "https://example.org" },
   ],
 };

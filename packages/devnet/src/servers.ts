@@ -1,0 +1,75 @@
+/** The registrar's and the issuer's integration servers. They run in the devnet's process. */
+import { appendFileSync } from "node:fs";
+import { join } from "node:path";
+import { ConfigSection } from "@touchmark/client";
+import { Journal } from "@touchmark/client/native";
+import { serverOf } from "@touchmark/tasks";
+import { setServer } from "@touchmark/tasks/identity";
+import type { Actors } from "./actors.ts";
+import { apiUrl, servicePort } from "./devnet-home.ts";
+
+interface ServerOptions {
+  /** The participant that runs the server. */
+  readonly owner: string;
+  readonly port: number;
+  /** The features' sections of the configuration file. */
+  readonly sections: object;
+  /** The name of the key that the server signs with. The default is the owner's. */
+  readonly key?: string;
+}
+
+export class DevnetServers {
+  private readonly actors: Actors;
+  private readonly cleanups: (() => unknown)[] = [];
+  private starting: Promise<void> | undefined;
+
+  constructor(actors: Actors) {
+    this.actors = actors;
+  }
+
+  /** Starts the servers, unless they have been started already. */
+  start(): Promise<void> {
+    this.starting ??= this.startRegistrar().then(() => this.startIssuer());
+    return this.starting;
+  }
+
+  async stop(): Promise<void> {
+    await this.starting?.catch(() => undefined);
+    for (const cleanup of this.cleanups.splice(0).toReversed()) await cleanup();
+    this.starting = undefined;
+  }
+
+  private async startRegistrar(): Promise<void> {
+    const port = servicePort(this.actors.devnet, "registrar");
+    await this.serve({ owner: "registrar", port, sections: {} });
+  }
+
+  private async startIssuer(): Promise<void> {
+    const port = servicePort(this.actors.devnet, "issuer");
+    await this.serve({ owner: "bank", port, sections: {} });
+  }
+
+  /** The data directory is the default of `touchmark integrations --as OWNER`, so those commands work on it. */
+  private async serve({ owner, port, sections, key = owner }: ServerOptions): Promise<void> {
+    // Imported only now, so that other commands start quickly.
+    const { INTEGRATIONS, planServer, startServer } = await import("@touchmark/integrations");
+    const { actors } = this;
+    const { directory } = actors.devnet;
+    const config = ConfigSection.parse(
+      `${owner}.yaml`,
+      JSON.stringify({ port, history: "none", ...sections }),
+      "",
+    );
+    const dataDirectory = join(directory, "integrations", owner);
+    const plan = planServer(INTEGRATIONS, config, { nodeUrl: apiUrl(actors.devnet, 0), dataDirectory });
+    const logAt = (level: string) => (message: string) =>
+      appendFileSync(join(directory, "logs", `${owner}-server.log`), `${level}  ${message}\n`);
+    const log = { info: logAt("info"), warn: logAt("warn") };
+    const { options } = await actors.as(key);
+    const store = Journal.unattendedStore(dataDirectory);
+    const server = await startServer(plan, { ...options, store, onWarning: log.warn }, log);
+    this.cleanups.push(() => server.stop());
+    const [client, url] = [await actors.as(owner), plan.settings.publicUrl];
+    if ((await serverOf(client, actors.account(owner))) !== url) await setServer(client, { url });
+  }
+}

@@ -1,0 +1,18 @@
+import { fromJson, isRejection, type Schema } from "@touchmark/core";
+import { HttpError } from "./http-error.ts";
+
+function parseJson(body: Uint8Array): unknown {
+  try {
+    return JSON.parse(new TextDecoder().decode(body));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Decodes a request's JSON body, or throws a 400 error. */
+export function parseBody<T>(schema: Schema<T>, body: Uint8Array): T {
+  const value = fromJson(schema, parseJson(body));
+  if (isRejection(value))
+    throw new HttpError(400, "BODY_MALFORMED", `The request's JSON is invalid (${value}).`);
+  return value;
+}
