@@ -138,6 +138,7 @@ export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/orders/proposals
 export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/orders/settlement.ts";
 export {
   bpsOf,
+  chargesOf,
   type Division,
   dividePayment,
   escrowTotal,

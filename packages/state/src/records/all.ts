@@ -22,6 +22,7 @@ import { materialsManifest } from "./materials.ts";
 import { metersManifest } from "./meters.ts";
 import { ordersManifest } from "./orders.ts";
 import { paymentsManifest } from "./payments.ts";
+import { rateCardsManifest } from "./rate-cards.ts";
 import { recallsManifest } from "./recalls.ts";
 import { remanufactureManifest } from "./remanufacture.ts";
 import { reputationManifest } from "./reputation.ts";
@@ -50,6 +51,7 @@ export * from "./materials.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";
 export * from "./payments.ts";
+export * from "./rate-cards.ts";
 export * from "./recalls.ts";
 export * from "./remanufacture.ts";
 export * from "./reputation.ts";
@@ -73,6 +75,7 @@ const ALL = [
   filesManifest,
   paymentsManifest,
   ordersManifest,
+  rateCardsManifest,
   rfqsManifest,
   financeManifest,
   billsManifest,

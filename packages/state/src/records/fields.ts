@@ -38,6 +38,9 @@ export function isCurrencyCode(code: string): boolean {
 
 export const currencyCode = where(text(1, CODE_BYTES_MAX), isCurrencyCode);
 
+/** An ISO 3166-1 alpha-2 code. */
+export const countryCode = where(text(2, 2), (code) => /^[A-Z]{2}$/.test(code));
+
 const CHAIN_NAME = /^[a-z][a-z0-9-]{1,30}[a-z0-9]$/;
 export const chainName = where(text(3, 32), (name) => CHAIN_NAME.test(name));
 

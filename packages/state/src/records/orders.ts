@@ -23,10 +23,11 @@ import { keyspace, type Parties } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
 import { standardId } from "./certification.ts";
 import { bps, payoutTable, versionId } from "./designs.ts";
-import { choice, countSchema, currencyCode } from "./fields.ts";
+import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
 import { advanceId, advances, invoiceId, paymentTermsSchema } from "./finance.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
+import { colourName, materialName, rateCardId, taxRate } from "./rate-cards.ts";
 
 export const orderId = idSchema("ordr");
 export const offerId = idSchema("offr");
@@ -99,6 +100,8 @@ const terms = tuple({
   dueAt: Nanos.schema,
   fundBps: bps,
   paymentTerms,
+  /** A-15: what a rate-card order costs besides its units. `chargesOf` computes the amounts. */
+  charges: trailing(tuple({ shipping: Amount.schema, taxBps: taxRate })),
 });
 export type Terms = ValueOf<typeof terms>;
 
@@ -143,6 +146,26 @@ export const orderProposal = variant({
 });
 export type OrderProposal = ValueOf<typeof orderProposal>;
 
+/** A-14: what the buyer of a rate-card order chose. */
+const purchase = tuple({
+  card: rateCardId,
+  revision: countSchema,
+  material: materialName,
+  colour: colourName,
+  /** The destination, and the salted digest of the delivery address. No event repeats them. */
+  country: countryCode,
+  addressDigest: digestSchema,
+  /** Delivery is expected this long after shipping. */
+  transitTime: Duration.schema,
+  /** A-17: until when the maker can leave the order. Set on acceptance. */
+  checkUntil: optional(Nanos.schema),
+});
+export type Purchase = ValueOf<typeof purchase>;
+
+/** A-15: amounts of shipping and tax. */
+export const chargesSchema = tuple({ shipping: Amount.schema, tax: Amount.schema });
+export type Charges = ValueOf<typeof chargesSchema>;
+
 const order = tuple({
   terms,
   /** Holds for the buyer's payment, the buyer's cover for the arbiter's fee, and the maker's bond, if any. */
@@ -186,6 +209,8 @@ const order = tuple({
   hasBill: trailing(boolean),
   /** BM-4: the buyer's own order, for which these units are parts. */
   parent: trailing(orderId),
+  /** Set if the order was placed on a rate card. */
+  purchase: trailing(purchase),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(
@@ -244,6 +269,7 @@ const cancellationReason = choice([
   "left",
   "defaulted",
   "refunded",
+  "checked",
 ]);
 export type CancellationReason = ValueOf<typeof cancellationReason>;
 
@@ -261,6 +287,7 @@ const orderOutcome = variant({
       forfeited: Amount.schema,
       feeOnBuyerBps: bps,
       invoice: trailing(invoiceId),
+      charges: trailing(chargesSchema),
     },
   ],
   cancelled: [2, { at: Nanos.schema, reason: cancellationReason }],

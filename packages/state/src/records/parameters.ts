@@ -114,6 +114,8 @@ export const PARAMETERS = {
   settlementDelay: duration(94, 72n * HOUR, [HOUR, 14n * DAY]),
   lateBpsMax: count(95, BPS_MAX, [0, BPS_MAX]),
   revealMin: duration(96, 10n * MINUTE, [MINUTE, DAY]),
+  /** how long after accepting a rate-card order its maker can leave it. */
+  fileCheckTerm: duration(97, DAY, [HOUR, 7n * DAY]),
   // Service contracts: 260 to 279.
   contractPeriodMin: duration(260, DAY, [HOUR, 30n * DAY]),
   contractTermMax: duration(261, 3_660n * DAY, [30n * DAY, 10_980n * DAY]),

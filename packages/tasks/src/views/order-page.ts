@@ -60,6 +60,7 @@ export const CANCELLATION_TEXTS: Readonly<Record<CancellationReason, string>> = 
   agreed: "The buyer and the maker agreed to cancel the order.",
   left: "The maker left the order, because an arbiter ruled that its file was unusable.",
   defaulted: "The maker did not ship in time, and lost its bond.",
+  checked: "The maker checked the file and found that it cannot make the part at this price.",
   refunded: "A fault in the ledger blocked the order, and the validators voted to refund it.",
 };
 

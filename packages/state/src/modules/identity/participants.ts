@@ -19,13 +19,13 @@ import {
   tuple,
   u64ToBytes,
   type ValueOf,
-  where,
 } from "@touchmark/core";
 import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { indexName } from "../../engine/participant-names.ts";
 import { check } from "../../engine/refusal.ts";
 import { readMembers } from "../../engine/validators.ts";
+import { countryCode } from "../../records/fields.ts";
 import {
   AFFILIATES_MAX,
   acct,
@@ -65,7 +65,6 @@ export const participantRegistered = event(
   "public",
 );
 const participantVerified = event("participant.verified", 101, { participant: acct, by: acct }, "public");
-const countryCode = where(text(2, 2), (code) => /^[A-Z]{2}$/.test(code));
 
 export const registerParticipant = operation({
   name: "participant.register",

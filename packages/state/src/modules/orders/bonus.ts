@@ -5,7 +5,7 @@ import { acct } from "../../records/identity.ts";
 import { orderBonuses, orderId, orders, type Terms } from "../../records/orders.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { moneyFields, postHold, releaseHold } from "../payments/money.ts";
-import { bpsOf } from "./terms.ts";
+import { shareOfDelivery } from "./terms.ts";
 
 export const bonusPaid = event(
   "order.bonusPaid",
@@ -18,9 +18,8 @@ export const bonusPaid = event(
 export function payBonus(ctx: Context, id: Id<"ordr">, terms: Terms, units: number, buyerBps: number): void {
   const bonus = ctx.get(orderBonuses, id);
   if (bonus === undefined) return;
-  const { buyer, maker, currency, qty } = terms;
-  const share = Amount.of(Number((BigInt(bonus.amount) * BigInt(units)) / BigInt(qty)));
-  const amount = Amount.of(share - bpsOf(share, buyerBps));
+  const { buyer, maker, currency } = terms;
+  const amount = shareOfDelivery(bonus.amount, terms, units, buyerBps);
   postHold(ctx, bonus.hold, maker, amount);
   releaseHold(ctx, bonus.hold, Amount.of(bonus.amount - amount));
   ctx.put(orderBonuses, id, { ...bonus, paid: amount });

@@ -31,6 +31,7 @@ import { invoiceId } from "../../records/finance.ts";
 import { acct } from "../../records/identity.ts";
 import {
   type CancellationReason,
+  chargesSchema,
   ORDER_STATUSES,
   type Order,
   type OrderDocument,
@@ -210,7 +211,11 @@ export function postponeOrder(
   const isAmending = ctx.get(orderProposals, id)?.kind === "amend";
   if (isAmending) ctx.remove(orderProposals, id);
   const proposal = isAmending ? undefined : order.proposal;
-  ctx.put(orders, id, { ...order, terms: { ...terms, ...dates }, proposal, until });
+  const purchase =
+    order.purchase?.checkUntil === undefined
+      ? {}
+      : { purchase: { ...order.purchase, checkUntil: addNanos(order.purchase.checkUntil, by) } };
+  ctx.put(orders, id, { ...order, terms: { ...terms, ...dates }, proposal, until, ...purchase });
   return until;
 }
 
@@ -420,6 +425,8 @@ export const settled = event(
     forfeited: Amount.schema,
     /** FI-2: set if `earned` is owed under payment terms, and was not paid from the escrow. */
     invoice: trailing(invoiceId),
+    /** A-16: the shipping and tax that the maker received besides `earned`. */
+    charges: trailing(chargesSchema),
   },
   readersOf(orders, "order"),
 );

@@ -15,7 +15,7 @@ import {
   text,
   trailing,
 } from "@touchmark/core";
-import { includesId, requireActing, requireWithin } from "../../engine/checks.ts";
+import { fromNow, includesId, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -34,6 +34,7 @@ import {
   offers,
   offerTermsSchema,
   orderId,
+  type Purchase,
   type Terms,
 } from "../../records/orders.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
@@ -42,6 +43,7 @@ import { isOwnBackup } from "../identity/arbiters.ts";
 import {
   closeObject,
   openObject,
+  requireCustomer,
   requireIndependent,
   requireOwnKey,
   requireRole,
@@ -113,7 +115,7 @@ export function checkDues(terms: Pick<Terms, "table" | "fee" | "currency">, max:
 }
 
 /** Validates the amounts, deadlines and parties of a new order. `priceOf` checks the version. */
-function checkPlacement(ctx: Context, terms: Terms): void {
+export function checkPlacement(ctx: Context, terms: Terms): void {
   checkTerms(ctx, terms);
   if (ctx.now > terms.acceptBy) refuse("DEADLINE_PASSED");
   check(terms.acceptBy <= terms.dueAt, "DEADLINE_OUT_OF_BOUNDS", {
@@ -126,10 +128,18 @@ function checkPlacement(ctx: Context, terms: Terms): void {
 
 /** Validates the amounts and deadlines. Amendments and RFQs use this too. */
 export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
-  const { inspector, lotStandards, unitStandards, releaseCertificates } = terms;
   check(priceCoversDues(terms), "PRICE_TOO_LOW");
   // Called only to refuse a total that overflows.
   orderTotal(terms);
+  checkConditions(ctx, terms);
+}
+
+/** Validates the terms that depend on neither the version nor the price. */
+export function checkConditions(
+  ctx: Context,
+  terms: Omit<Terms, keyof Price | "buyer" | "maker" | "version" | "qty" | "unitPrice">,
+): void {
+  const { inspector, lotStandards, unitStandards, releaseCertificates } = terms;
   // The bond must cover the arbiter's fee in case the ruling charges it to the maker.
   check(terms.bond >= terms.arbiterFee, "BOND_TOO_LOW");
   const maxLateBps = ctx.parameter("lateBpsMax");
@@ -156,16 +166,29 @@ export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
 }
 
 /** An RFQ has no maker yet. */
-type Parties = Pick<Terms, "buyer" | "inspector" | "carrier" | "arbiter" | "backupArbiter"> & {
+type Parties = Pick<Terms, "buyer" | "inspector" | "carrier" | "arbiter" | "backupArbiter" | "charges"> & {
   readonly maker?: Id<"acct">;
 };
 
 export function checkRoles(ctx: Context, parties: Parties): void {
-  const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = parties;
-  requireVerified(ctx, buyer);
+  const { maker, inspector, carrier } = parties;
+  requireBuyer(ctx, parties);
   if (maker !== undefined) requireRole(ctx, maker, "maker");
   if (inspector !== undefined) requireVerified(ctx, inspector);
   if (carrier !== undefined) requireRole(ctx, carrier, "carrier");
+  requireRosterArbiters(ctx, parties);
+}
+
+/** A-14: an admitted customer can place only rate-card orders, which it pays in full in advance. */
+export function requireBuyer(ctx: Context, { buyer, charges }: Pick<Terms, "buyer" | "charges">): void {
+  if (charges === undefined) requireVerified(ctx, buyer);
+  else requireCustomer(ctx, buyer);
+}
+
+export function requireRosterArbiters(
+  ctx: Context,
+  { arbiter, backupArbiter }: Pick<Terms, "arbiter" | "backupArbiter">,
+): void {
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
   for (const id of [arbiter, backupArbiter]) {
     requireRole(ctx, id, "arbiter");
@@ -222,6 +245,7 @@ interface OrderSources {
   readonly licence?: Id<"licn"> | undefined;
   readonly offer?: Id<"offr"> | undefined;
   readonly parent?: Id<"ordr"> | undefined;
+  readonly purchase?: Purchase | undefined;
   /** Set for the winning bid of an RFQ, whose licence was validated when the bid was made. */
   readonly isAward?: true;
   /** The time of the bid or firm offer that binds the maker. Without it, the maker must still accept. */
@@ -232,7 +256,7 @@ interface OrderSources {
 export function openOrder(
   ctx: Context,
   terms: Terms,
-  { budget, offer, parent, ...makerSources }: OrderSources = {},
+  { budget, offer, parent, purchase, ...makerSources }: OrderSources = {},
 ): Id<"ordr"> {
   const id = ctx.newId("ordr");
   const { buyer, maker, currency, qty } = terms;
@@ -247,6 +271,7 @@ export function openOrder(
     status: "PLACED",
     hasBill: ctx.get(bills, terms.version) !== undefined || undefined,
     parent,
+    purchase,
   };
   const acceptedFields =
     makerSources.committedAt === undefined ? {} : commitMaker(ctx, id, order, makerSources);
@@ -262,7 +287,7 @@ function commitMaker(
   ctx: Context,
   id: Id<"ordr">,
   { terms }: Pick<Order, "terms">,
-  { deposit, licence, isAward, committedAt }: Omit<OrderSources, "budget" | "offer" | "parent">,
+  { deposit, licence, isAward, committedAt }: Omit<OrderSources, "budget" | "offer" | "parent" | "purchase">,
 ): Pick<Order, "bond" | "licence" | "quota" | "committedAt" | "until" | "status"> {
   const { maker, version, currency, qty } = terms;
   const request = { maker, version, order: id, test: false, isAward };
@@ -320,7 +345,8 @@ export const accept = operation({
     requireActing(ctx, order.terms.maker);
     requireRole(ctx, ctx.acting, "maker");
     checkIndependenceOnAccept(ctx, ctx.acting, order.terms);
-    changeOrder(ctx, id, commitMaker(ctx, id, order, { licence, committedAt: ctx.now }));
+    const purchase = order.purchase && { ...order.purchase, checkUntil: fromNow(ctx, "fileCheckTerm") };
+    changeOrder(ctx, id, { ...commitMaker(ctx, id, order, { licence, committedAt: ctx.now }), purchase });
   },
 });
 

@@ -52,7 +52,7 @@ import {
   SETTLEMENT_EVENTS,
   unplannedUnits,
 } from "./lifecycle.ts";
-import { checkTerms } from "./placement.ts";
+import { checkTerms, requireBuyer } from "./placement.ts";
 import { checkVoidUnits, settle, settlementOf } from "./settlement.ts";
 import { deferredTotal, escrowTotal, finalDeadline } from "./terms.ts";
 
@@ -72,7 +72,8 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   const order = ctx.require(orders, id);
   const { terms: before } = order;
   // Suspended participants may approve in order to exit an order, but not to amend it.
-  for (const party of [before.buyer, before.maker]) requireVerified(ctx, party);
+  requireBuyer(ctx, before);
+  requireVerified(ctx, before.maker);
   const terms: Terms = { ...before, ...change };
   // Payments to third parties (`lines`) can always change, because none is paid until the order ships.
   const changesFee = change.inspectionFee !== before.inspectionFee;

@@ -127,6 +127,10 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   const { payable, tenderedAt, division } = settlementOf(order, ruling, ctx.now);
   payDues(ctx, order, division, payable.length);
   const invoice = payMaker(ctx, id, order, division.earned);
+  const { fund, kitFee, penalty, earned, charges } = division;
+  // these are not earnings, so they never repay an advance.
+  if (charges !== undefined)
+    payFromHold(ctx, order.escrow, terms.maker, Amount.of(charges.shipping + charges.tax));
   refundHold(ctx, order.escrow);
   const forfeited = settleArbiterFeeAndBond(ctx, id, order, ruling);
   payBonus(ctx, id, terms, payable.length, ruling.buyerBps);
@@ -144,8 +148,8 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
     disputed: order.dispute !== undefined,
     ruledAgainst: loserOf(order),
   });
-  const { fund, kitFee, penalty, earned } = division;
-  const amounts = { fund, kitFee, penalty, earned, forfeited, feeOnBuyerBps, ...(invoice && { invoice }) };
+  const extras = { ...(invoice && { invoice }), ...(charges && { charges }) };
+  const amounts = { fund, kitFee, penalty, earned, forfeited, feeOnBuyerBps, ...extras };
   ctx.put(orderOutcomes, id, { kind: "settled", at: ctx.now, units: payable.length, ...amounts });
   const counts = { units: payable.length, voided: voidUnits.length };
   ctx.emit(settled, {

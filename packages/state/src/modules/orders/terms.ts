@@ -3,15 +3,25 @@ import { Amount, addNanos, DAY, type Nanos } from "@touchmark/core";
 import { refuse } from "../../engine/refusal.ts";
 import { split } from "../../engine/split.ts";
 import { BPS } from "../../records/designs.ts";
-import type { Ruling, Terms } from "../../records/orders.ts";
+import type { Charges, Ruling, Terms } from "../../records/orders.ts";
 import { royaltyPerUnit } from "../designs/royalty-split.ts";
 import { addAmounts, multiplyAmount } from "../payments/money.ts";
 
+type Priced = Pick<Terms, "qty" | "unitPrice" | "charges">;
+
+/** A-15: the shipping and tax that the buyer pays if every unit is delivered on time. */
+export function chargesOf({ qty, unitPrice, charges }: Priced): Charges {
+  if (charges === undefined) return { shipping: Amount.of(0), tax: Amount.of(0) };
+  const { shipping, taxBps } = charges;
+  return { shipping, tax: bpsOf(addAmounts(multiplyAmount(unitPrice, qty), shipping), taxBps) };
+}
+
 /** What the buyer pays if every unit is delivered on time. */
-export function orderTotal(terms: Pick<Terms, "qty" | "unitPrice" | "inspectionFee" | "lines">): Amount {
+export function orderTotal(terms: Priced & Pick<Terms, "inspectionFee" | "lines">): Amount {
   const { qty, unitPrice, inspectionFee, lines } = terms;
   const fees = lines.reduce((sum, { amount }) => addAmounts(sum, amount), inspectionFee);
-  return addAmounts(multiplyAmount(unitPrice, qty), fees);
+  const { shipping, tax } = chargesOf(terms);
+  return [fees, shipping, tax].reduce(addAmounts, multiplyAmount(unitPrice, qty));
 }
 
 type Dues = Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">;
@@ -29,7 +39,7 @@ function duesPerUnit({ unitPrice, table, fee, fundBps }: Dues): bigint {
 
 /** A-3, FI-1: the amount held in escrow at placement. Payment terms leave out the maker's share. */
 export function escrowTotal(
-  terms: Dues & Pick<Terms, "qty" | "inspectionFee" | "lines" | "paymentTerms">,
+  terms: Dues & Pick<Terms, "qty" | "inspectionFee" | "lines" | "paymentTerms" | "charges">,
 ): Amount {
   if (terms.paymentTerms === undefined || !priceCoversDues(terms)) return orderTotal(terms);
   return orderTotal({ ...terms, unitPrice: Amount.of(Number(duesPerUnit(terms))) });
@@ -72,6 +82,8 @@ export interface Division {
   readonly kitFee: Amount;
   readonly penalty: Amount;
   readonly earned: Amount;
+  /** A-16: what the maker of a rate-card order receives besides `earned`. */
+  readonly charges?: Charges;
 }
 
 interface Delivery {
@@ -94,7 +106,19 @@ export function dividePayment(
   const late = bpsOf(gross, lateBps(terms, tenderedAt));
   const penalty = late < residual ? late : residual;
   const rest = Amount.of(residual - penalty);
-  return { gross, fund, royalties, kitFee, penalty, earned: Amount.of(rest - bpsOf(rest, buyerBps)) };
+  const earned = Amount.of(rest - bpsOf(rest, buyerBps));
+  const division = { gross, fund, royalties, kitFee, penalty, earned };
+  if (terms.charges === undefined) return division;
+  // A-16: shipping is reduced like the maker's pay, so a maker gains nothing by moving its price there.
+  const shipping = shareOfDelivery(terms.charges.shipping, terms, units, buyerBps);
+  const taxable = Amount.of(fund + royalties + kitFee + earned + shipping);
+  return { ...division, charges: { shipping, tax: bpsOf(taxable, terms.charges.taxBps) } };
+}
+
+/** The part of an amount for the whole order that falls on the `units` paid for, less the buyer's share. */
+export function shareOfDelivery(amount: Amount, { qty }: Terms, units: number, buyerBps: number): Amount {
+  const share = Amount.of(Number((BigInt(amount) * BigInt(units)) / BigInt(qty)));
+  return Amount.of(share - bpsOf(share, buyerBps));
 }
 
 /** The penalty rate: `lateBpsPerDay` for each started day after `dueAt`, up to the cap. */

@@ -1,0 +1,149 @@
+/**
+ * A-13: a rate card is a maker's public price list for one process. Clients compute a part's price from it.
+ * Amounts are in minor units of the card's currency and exclude tax.
+ */
+import {
+  Amount,
+  Duration,
+  digestSchema,
+  idSchema,
+  integer,
+  list,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { keyspace } from "../store/keyspace.ts";
+import { bps } from "./designs.ts";
+import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
+import { acct } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+export const rateCardId = idSchema("card");
+
+export const CARD_MATERIALS_MAX = 16;
+export const CARD_COLOURS_MAX = 16;
+export const CARD_DISCOUNTS_MAX = 8;
+export const CARD_ZONES_MAX = 8;
+export const ZONE_COUNTRIES_MAX = 64;
+/** Tax carries no fund share, so a card must not declare an arbitrary part of its price as tax. */
+export const TAX_BPS_MAX = 3_000;
+/** Coordinates are in hundredths of a degree, which is about one kilometre. */
+export const COORDINATE_SCALE = 100;
+const BUILD_SIZE_MM_MAX = 100_000;
+
+export const materialName = text(1, 32);
+export const colourName = text(1, 24);
+export const taxRate = integer(0, TAX_BPS_MAX);
+const millimetres = integer(1, BUILD_SIZE_MM_MAX);
+
+const cardMaterial = tuple({
+  name: materialName,
+  colours: list(colourName, 1, CARD_COLOURS_MAX),
+  pricePerCm3: Amount.schema,
+});
+export type CardMaterial = ValueOf<typeof cardMaterial>;
+
+const shippingZone = tuple({
+  countries: list(countryCode, 1, ZONE_COUNTRIES_MAX),
+  /** For one order, whatever its size. */
+  price: Amount.schema,
+  transitTime: Duration.schema,
+});
+export type ShippingZone = ValueOf<typeof shippingZone>;
+
+/** The terms that every order on the card gets. The fields of an order with the same names explain them. */
+const standardTerms = tuple({
+  /** How long the maker has to accept an order. At most the lead time. */
+  acceptWithin: Duration.schema,
+  lateMax: Duration.schema,
+  lateBpsPerDay: bps,
+  lateCapBps: bps,
+  window: Duration.schema,
+  bond: Amount.schema,
+  arbiter: acct,
+  backupArbiter: acct,
+  arbiterFee: Amount.schema,
+  termsDigest: digestSchema,
+});
+
+/** The fields that the maker sets. */
+export const rateCardFields = {
+  /** For example "FDM printing". */
+  process: text(1, 32),
+  currency: currencyCode,
+  materials: list(cardMaterial, 1, CARD_MATERIALS_MAX),
+  /** The largest part that the maker can make, in millimetres. */
+  buildVolume: tuple({ x: millimetres, y: millimetres, z: millimetres }),
+  /** Charged once for each order, and never discounted. */
+  setupFee: Amount.schema,
+  /** For each unit, per litre (1,000 cm³) of its bounding box. */
+  pricePerBoxLitre: Amount.schema,
+  /** For each unit, per 100 cm² of its surface. */
+  pricePer100Cm2: Amount.schema,
+  /** The least that making one order costs, with the set-up fee and without royalties, shipping and tax. */
+  minPrice: Amount.schema,
+  /** In ascending order of `minQty`. The last one that the quantity reaches applies. */
+  discounts: list(tuple({ minQty: countSchema, bps }), 0, CARD_DISCOUNTS_MAX),
+  /** The time from placing an order to shipping it. */
+  leadTime: Duration.schema,
+  /** A country is in at most one zone. */
+  zones: list(shippingZone, 1, CARD_ZONES_MAX),
+  /** Applies to the price of the units and to shipping. */
+  taxBps: taxRate,
+  location: tuple({
+    town: text(1, 64),
+    country: countryCode,
+    latitude: integer(-90 * COORDINATE_SCALE, 90 * COORDINATE_SCALE),
+    longitude: integer(-180 * COORDINATE_SCALE, 180 * COORDINATE_SCALE),
+  }),
+  terms: standardTerms,
+} as const;
+
+const rateCard = tuple({
+  maker: acct,
+  /** Starts at 1 and rises with every change. An order names the revision that its buyer saw. */
+  revision: countSchema,
+  ...rateCardFields,
+  status: choice(["ACTIVE", "WITHDRAWN"]),
+});
+export type RateCard = ValueOf<typeof rateCard>;
+export const rateCards = entity(keyspace("rateCards", 700, rateCardId, rateCard, "public"), {
+  noun: "rate-card",
+  path: "rate-cards",
+  columns: ["process", "maker", "revision", "status"],
+  linkIndex: 60,
+});
+
+export function shippingZoneOf(
+  { zones }: Pick<RateCard, "zones">,
+  country: string,
+): ShippingZone | undefined {
+  return zones.find((it) => it.countries.includes(country));
+}
+
+/** A-14: the least that making an order on this card can cost, whatever the part. */
+export function minMakingPrice({ setupFee, minPrice }: Pick<RateCard, "setupFee" | "minPrice">): Amount {
+  return setupFee > minPrice ? setupFee : minPrice;
+}
+
+/** A-17: how many orders each maker has left after accepting them. Absent if zero. */
+export const ordersLeft = keyspace("ordersLeft", 701, acct, integer(1, Number.MAX_SAFE_INTEGER), "public");
+
+export const rateCardsManifest = {
+  name: "rateCards",
+  keyspaces: [rateCards, ordersLeft],
+  commands: { rateCard: "Publish prices for parts made to order" },
+  refusals: {
+    NOT_ON_CARD: [
+      2300,
+      "Rate card does not offer this choice",
+      "Choose a material, colour and country that the card lists. See `field` in the error details.",
+    ],
+    PRICE_NOT_AS_CARD: [
+      2301,
+      "Price differs from the rate card",
+      "Compute the price from the card again. See `field` and `expected` in the error details.",
+    ],
+  },
+} as const satisfies Manifest;
