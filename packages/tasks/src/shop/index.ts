@@ -1,1 +1,3 @@
-export {};
+export * from "./market.ts";
+export { type Choice, type Part, type PartSize, priceLines, type Quote, quote } from "./quote.ts";
+export { findTown, type Position, type Town, townsOf } from "./towns.ts";
