@@ -128,6 +128,8 @@ const MOVEMENT_REASONS = [
   "burn",
   "redemption",
   "order",
+  "shipping",
+  "tax",
   "invoice",
   "receivable",
   "advance",

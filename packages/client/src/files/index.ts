@@ -13,6 +13,7 @@ export {
   METADATA_IMAGES_MAX,
   METADATA_MEDIA_TYPE,
   parseMetadata,
+  UNLISTED_PART_TITLE,
 } from "./catalogue/metadata.ts";
 export { type Model, readMesh, readModel } from "./catalogue/read-model.ts";
 export {

@@ -1,6 +1,7 @@
 /** A unit's printable label. The passport and `touchmark unit label` both make it here. */
 import { type Id, idToText } from "@touchmark/core";
 import { encode } from "uqr";
+import { UNLISTED_PART_TITLE } from "../files/catalogue/metadata.ts";
 import { shortId } from "../text/short-id.ts";
 import type { PassportDesign, Product } from "./passport-product.ts";
 
@@ -38,8 +39,8 @@ function pageUrl(base: string, id: string): string {
   return base.endsWith(".html") ? `${base}#${id}` : `${base.replace(/\/$/, "")}/p/${id}`;
 }
 
-export function designTitle({ id, metadata }: PassportDesign): string {
-  return metadata?.title ?? shortId("vers", id);
+export function designTitle({ id, record, metadata }: PassportDesign): string {
+  return metadata?.title ?? (record.status === "UNLISTED" ? UNLISTED_PART_TITLE : shortId("vers", id));
 }
 
 export function labelOf({ design, unit, maker }: Product, url: string): UnitLabel {

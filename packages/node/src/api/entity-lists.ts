@@ -103,6 +103,8 @@ export async function entityPage(
   const page = isRestricted ? endAtRoundId(entity, examined) : examined;
   const found = page.items.filter(
     ({ id, record }) =>
+      // D-12: an unlisted part is found only by its id.
+      statusOf(record) !== "UNLISTED" &&
       (status === undefined || statusOf(record) === status) &&
       viewer.canSeeEntry(entity, id, record) &&
       (mentions === undefined ||

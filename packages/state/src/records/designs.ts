@@ -21,7 +21,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { keyspace, type Parties } from "../store/keyspace.ts";
+import { keyspace, type Parties, type StateView } from "../store/keyspace.ts";
 import { isAmong, keyParties } from "../store/visibility.ts";
 import { className, unitName } from "./certification.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
@@ -66,6 +66,8 @@ const design = tuple({
   seq: countSchema,
   /** The number of versions that can still be made. While there are any, the design is an open object. */
   current: countSchema,
+  /** D-12: set on the design of an unlisted part. */
+  status: trailing(choice(["UNLISTED"])),
 });
 export type Design = ValueOf<typeof design>;
 export const designs = entity(keyspace("designs", 81, designId, design, "public"), {
@@ -174,7 +176,8 @@ const version = tuple({
   dismissals: countSchema,
   /** Set when an upheld contest takes effect. The rightful author may then register the same content. */
   wrongful: boolean,
-  status: choice(["LIVE", "CONTESTED", "RETIRED"]),
+  /** D-12: UNLISTED marks a buyer's own part, and never changes. */
+  status: choice(["LIVE", "CONTESTED", "RETIRED", "UNLISTED"]),
   /** BM-1: set if the version has an entry in `bills`. */
   hasBill: trailing(boolean),
 });
@@ -185,6 +188,10 @@ export const designVersions = entity(keyspace("designVersions", 82, versionId, v
   columns: [],
   linkIndex: 2,
 });
+
+export function isUnlisted(state: Pick<StateView, "get">, id: Id<"vers">): boolean {
+  return state.get(designVersions, id)?.status === "UNLISTED";
+}
 
 /** Maps each content or representation digest to the version that registered it. */
 export const contentDigests = keyspace("contentDigests", 83, digestSchema, versionId, "public");

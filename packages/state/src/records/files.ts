@@ -24,7 +24,7 @@ import {
 import { type Keyspace, keyspace, type Member, type Parties, type StateView } from "../store/keyspace.ts";
 import { canRead, isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { standardId } from "./certification.ts";
-import { designs, designVersions, versionId } from "./designs.ts";
+import { designs, designVersions, isUnlisted, versionId } from "./designs.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countSchema, encryptionKeySchema } from "./fields.ts";
 import { acct, publicKey } from "./identity.ts";
@@ -91,11 +91,17 @@ const fileSchema = tuple({
 });
 export type FileRecord = ValueOf<typeof fileSchema>;
 
-/** F-1: who controls the files of a version or kit. A contest never changes this. */
+/** F-1: who controls the files of a version or kit. A contest never changes this. Nobody, for an unlisted part. */
 export function subjectOwner(state: StateView, subject: FileSubject): Id<"acct"> | undefined {
   if (subject.kind === "kit") return state.get(kits, subject.id)?.author;
   const version = state.get(designVersions, subject.id);
-  return version && state.get(designs, version.design)?.owner;
+  if (version === undefined || version.status === "UNLISTED") return undefined;
+  return state.get(designs, version.design)?.owner;
+}
+
+/** D-12: whether the file is that of an unlisted part. Its registrant remains its owner. */
+export function isPartFile(state: StateView, { attachedTo }: FileRecord): boolean {
+  return attachedTo?.kind === "version" && isUnlisted(state, attachedTo.id);
 }
 
 /** F-1: the participant that controls the file now. */
@@ -121,15 +127,25 @@ export function hasFileGrant(state: StateView, file: Id<"file">, grantee: Id<"ac
 
 export const files = entity(
   keyspace("files", 170, fileId, fileSchema, {
-    who: "The owner and its grantees, and every member if the file is attached or not encrypted",
+    who: "The owner and its grantees, and every member if the file is attached or not encrypted. For an unlisted part, the makers and arbiters of its accepted orders take the place of every member",
     includes: (member, { key, value }): boolean =>
       value !== undefined &&
-      (value.attachedTo !== undefined ||
+      ((value.attachedTo !== undefined && !isPartFile(member.state, value)) ||
         value.plainDigest === undefined ||
         isAmong(member, [value.registrant]) ||
-        member.state.get(fileGrants, { file: key, grantee: member.id }) !== undefined),
+        member.state.get(fileGrants, { file: key, grantee: member.id }) !== undefined ||
+        member.state.get(partReaders, { file: key, reader: member.id }) !== undefined),
   }),
   { noun: "file", columns: ["mediaType", "size", "status", "registrant"], linkIndex: 18 },
+);
+
+/** D-12: the makers and arbiters that may read the record of an unlisted part's file. */
+export const partReaders = keyspace(
+  "partReaders",
+  702,
+  tuple({ file: fileId, reader: acct }),
+  boolean,
+  keyParties("The reader", ({ reader }) => [reader]),
 );
 
 function ownsFile(member: Member, id: Id<"file">): boolean {
@@ -240,7 +256,7 @@ export const attachmentRole = choice([
   "settings",
   "report",
 ]);
-/** `digest` is the file's content digest. */
+/** `digest` is the file's content digest or, for an unlisted part, the version's. */
 const attachment = tuple({ role: attachmentRole, digest: digestSchema, file: fileId });
 export type Attachment = ValueOf<typeof attachment>;
 
@@ -260,8 +276,10 @@ export const disputedOrderCounts = keyspace(
   fileSubject,
   integer(1, Number.MAX_SAFE_INTEGER),
   {
-    who: "The owner of the version or kit",
-    includes: (member, { key }) => isAmong(member, [subjectOwner(member.state, key)]),
+    who: "The owner of the version or kit, or of an unlisted part's file",
+    includes: (member, { key }) =>
+      isAmong(member, [subjectOwner(member.state, key)]) ||
+      member.state.get(attachments, key)?.some((it) => ownsFile(member, it.file)) === true,
   },
 );
 
@@ -364,6 +382,7 @@ export const filesManifest = {
     fileRequests,
     firstRequests,
     disputedOrderCounts,
+    partReaders,
   ],
   commands: {
     file: "Store files and control who can read them",

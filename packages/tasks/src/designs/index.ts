@@ -8,3 +8,4 @@ export { createKit, repriceKit, retireKit } from "./kits.ts";
 export * from "./licences.ts";
 
 export * from "./sales.ts";
+export * from "./unlisted-part.ts";

@@ -11,6 +11,7 @@ import {
   fileGrants,
   fileRequests,
   hasFileGrant,
+  isPartFile,
   standards,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -187,7 +188,9 @@ export const setFileFee = task({
     ),
 });
 
-async function isPublished(client: TaskClient, { id, record: { attachedTo } }: FileRef): Promise<boolean> {
+async function isPublished(client: TaskClient, { id, record }: FileRef): Promise<boolean> {
+  const { attachedTo } = record;
+  if (await withProvenState(client, (state) => isPartFile(state, record))) return false;
   const attached = attachedTo && (await client.get(attachments, attachedTo));
   return attached?.some((it) => equalBytes(it.file, id)) === true;
 }

@@ -11,7 +11,7 @@ import { operationNamed } from "./scopes.ts";
  * participant's key. `file.grant` stays, because an order shares its documents with it.
  */
 const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
-  design: ["claim", "register", "revise", "addRepresentation", "approveRemix", "accept"],
+  design: ["claim", "register", "revise", "addRepresentation", "approveRemix", "accept", "registerPart"],
   kit: ["publish"],
   licence: ["take"],
   file: ["register", "attach", "grant", "revoke", "restrict", "setFee", "request", "challenge"],
@@ -27,7 +27,10 @@ const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
     "dispute",
     "note",
     "useLicence",
+    "buy",
+    "leaveAfterCheck",
   ],
+  rateCard: ["set", "withdraw"],
   rfq: ["publish", "bid", "commit", "reveal", "cancel"],
   reward: ["claim"],
   invoice: ["pay"],

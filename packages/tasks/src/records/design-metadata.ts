@@ -7,11 +7,12 @@ import {
   imageBlob,
   METADATA_BYTES_MAX,
   parseMetadata,
+  UNLISTED_PART_TITLE,
 } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, isRejection } from "@touchmark/core";
-import { type Attachment, attachments } from "@touchmark/state";
+import { type Attachment, attachments, designVersions } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 
 type CatalogueReader = Pick<TaskClient, "api" | "get" | "signal">;
@@ -64,7 +65,14 @@ export async function readImage(client: CatalogueReader, image: Attachment): Pro
   return bytes && (await imageBlob(shortId("file", image.file), bytes));
 }
 
+/** A version's verified title, if it has one. All unlisted parts have the same. */
+export async function findVersionTitle(client: CatalogueReader, id: Id<"vers">): Promise<string | undefined> {
+  const metadata = await readMetadata(client, id);
+  if (metadata !== undefined) return metadata.title;
+  return (await client.get(designVersions, id))?.status === "UNLISTED" ? UNLISTED_PART_TITLE : undefined;
+}
+
 /** A version's verified title, or its short id if it has none. */
 export async function versionTitle(client: CatalogueReader, id: Id<"vers">): Promise<string> {
-  return (await readMetadata(client, id))?.title ?? shortId("vers", id);
+  return (await findVersionTitle(client, id)) ?? shortId("vers", id);
 }

@@ -12,7 +12,7 @@ import {
   rfqs,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { readMetadata } from "./design-metadata.ts";
+import { findVersionTitle } from "./design-metadata.ts";
 
 /** The fields that name a record, for the kinds that have a name of their own. */
 const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
@@ -66,9 +66,7 @@ export async function recordName(
   if (kind === "dscl") return await disclosureName(client, toId("dscl", id));
   if (!isTitledKind(kind)) return undefined;
   const version = await versionOf(client, kind, id, record);
-  return version instanceof Uint8Array
-    ? (await readMetadata(client, toId("vers", version)))?.title
-    : undefined;
+  return version instanceof Uint8Array ? await findVersionTitle(client, toId("vers", version)) : undefined;
 }
 
 async function disclosureName(client: TaskClient, id: Id<"dscl">): Promise<string> {

@@ -17,11 +17,15 @@ import {
   type Terms,
 } from "@touchmark/state";
 
+type OrderSettled = Extract<OrderOutcome, { kind: "settled" }>;
+
 export interface OrderPayout {
   /** Absent for the community fund, and for the maker of an RFQ that has no winner yet. */
   readonly payee: Id<"acct"> | undefined;
   readonly purpose:
     | "maker"
+    | "shipping"
+    | "tax"
     | "royalty"
     | "kit fee"
     | "community fund"
@@ -107,7 +111,7 @@ function unitPayouts(
   state: StateView,
   terms: Terms,
   units: number,
-  division: Pick<Division, "earned" | "kitFee" | "fund">,
+  division: Pick<Division, "earned" | "kitFee" | "fund"> & Pick<OrderSettled, "charges">,
 ): readonly OrderPayout[] {
   const royalties = terms.table.flatMap(({ version: id, amount }) => {
     const version = state.get(designVersions, id);
@@ -121,6 +125,8 @@ function unitPayouts(
       amount: division.earned,
       ...(terms.paymentTerms && { isInvoiced: true }),
     },
+    { payee: terms.maker, purpose: "shipping", amount: division.charges?.shipping ?? 0 },
+    { payee: terms.maker, purpose: "tax", amount: division.charges?.tax ?? 0 },
     ...royalties.map((it) => ({ ...it, purpose: "royalty" }) as const),
     { payee: kitAuthor, purpose: "kit fee", amount: division.kitFee },
     { payee: undefined, purpose: "community fund", amount: division.fund },

@@ -37,6 +37,8 @@ const REASONS: Readonly<Record<MovementReason, string>> = {
   bond: "Forfeited bond",
   compensation: "Compensation for a cancelled request",
   contract: "Service contract",
+  shipping: "Shipping",
+  tax: "Tax",
   bidBonus: "Bonus for an early bid",
   reward: "Reward",
   recallRefund: "Refund for a recalled unit",

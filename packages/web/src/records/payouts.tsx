@@ -7,6 +7,8 @@ import "./trade.css";
 
 const PURPOSES: Readonly<Record<OrderPayout["purpose"], string>> = {
   maker: "Maker",
+  shipping: "Shipping",
+  tax: "Tax",
   royalty: "Designer's royalty",
   "kit fee": "Kit author's fee",
   "community fund": "Community fund",

@@ -15,6 +15,8 @@ import {
 } from "@touchmark/core";
 
 export const METADATA_MEDIA_TYPE = "application/vnd.touchmark.design+json";
+/** D-12: shown in place of the title of an unlisted part, which has no metadata file. */
+export const UNLISTED_PART_TITLE = "Custom part";
 export const METADATA_BYTES_MAX = 32_768;
 export const METADATA_IMAGES_MAX = 8;
 /** SVG is excluded, because it can contain scripts. */

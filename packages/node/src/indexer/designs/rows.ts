@@ -19,6 +19,9 @@ export const DESIGN_ROWS: readonly RowRule[] = [
     parties: { offer: state.get(designOffers, id)?.to },
   })),
   rowRule("vers", designVersions, ({ design, seq, metaDigest, status }, { state, id, text }) => {
+    // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
+    if (status === "UNLISTED")
+      return { version: id, details: markRows(state, { kind: "version", id }, text) };
     const contest = state.get(contests, id);
     const isAvailable = status === "LIVE" || contest?.wasLive === true;
     const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };

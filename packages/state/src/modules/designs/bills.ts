@@ -33,6 +33,7 @@ export function addBill(ctx: Context, id: Id<"vers">, lines: BillLines): void {
   const versions = [...ids.values()].map((version) => {
     const { status, priceSeq } = ctx.require(designVersions, version);
     check(status !== "RETIRED", "WRONG_STATUS", { reason: "a part of the bill is retired" });
+    check(status !== "UNLISTED", "WRONG_STATUS", { reason: "a part of the bill is unlisted" });
     return { version, priceSeq };
   });
   ctx.put(bills, id, { lines, height, versions });

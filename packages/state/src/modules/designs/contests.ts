@@ -227,6 +227,7 @@ export const contest = operation({
     requireVerified(ctx, contester);
     const version = ctx.require(designVersions, id);
     check(version.status !== "CONTESTED", "WRONG_STATUS", { reason: "the version is already contested" });
+    check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "the version is an unlisted part" });
     const { owner } = ctx.require(designs, version.design);
     requireIndependent(ctx, contester, owner);
     const lapses = ctx.get(lapsedContests, { version: id, contester }) ?? 0;

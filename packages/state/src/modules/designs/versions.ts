@@ -478,6 +478,7 @@ export function isAvailable(state: StateView, id: Id<"vers">, { status }: Versio
 
 export function requireAvailableVersion(ctx: Context, id: Id<"vers">): Version {
   const version = ctx.require(designVersions, id);
+  check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "the version is an unlisted part" });
   check(isAvailable(ctx, id, version), "WRONG_STATUS", { reason: "the version is retired" });
   return version;
 }

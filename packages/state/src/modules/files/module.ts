@@ -3,6 +3,7 @@ import { setKey } from "./custody.ts";
 import { grant, restrict, revoke, setFee } from "./permissions.ts";
 import { challenge, request, requestEnds, rule } from "./requests.ts";
 import { attach, register, registerTelemetry, rekey, remove, replace } from "./storage.ts";
+import { registerPart } from "./unlisted-parts.ts";
 
 /** File records, key custody and access. See docs/spec/modules/files.md. */
 export const filesModule = {
@@ -22,6 +23,7 @@ export const filesModule = {
     "file.challenge": challenge,
     "file.rule": rule,
     "custodian.setKey": setKey,
+    "design.registerPart": registerPart,
   },
   timers: [requestEnds],
 } as const satisfies Module;

@@ -15,6 +15,7 @@ import {
   fileOwner,
   fileRestriction,
   files,
+  isPartFile,
   ownerOfFile,
 } from "../../records/files.ts";
 import { currencies } from "../../records/payments.ts";
@@ -38,6 +39,13 @@ export function requireOwnFile(ctx: Context, id: Id<"file">): FileRecord {
 export function requireOwnEncryptedFile(ctx: Context, id: Id<"file">): FileRecord {
   const file = requireOwnFile(ctx, id);
   check(file.plainDigest !== undefined, "NOT_ENCRYPTED");
+  return file;
+}
+
+/** D-12: a buyer must not charge the maker for its own part's file, or withhold it after the maker accepted. */
+function requireRestrictableFile(ctx: Context, id: Id<"file">): FileRecord {
+  const file = requireOwnEncryptedFile(ctx, id);
+  check(!isPartFile(ctx, file), "WRONG_STATUS", { reason: "the file is an unlisted part" });
   return file;
 }
 
@@ -85,7 +93,7 @@ export const restrict = operation({
   events: [restricted],
   objects: (fields) => [fields.file],
   run(ctx, { file: id, restriction }) {
-    const file = requireOwnEncryptedFile(ctx, id);
+    const file = requireRestrictableFile(ctx, id);
     if (restriction !== undefined) ctx.require(standards, restriction.standard);
     ctx.put(files, id, { ...file, restriction });
     ctx.emit(restricted, { file: id, restriction });
@@ -103,7 +111,7 @@ export const setFee = operation({
   events: [feeSet],
   objects: (fields) => [fields.file],
   run(ctx, { file: id, fee }) {
-    const file = requireOwnEncryptedFile(ctx, id);
+    const file = requireRestrictableFile(ctx, id);
     if (fee !== undefined) {
       ctx.require(currencies, fee.currency);
       check(fee.amount > 0, "AMOUNT_ZERO");

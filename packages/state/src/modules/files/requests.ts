@@ -26,6 +26,7 @@ import {
   fileRequests,
   files,
   firstRequests,
+  isPartFile,
 } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
 import { licences } from "../../records/licences.ts";
@@ -225,6 +226,10 @@ export const challenge = operation({
     const record = ctx.require(fileRequests, id);
     const { file, requester } = record;
     requireActing(ctx, requester);
+    // D-12: a challenge would show a buyer's file to a drawn arbiter. There is no fee to win back.
+    check(!isPartFile(ctx, ctx.require(files, file)), "WRONG_STATUS", {
+      reason: "the file is an unlisted part",
+    });
     leaveStatus(ctx, id, record, "PENDING");
     const terms = drawTermsOf(ctx, id, record, digest);
     requireEligibleArbiter(ctx, terms);

@@ -32,6 +32,7 @@ import {
   fileSize,
   fileSubject,
   files,
+  isPartFile,
   machineStorageUsage,
   mediaTypeSchema,
   storageUsage,
@@ -153,13 +154,14 @@ export const remove = operation({
   fields: { file: fileId },
   who: "The file's owner",
   description:
-    "Remove a file with its key shares and grants, and free its storage quota. The file must not be attached or part of a disputed order, and no request for it may be open to a challenge or awaiting a ruling.",
+    "Remove a file with its key shares and grants, and free its storage quota. The file must not be attached, except to an unlisted part, or be part of a disputed order, and no request for it may be open to a challenge or awaiting a ruling.",
   codes: ["FILE_IN_USE"],
   events: [removed],
   objects: (fields) => [fields.file],
   run(ctx, { file: id }) {
     const file = requireOwnFile(ctx, id);
     const { attachedTo, pending } = file;
+    if (attachedTo !== undefined && isPartFile(ctx, file)) ctx.remove(attachments, attachedTo);
     const isAttached = attachedTo && ctx.get(attachments, attachedTo)?.some((it) => equalBytes(it.file, id));
     check(isAttached !== true && pending === 0, "FILE_IN_USE");
     requireNoDisputedOrder(ctx, attachedTo);

@@ -35,7 +35,7 @@ export const granted = event(
   readersOf(licences, "licence"),
 );
 /** `by` is absent if the licence expired. */
-const ended = event(
+export const licenceEnded = event(
   "licence.ended",
   452,
   { licence: licenceId, by: optional(acct) },
@@ -47,7 +47,7 @@ const licenceExpires = timer({
   number: 450,
   fields: { licence: licenceId },
   description: "Expire an active licence. Units that are already reserved can still be made.",
-  events: [ended],
+  events: [licenceEnded],
   run(ctx, { licence: id }) {
     endLicence(ctx, id, ctx.require(licences, id), undefined);
   },
@@ -56,7 +56,12 @@ const licenceExpires = timer({
 function endLicence(ctx: Context, id: Id<"licn">, licence: Licence, by: Id<"acct"> | undefined): void {
   ctx.put(licences, id, { ...licence, status: by === undefined ? "EXPIRED" : "REVOKED" });
   closeObject(ctx, creatorOf(licence));
-  ctx.emit(ended, { licence: id, by });
+  ctx.emit(licenceEnded, { licence: id, by });
+}
+
+export function revokeLicence(ctx: Context, id: Id<"licn">, licence: Licence, by: Id<"acct">): void {
+  ctx.cancelTimer(licenceExpires, licence.until, { licence: id });
+  endLicence(ctx, id, licence, by);
 }
 
 /** A licence counts towards its creator's limit of open objects, so nobody can use up another's limit. */
@@ -72,7 +77,7 @@ function licensorOf(ctx: Context, { subject }: Pick<Licence, "subject">): Id<"ac
 
 type NewLicence = Omit<Licence, "used" | "reserved" | "status">;
 
-export function addLicence(ctx: Context, licence: NewLicence): void {
+export function addLicence(ctx: Context, licence: NewLicence): Id<"licn"> {
   const { subject, grantor, grantee, taken, quota, until } = licence;
   requireWithin(ctx, until, "deadlineMax");
   const record: Licence = { ...licence, used: 0, reserved: 0, status: "ACTIVE" };
@@ -81,6 +86,7 @@ export function addLicence(ctx: Context, licence: NewLicence): void {
   ctx.setTimer(licenceExpires, until, { licence: id });
   ctx.put(licences, id, record);
   ctx.emit(granted, { licence: id, subject, grantor, grantee, taken, quota, until });
+  return id;
 }
 
 const grant = operation({
@@ -177,13 +183,12 @@ const revoke = operation({
   fields: { licence: licenceId },
   who: "The design's owner, the kit's author or the grantee",
   description: "End an active licence. Units that are already reserved can still be made.",
-  events: [ended],
+  events: [licenceEnded],
   objects: (fields) => [fields.licence],
   run(ctx, { licence: id }) {
     const licence = requireActiveLicence(ctx, id);
     requireActing(ctx, licensorOf(ctx, licence), licence.grantee);
-    ctx.cancelTimer(licenceExpires, licence.until, { licence: id });
-    endLicence(ctx, id, licence, ctx.acting);
+    revokeLicence(ctx, id, licence, ctx.acting);
   },
 });
 

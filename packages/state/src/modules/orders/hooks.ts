@@ -14,6 +14,7 @@ import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { clearReceiptProofs } from "../unit-lifecycle/transitions.ts";
 import { changeOrder, isOrderEnded, payThirdParty, requireOrder, unplannedUnits } from "./lifecycle.ts";
+import { raisePartQuota } from "./part-licences.ts";
 import { openDispute } from "./settlement.ts";
 import { advanceDelivery, recordTender } from "./shipping.ts";
 
@@ -71,6 +72,7 @@ export function unitScrapped(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
   const order = requireOrder(ctx, id, "MAKING", "READY");
   const [left, received] = [withoutId(order.units, unit), withoutId(order.received, unit)];
   changeOrder(ctx, id, { units: left, received });
+  raisePartQuota(ctx, order, 1);
   updateProductionStatus(ctx, id);
 }
 

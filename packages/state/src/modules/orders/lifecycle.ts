@@ -51,12 +51,13 @@ import { addDependent, closeObject, openObject, removeDependent } from "../ident
 import { ORDER_FINANCE_EVENTS } from "../invoice-lifecycle/events.ts";
 import { ABORT_EVENTS, endJob } from "../job-lifecycle/transitions.ts";
 import { feePaid } from "../kits/module.ts";
-import { releaseQuota } from "../licences/module.ts";
+import { licenceEnded, releaseQuota } from "../licences/module.ts";
 import { moveHold, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { bonusPaid, refundBonus } from "./bonus.ts";
 import { closeAdvance } from "./financing.ts";
+import { endPartLicence } from "./part-licences.ts";
 
 const fields = { order: orderId } as const;
 /** Timer names only. The handlers are defined next to the related operations. */
@@ -171,6 +172,7 @@ export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANC
   const cleared = { escrow: undefined, reserve: undefined, bond: undefined, until: undefined };
   changeOrder(ctx, id, { ...cleared, status, jobs: [], quota: 0 });
   if (licence !== undefined && quota > 0) releaseQuota(ctx, licence, { units: quota, test: false });
+  endPartLicence(ctx, before);
   // A settled order's jobs have made all their units, so they are left to close normally.
   if (status === "CANCELLED") for (const job of before.jobs) endJob(ctx, job, "ABORTED", 0);
   closeObject(ctx, terms.buyer);
@@ -440,10 +442,16 @@ export const SETTLEMENT_EVENTS = [
   royaltiesWithheld,
   feePaid,
   bonusPaid,
+  licenceEnded,
   ...PAY_UNITS_EVENTS,
   warrantyStarted,
   ...VOID_UNIT_EVENTS,
   ...ORDER_FINANCE_EVENTS,
 ] as const;
-export const CANCELLATION_EVENTS = [statusChanged, ...ABORT_EVENTS, ...ORDER_FINANCE_EVENTS] as const;
+export const CANCELLATION_EVENTS = [
+  statusChanged,
+  licenceEnded,
+  ...ABORT_EVENTS,
+  ...ORDER_FINANCE_EVENTS,
+] as const;
 export const ORDER_HOOK_EVENTS = [...SETTLEMENT_EVENTS, disputed] as const;

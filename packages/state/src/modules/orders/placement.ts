@@ -20,6 +20,7 @@ import { type Context, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { bills } from "../../records/bills.ts";
+import type { Version } from "../../records/designs.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { kitId, kits } from "../../records/kits.ts";
@@ -50,7 +51,7 @@ import {
   requireVerified,
 } from "../identity/guards.ts";
 import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
-import { RESERVE_QUOTA_CODES, reserveQuota } from "../licences/module.ts";
+import { granted, RESERVE_QUOTA_CODES, reserveQuota } from "../licences/module.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import {
   addOrder,
@@ -68,6 +69,7 @@ import {
   TIMERS,
   unplannedUnits,
 } from "./lifecycle.ts";
+import { grantPartLicence, isPartOrder } from "./part-licences.ts";
 import { addSubOrder, parentField, SUB_ORDER_CODES } from "./sub-orders.ts";
 import { escrowTotal, finalDeadline, orderTotal, priceCoversDues, royaltiesAndKitFee } from "./terms.ts";
 
@@ -91,6 +93,10 @@ type Price = Fee & Pick<Terms, "priceSeq" | "table" | "fundBps">;
 /** The current royalties, kit fee and fund share. An order keeps the values from its placement. */
 export function priceOf(ctx: Context, query: PriceQuery): Price {
   const version = requireAvailableVersion(ctx, query.version);
+  return priceOfVersion(ctx, version, query);
+}
+
+export function priceOfVersion(ctx: Context, version: Version, query: PriceQuery): Price {
   check(version.price === 0 || version.currency === query.currency, "CURRENCY_MISMATCH");
   const { priceSeq, table } = version;
   return { priceSeq, table, fundBps: ctx.parameter("fundBps"), ...feeOf(ctx, query) };
@@ -336,15 +342,16 @@ export const accept = operation({
   fields: { order: orderId, licence: optional(licenceId) },
   who: "The order's maker",
   description:
-    "Accept a placed order before its `acceptBy` deadline. The maker's bond (a security deposit) is held, and the units are reserved on `licence`. Buyer and maker must still be independent of the other parties.",
+    "Accept a placed order before its `acceptBy` deadline. The maker's bond (a security deposit) is held, and the units are reserved on `licence`. An order for an unlisted part grants its own licence. Buyer and maker must still be independent of the other parties.",
   codes: OPEN_ORDER_CODES,
-  events: [statusChanged],
+  events: [statusChanged, granted],
   objects: (fields) => [fields.order],
-  run(ctx, { order: id, licence }) {
+  run(ctx, { order: id, licence: chosen }) {
     const order = requireOrder(ctx, id, "PLACED");
     requireActing(ctx, order.terms.maker);
     requireRole(ctx, ctx.acting, "maker");
     checkIndependenceOnAccept(ctx, ctx.acting, order.terms);
+    const licence = chosen ?? (isPartOrder(ctx, order) ? grantPartLicence(ctx, id, order) : undefined);
     const purchase = order.purchase && { ...order.purchase, checkUntil: fromNow(ctx, "fileCheckTerm") };
     changeOrder(ctx, id, { ...commitMaker(ctx, id, order, { licence, committedAt: ctx.now }), purchase });
   },

@@ -52,6 +52,7 @@ import {
   SETTLEMENT_EVENTS,
   unplannedUnits,
 } from "./lifecycle.ts";
+import { raisePartQuota } from "./part-licences.ts";
 import { checkTerms, requireBuyer } from "./placement.ts";
 import { checkVoidUnits, settle, settlementOf } from "./settlement.ts";
 import { deferredTotal, escrowTotal, finalDeadline } from "./terms.ts";
@@ -89,6 +90,7 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   retainParties(ctx, terms);
   releaseParties(ctx, before);
   const escrow = adjustEscrow(ctx, id, order, terms);
+  if (terms.qty > before.qty) raisePartQuota(ctx, order, terms.qty - before.qty);
   const quota = adjustQuota(ctx, id, order, terms);
   replaceOrder(ctx, id, { ...order, terms, escrow, quota, until: finalDeadline(terms) });
   dropAdvanceRequest(ctx, order);

@@ -2,12 +2,12 @@
  * A-14, A-17: rate-card orders. The ledger does not know a part's size, so the buyer states the unit price.
  * The maker declines an order whose price is wrong, or leaves it once it has seen the file.
  */
-import { Amount, digestSchema, integer } from "@touchmark/core";
+import { Amount, digestSchema, type Id, integer } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { addToCounter } from "../../engine/counter.ts";
-import { operation } from "../../engine/module.ts";
+import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { versionId } from "../../records/designs.ts";
+import { designVersions, isUnlisted, type Version, versionId } from "../../records/designs.ts";
 import { countryCode, countSchema } from "../../records/fields.ts";
 import { ORDER_UNITS_MAX, orderId, type Terms } from "../../records/orders.ts";
 import {
@@ -20,11 +20,26 @@ import {
   rateCards,
   shippingZoneOf,
 } from "../../records/rate-cards.ts";
+import { requireAvailableVersion } from "../designs/versions.ts";
+import { requireOwnPart } from "../files/unlisted-parts.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { CANCELLATION_EVENTS, cancelOrder, placed, refundHold, requireOrder } from "./lifecycle.ts";
-import { checkDues, checkPlacement, openOrder, PLACEMENT_CODES, PRICE_CODES, priceOf } from "./placement.ts";
+import {
+  checkDues,
+  checkPlacement,
+  openOrder,
+  PLACEMENT_CODES,
+  PRICE_CODES,
+  priceOfVersion,
+} from "./placement.ts";
 import { standardTermsOf } from "./rate-cards.ts";
 import { chargesOf, royaltiesAndKitFee } from "./terms.ts";
+
+function requireOrderable(ctx: Context, id: Id<"vers">): Version {
+  if (!isUnlisted(ctx, id)) return requireAvailableVersion(ctx, id);
+  requireOwnPart(ctx, id);
+  return ctx.require(designVersions, id);
+}
 
 function checkPrices(card: RateCard, terms: Terms, stated: { shipping: Amount; tax: Amount }): void {
   const { currency, qty } = terms;
@@ -82,7 +97,11 @@ export const buy = operation({
     const { transitTime } = zone;
     const terms: Terms = {
       ...standardTermsOf(card, transitTime, ctx.now),
-      ...priceOf(ctx, { version, kit: undefined, currency: card.currency }),
+      ...priceOfVersion(ctx, requireOrderable(ctx, version), {
+        version,
+        kit: undefined,
+        currency: card.currency,
+      }),
       ...{ buyer: ctx.acting, version, qty, unitPrice },
       charges: { shipping: zone.price, taxBps: card.taxBps },
     };

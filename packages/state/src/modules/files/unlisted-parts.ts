@@ -1,0 +1,96 @@
+/**
+ * D-12: an unlisted part is a buyer's own encrypted file, registered as a version so that orders, jobs and units
+ * can name it. Its records are public, because passports prove them, so they say nothing about the file or its
+ * owner. The community fund stands in as owner and author, which leaves nobody who could revise, sell or license it.
+ */
+import { Amount, concatBytes, type Id, must, ZERO_DIGEST } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
+import { type Context, chainDigest, event, operation } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { BPS, designs, designVersions, type Version, versionId } from "../../records/designs.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { attachments, fileId, files, partReaders } from "../../records/files.ts";
+import { acct } from "../../records/identity.ts";
+import type { Terms } from "../../records/orders.ts";
+import { currencies } from "../../records/payments.ts";
+import { named } from "../../store/visibility.ts";
+import { addDependent, requireCustomer } from "../identity/guards.ts";
+import { fundAccount } from "../payments/money.ts";
+import { requireOwnEncryptedFile } from "./permissions.ts";
+
+const registered = event(
+  "design.partRegistered",
+  2320,
+  { version: versionId, file: fileId, owner: acct },
+  named("owner"),
+);
+
+const ZERO = Amount.of(0);
+
+const SAME_FOR_EVERY_PART = {
+  ...{ seq: 1, previous: undefined, mediaType: "application/octet-stream", representations: [] },
+  ...{
+    metaDigest: ZERO_DIGEST,
+    processDigest: undefined,
+    requiredSteps: [],
+    materials: [],
+    characteristics: [],
+  },
+  ...{ termsCode: "unlisted", termsDigest: ZERO_DIGEST, confirmedAuthors: [], unconfirmedAuthors: [] },
+  ...{ parents: [], depth: 0, remixBps: 0, remixFloor: ZERO, minIn: ZERO, price: ZERO, priceSeq: 1 },
+  dismissals: 0,
+  wrongful: false,
+  policy: "private",
+  remix: "none",
+  status: "UNLISTED",
+} as const satisfies Partial<Version>;
+
+export const registerPart = operation({
+  name: "design.registerPart",
+  number: 2320,
+  fields: { file: fileId, currency: currencyCode },
+  who: "A verified participant or an admitted customer that owns the file",
+  description:
+    "Register an encrypted file as an unlisted part, which only you can order with `order.buy`. It earns no royalty, claims no authorship and is in no list. The file loses its access fee and restriction. Remove the file to end the part.",
+  codes: ["NOT_ENCRYPTED"],
+  events: [registered],
+  objects: (fields) => [fields.file],
+  run(ctx, { file: id, currency }) {
+    requireCustomer(ctx, ctx.acting);
+    const file = requireOwnEncryptedFile(ctx, id);
+    check(file.attachedTo === undefined, "WRONG_STATUS", { reason: "the file is already attached" });
+    ctx.require(currencies, currency);
+    const [design, version, fund] = [ctx.newId("dsgn"), ctx.newId("vers"), fundAccount(ctx)];
+    // The digest of the ciphertext is a secret salt, so holding the same file does not help to guess this.
+    const digests = concatBytes(file.digest, must(file.plainDigest, "the digest of an encrypted file"));
+    const contentDigest = chainDigest(ctx.chain, "unlisted-part", digests);
+    addDependent(ctx, fund);
+    ctx.put(designs, design, { owner: fund, head: version, seq: 1, current: 0, status: "UNLISTED" });
+    ctx.put(designVersions, version, {
+      ...SAME_FOR_EVERY_PART,
+      ...{ design, contentDigest, currency, claimedAt: ctx.now },
+      authors: [{ payee: fund, bps: BPS }],
+      table: [{ version, amount: ZERO }],
+    });
+    const subject = { kind: "version", id: version } as const;
+    ctx.put(attachments, subject, [{ role: "content", digest: contentDigest, file: id }]);
+    ctx.put(files, id, { ...file, attachedTo: subject, fee: undefined, restriction: undefined });
+    ctx.emit(registered, { version, file: id, owner: ctx.acting });
+  },
+});
+
+function requirePartFile(ctx: Context, version: Id<"vers">): Id<"file"> {
+  const file = ctx.get(attachments, { kind: "version", id: version })?.[0]?.file;
+  check(file !== undefined, "WRONG_STATUS", { reason: "the part's file was removed" });
+  return file;
+}
+
+export function requireOwnPart(ctx: Context, version: Id<"vers">): void {
+  requireActing(ctx, ctx.require(files, requirePartFile(ctx, version)).registrant);
+}
+
+/** Lets the maker and the arbiters read the file's record. Its key still needs a licence or a dispute (F-6). */
+export function revealPart(ctx: Context, { version, maker, arbiter, backupArbiter }: Terms): void {
+  const file = requirePartFile(ctx, version);
+  for (const reader of [maker, arbiter, backupArbiter]) ctx.put(partReaders, { file, reader }, true);
+}
