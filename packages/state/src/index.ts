@@ -42,7 +42,7 @@ export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "
 export { type BusinessTime, pausedUpTo, pauses } from "./engine/timers/outages.ts";
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/timers/parked-timers.ts";
 export * from "./engine/transaction.ts";
-export { validatorSet, validators } from "./engine/validators.ts";
+export { recoveryCount, validatorSet, validators } from "./engine/validators.ts";
 export {
   ACTIVATIONS_MAX,
   firstUnsupportedVersion,

@@ -23,6 +23,7 @@ import {
   Nanos,
   optional,
   trailing,
+  integer,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -82,6 +83,15 @@ export const validatorSet = keyspace(
   ENGINE_KEYSPACES.validatorSet,
   SINGLETON_SCHEMA,
   setRecord,
+  "public",
+);
+
+/** BK-7: how many recovery blocks the chain has. Absent if there are none. */
+export const recoveryCount = keyspace(
+  "recoveryCount",
+  ENGINE_KEYSPACES.recoveryCount,
+  SINGLETON_SCHEMA,
+  integer(1, Number.MAX_SAFE_INTEGER),
   "public",
 );
 
@@ -226,6 +236,7 @@ export interface KeyChange {
 /** K-2: gives validators new keys. Each keeps its operator and status, so a recovery ends no suspension. */
 export function recoverValidators(state: StateWriter, changes: readonly KeyChange[]): void {
   const retired = readValidatorSet(state).current;
+  state.put(recoveryCount, SINGLETON_KEY, (state.get(recoveryCount, SINGLETON_KEY) ?? 0) + 1);
   for (const { previous, next } of changes) {
     const record = state.get(validators, previous);
     assert(record !== undefined && includesId(retired, previous), "K-2: only a current key can be retired");

@@ -9,7 +9,7 @@ import { recent } from "../engine/recent-transactions.ts";
 import { createRegistry, type Registry, updateRegistry } from "../engine/registry.ts";
 import { pauses } from "../engine/timers/outages.ts";
 import { parkedTimers, parking } from "../engine/timers/parked-timers.ts";
-import { validatorSet, validators } from "../engine/validators.ts";
+import { recoveryCount, validatorSet, validators } from "../engine/validators.ts";
 import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";
 import { parameters } from "../records/parameters.ts";
@@ -98,6 +98,7 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     withdrawn,
     validators,
     validatorSet,
+    recoveryCount,
     ledgerHead,
     budgetUsage,
     stateUsage,

@@ -21,6 +21,7 @@ export const ENGINE_KEYSPACES = {
   pauses: 690,
   parkedTimers: 691,
   parking: 692,
+  recoveryCount: 742,
 } as const;
 
 export const engineManifest = {

@@ -78,6 +78,8 @@ export const ACTION_KINDS = {
   "timer.refund": [31, { parked: parkedNumber }],
   /** L-58: pauses the periods for a response, for this long from the execution. */
   "timer.pause": [33, { duration: Duration.schema }],
+  /** BK-6: refunds a locked redemption that its issuer has abandoned. */
+  "redemption.release": [2700, { hold: idSchema("hold") }],
 } as const satisfies Kinds;
 
 export const actionSchema = variant(ACTION_KINDS);
@@ -110,6 +112,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "currency.license": RIGHTS_RULE,
   "currency.pause": RIGHTS_RULE,
   "currency.resume": RIGHTS_RULE,
+  "redemption.release": RIGHTS_RULE,
   "participant.suspend": URGENT_RULE,
   "participant.reinstate": URGENT_RULE,
   "recovery.stop": URGENT_RULE,
@@ -147,6 +150,8 @@ function targetOf(action: Action): Uint8Array {
       return encode(operation.operation, action.operation);
     case "recall.withdraw":
       return action.recall;
+    case "redemption.release":
+      return action.hold;
     case "member.add":
       return action.request.account;
     case "timer.refund":

@@ -64,14 +64,47 @@ export const balances = keyspace(
   keyParties("The account's holder", ({ account }) => [account]),
 );
 
+/** BK-1: identifies one credit on the issuer's bank account. The digests are the issuer's, and are opaque here. */
+export const bankCredit = tuple({
+  /** The digest of the account, the bank's reference and the index of the detail. */
+  id: digestSchema,
+  /** A keyed digest of the bank account that paid, if the statement names it. */
+  payer: optional(digestSchema),
+});
+
+const bankCreditKey = tuple({ currency: currencyCode, id: digestSchema });
+/** BK-1: the bank credits that have been minted. They are never deleted. */
+export const bankCredits = keyspace(
+  "bankCredits",
+  740,
+  bankCreditKey,
+  tuple({ to: acct, amount: Amount.schema }),
+  { who: "The currency's issuer", includes: (member, { key }) => currencyIssuer.includes(member, key) },
+);
+
+/** BK-2: a keyed digest of the first bank account from which a participant paid in. */
+export const payerAccounts = keyspace(
+  "payerAccounts",
+  741,
+  acct,
+  digestSchema,
+  keyParties("The participant", (account) => [account]),
+);
+
+/** BK-4: a random value, by which the issuer's server recognises its own lock. */
+export const lockId = digestSchema;
+
 /** Determines who may move the money in a hold. */
 const holdOwner = variant({
   /** An entity of another module, such as an order. Only that module moves the money. */
   object: [1, { id: binary(20) }],
   /** Created by `pay.hold`. The releaser decides how much of the money goes to the payee. */
   parties: [2, { releaser: acct, payee: acct }],
-  /** Created by `pay.redeem`. The money is held until the issuer pays it out off the chain. */
-  redemption: [3, { issuer: acct, payout: digestSchema }],
+  /** Created by `pay.redeem`. `payout` is a salted digest of the bank account. A locked hold has no `until`. */
+  redemption: [
+    3,
+    { issuer: acct, payout: digestSchema, lock: trailing(tuple({ id: lockId, at: Nanos.schema })) },
+  ],
 });
 export type HoldOwner = ValueOf<typeof holdOwner>;
 
@@ -109,7 +142,7 @@ export function newCurrency(issuer: Id<"acct">, attestor: Id<"acct">, decimals: 
 
 export const paymentsManifest = {
   name: "payments",
-  keyspaces: [currencies, balances, holds],
+  keyspaces: [currencies, balances, holds, bankCredits, payerAccounts],
   commands: {
     currency: "Issue currencies and attest their reserves",
     pay: "Make payments, place holds and view balances",
@@ -126,5 +159,9 @@ export const paymentsManifest = {
     HOLD_OWNED: [508, "Hold is managed by another record", "Settle or cancel that record instead."],
     SAME_PARTY: [509, "Both parties are the same", "Name two different participants."],
     NOT_FROZEN: [510, "Balance is not frozen", "Check the account and the currency."],
+    CREDIT_MINTED: [2700, "Bank credit has already been minted", "Do not mint it again."],
+    REDEMPTION_LOCKED: [2701, "Redemption is locked", "Wait for the bank to book or reject the payment."],
+    REDEMPTION_NOT_LOCKED: [2702, "Redemption is not locked", "Lock it before you pay it out."],
+    LOCK_TOO_RECENT: [2703, "Lock is not abandoned yet", "Wait until it is older than `redemptionTerm`."],
   },
 } as const satisfies Manifest;

@@ -1,7 +1,7 @@
-import { DAY, Duration, Height, HOUR, type Id, must, type Nanos, toId } from "@touchmark/core";
+import { DAY, Duration, Height, HOUR, type Id, must, type Nanos, toId, toId } from "@touchmark/core";
 import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
 import { type Action, ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
-import { balances, currencies } from "../../src/records/payments.ts";
+import { balances, currencies, type HoldOwner, holds } from "../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import {
   addValidatorAction,
@@ -66,6 +66,16 @@ function license(ledger: Ledger): Action {
 function plantBalance(ledger: Ledger, name: string, value: number): void {
   const balance = { free: amount(value), held: amount(0), frozen: undefined };
   ledger.plant(balances, { account: ledger.id(name), currency: "EUR" }, balance);
+}
+
+function redemption(ledger: Ledger) {
+  return { kind: "redemption", issuer: ledger.id("Iss"), payout: digestOf("iban") } as const;
+}
+
+function releaseOf(ledger: Ledger, owner: HoldOwner): Action {
+  const hold = toId("hold", new Uint8Array(20));
+  ledger.plant(holds, hold, { payer: ledger.id("Mia"), currency: "EUR", left: amount(1), owner, until: undefined });
+  return { kind: "redemption.release", hold };
 }
 
 function pause(ledger: Ledger): void {
@@ -163,6 +173,9 @@ const INVALID_ACTIONS: Partial<Record<BuiltInCode, (ledger: Ledger) => Action>> 
   },
   HEIGHT_PASSED: () => ({ kind: "version.activate", version: 100, height: Height.of(1) }),
   NOT_WITHDRAWABLE: () => ({ kind: "kind.withdraw", operation: 1000 }),
+  HOLD_OWNED: (it) => releaseOf(it, { kind: "object", id: it.id("Mia") }),
+  REDEMPTION_NOT_LOCKED: (it) => releaseOf(it, redemption(it)),
+  LOCK_TOO_RECENT: (it) => releaseOf(it, { ...redemption(it), lock: { id: digestOf("lock"), at: it.now } }),
 };
 
 const OPENING = casesOf(setup, {

@@ -85,6 +85,22 @@ function honour(id: Id<"hold">) {
   return { kind: "currency.honour", hold: id } as const;
 }
 
+const LOCK = digestOf("lock");
+
+function lock(id: Id<"hold">) {
+  return { kind: "currency.lock", hold: id, lock: LOCK } as const;
+}
+
+function lockedRedemption(ledger: Ledger): Id<"hold"> {
+  const id = requestRedemption(ledger);
+  ledger.send("Iss", lock(id));
+  return id;
+}
+
+function refund(id: Id<"hold">, expected?: typeof LOCK) {
+  return { kind: "currency.refund", hold: id, lock: expected } as const;
+}
+
 function freeze(ledger: Ledger, name = "Mia") {
   return { kind: "pay.freeze", ...EUR, account: ledger.id(name), order: digestOf("order") } as const;
 }
@@ -142,6 +158,10 @@ export const PAYMENTS: readonly Case[] = [
       RESERVES_EXCEEDED: (it) => it.send("Iss", mint(it, 1_000_000)),
       OVERFLOW: (it) => it.send("Iss", mint(it, AMOUNT_MAX)),
       CLOSED: (it) => [close(it, "Cy"), it.send("Iss", mint(it, 5, "Cy"))],
+      CREDIT_MINTED: (it) => {
+        const fromBank = { ...mint(it, 5), credit: { id: digestOf("credit"), payer: undefined } };
+        it.send("Iss", fromBank, fromBank);
+      },
     },
     "currency.burn": {
       ok: (it) => it.send("Iss", burn(5)),
@@ -154,8 +174,24 @@ export const PAYMENTS: readonly Case[] = [
       FROZEN: (it) => [freezeAccount(it, "Iss"), it.send("Iss", burn(5))],
       INSUFFICIENT_FUNDS: (it) => it.send("Iss", burn(501)),
     },
+    "currency.lock": {
+      ok: (it) => it.send("Iss", lock(requestRedemption(it))),
+      NOT_FOUND: (it) => it.send("Iss", lock(NO_HOLD)),
+      HOLD_OWNED: (it) => it.send("Iss", lock(createHold(it))),
+      NOT_YOURS: (it) => it.send("Mia", lock(requestRedemption(it))),
+      REDEMPTION_LOCKED: (it) => it.send("Iss", lock(lockedRedemption(it))),
+    },
+    "currency.refund": {
+      ok: (it) => it.send("Iss", refund(lockedRedemption(it), LOCK)),
+      NOT_FOUND: (it) => it.send("Iss", refund(NO_HOLD)),
+      HOLD_OWNED: (it) => it.send("Iss", refund(createHold(it))),
+      NOT_YOURS: (it) => it.send("Mia", refund(lockedRedemption(it), LOCK)),
+      REDEMPTION_LOCKED: (it) => it.send("Iss", refund(lockedRedemption(it))),
+      REDEMPTION_NOT_LOCKED: (it) => it.send("Iss", refund(requestRedemption(it), LOCK)),
+    },
     "currency.honour": {
-      ok: (it) => it.send("Iss", honour(requestRedemption(it))),
+      ok: (it) => it.send("Iss", honour(lockedRedemption(it))),
+      REDEMPTION_NOT_LOCKED: (it) => it.send("Iss", honour(requestRedemption(it))),
       NOT_FOUND: (it) => it.send("Iss", honour(NO_HOLD)),
       HOLD_OWNED: (it) => it.send("Iss", honour(createHold(it))),
       NOT_YOURS: (it) => it.send("Cy", honour(requestRedemption(it))),
@@ -211,7 +247,6 @@ export const PAYMENTS: readonly Case[] = [
       CURRENCY_PAUSED: (it) => [pause(it), it.send("Mia", redeem(5))],
       FROZEN: (it) => [freezeAccount(it, "Mia"), it.send("Mia", redeem(5))],
       INSUFFICIENT_FUNDS: (it) => it.send("Mia", redeem(1_001)),
-      SPENDING_LIMIT: (it) => it.send(session(it, "Mia", 524), redeem(5)),
       OVERFLOW: (it) => [plantMaxBalance(it, "Mia", "held"), it.send("Mia", redeem(5))],
     },
     "pay.freeze": {
@@ -236,10 +271,10 @@ export const PAYMENTS: readonly Case[] = [
     "pay.redemptionExpires": { ok: (it) => [requestRedemption(it), it.wait(6n * DAY)] },
   }),
   ...casesOf(setupWithoutTimers, {
-    "currency.honour": {
+    "currency.lock": {
       DEADLINE_PASSED: (it) => {
         const id = requestRedemption(it);
-        it.sendAny({ by: "Iss", ops: [honour(id)], time: overdue(it, id) });
+        it.sendAny({ by: "Iss", ops: [lock(id)], time: overdue(it, id) });
       },
     },
     "pay.post": {

@@ -39,6 +39,8 @@ export async function subjectOf(client: TaskClient, action: Action): Promise<str
       return await participantName(client, action.to);
     case "recall.withdraw":
       return idToText("rcll", action.recall);
+    case "redemption.release":
+      return idToText("hold", action.hold);
     case "version.activate":
       return `${action.version}`;
     case "timer.retry":
@@ -99,6 +101,8 @@ export async function describeAction(client: TaskClient, action: Action): Promis
       return `Stop the recovery of ${subject}`;
     case "recall.withdraw":
       return `Cancel the recall ${subject}`;
+    case "redemption.release":
+      return `Refund the locked withdrawal ${subject}`;
     case "version.activate":
       return `Activate ledger version ${subject} at height ${action.height}`;
     case "kind.withdraw":

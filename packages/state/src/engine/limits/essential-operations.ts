@@ -30,7 +30,7 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "channel.rule",
   "evidence.deposit",
   "evidence.submit",
-  // The documents of disputes, recalls and redemptions.
+  // The documents of disputes and recalls.
   "file.register",
   "file.grant",
   // Recalls.

@@ -75,6 +75,7 @@ import {
   resumeCurrency,
 } from "../payments/currency.ts";
 import { DEBIT_CODES, fundAccount, transfer } from "../payments/money.ts";
+import { redemptionRefunded, releaseRedemption } from "../payments/redemptions.ts";
 import { holdReleased } from "../payments/transfers.ts";
 import { WITHDRAWAL_EVENTS, withdrawRecall } from "../recalls/module.ts";
 import { addArbiter, arbiterAdded, arbiterRemoved, removeArbiter } from "./arbiters.ts";
@@ -217,6 +218,7 @@ const EXECUTION_EVENTS: readonly EventDefinition[] = [
   currencyLicensed,
   currencyPaused,
   currencyResumed,
+  redemptionRefunded,
   ...WITHDRAWAL_EVENTS,
   holdReleased,
   ...CHANNEL_MEMBER_EVENTS,
@@ -237,6 +239,9 @@ const EXECUTION_CODES: readonly RefusalCode[] = [
   "CHANNEL_ONLY",
   "NOT_A_MEMBER",
   "KEY_MISMATCH",
+  "HOLD_OWNED",
+  "REDEMPTION_NOT_LOCKED",
+  "LOCK_TOO_RECENT",
 ];
 
 function execute(ctx: Context, action: Action): void {
@@ -263,6 +268,8 @@ function execute(ctx: Context, action: Action): void {
       return pauseCurrency(ctx, action.currency);
     case "currency.resume":
       return resumeCurrency(ctx, action.currency);
+    case "redemption.release":
+      return releaseRedemption(ctx, action.hold);
     case "participant.suspend":
       return confirmSuspension(ctx, action.participant);
     case "participant.reinstate":

@@ -1,35 +1,26 @@
 /**
- * Currencies and redemption. An issuer mints money up to the reserves confirmed by an independent attestor.
+ * Currencies. An issuer mints money up to the reserves confirmed by an independent attestor.
  * Licensing and pausing a currency take a proposal.
  */
 
-import { Amount, digestSchema, type Id, idSchema, Nanos } from "@touchmark/core";
-import { fromNow, requireActing, requireWithin } from "../../engine/checks.ts";
-import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { Amount, digestSchema, type Id, Nanos, trailing } from "@touchmark/core";
+import { requireActing, requireWithin } from "../../engine/checks.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { postponeUntil } from "../../engine/timers/outages.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { type Currency, currencies, currencyIssuer, holds, newCurrency } from "../../records/payments.ts";
+import {
+  bankCredit,
+  bankCredits,
+  type Currency,
+  currencies,
+  currencyIssuer,
+  newCurrency,
+  payerAccounts,
+} from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
-import {
-  addDependent,
-  closeObject,
-  openObject,
-  requireIndependent,
-  requireRole,
-} from "../identity/guards.ts";
-import {
-  addAmounts,
-  burnHold,
-  credit,
-  DEBIT_CODES,
-  debit,
-  moneyFields,
-  releaseHold,
-  subtractCovered,
-  takeHold,
-} from "./money.ts";
+import { addDependent, requireIndependent, requireRole } from "../identity/guards.ts";
+import { addAmounts, credit, DEBIT_CODES, debit, moneyFields, subtractCovered } from "./money.ts";
 
 const attested = event(
   "currency.attested",
@@ -44,12 +35,6 @@ const minted = event(
   either(named("to"), currencyIssuer),
 );
 const burned = event("currency.burned", 502, moneyFields, currencyIssuer);
-const honoured = event(
-  "currency.honoured",
-  503,
-  { ...moneyFields, hold: idSchema("hold"), holder: acct },
-  either(named("holder"), currencyIssuer),
-);
 export const currencyLicensed = event(
   "currency.licensed",
   505,
@@ -91,17 +76,26 @@ export const attest = operation({
 export const mint = operation({
   name: "currency.mint",
   number: 501,
-  fields: { currency: currencyCode, to: acct, amount: Amount.schema },
+  fields: { currency: currencyCode, to: acct, amount: Amount.schema, credit: trailing(bankCredit) },
   who: "The currency's issuer",
   description:
-    "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves.",
-  codes: ["AMOUNT_ZERO", "CURRENCY_PAUSED", "ATTESTATION_EXPIRED", "RESERVES_EXCEEDED", "BRIDGED_CURRENCY"],
+    "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves. If `credit` names the bank credit that pays for the money, that credit can be minted only once.",
+  codes: ["AMOUNT_ZERO", "CURRENCY_PAUSED", "ATTESTATION_EXPIRED", "RESERVES_EXCEEDED", "BRIDGED_CURRENCY", "CREDIT_MINTED"],
   events: [minted],
   by: ["key"],
-  run(ctx, { currency: code, to, amount }) {
+  run(ctx, { currency: code, to, amount, credit: source }) {
     check(ctx.require(currencies, code).bridged !== true, "BRIDGED_CURRENCY");
     const currency = requireIssuer(ctx, code);
     check(amount > 0, "AMOUNT_ZERO");
+    if (source !== undefined) {
+      // BK-1: the ledger remembers each credit, so a repeat is refused whatever the issuer's server has lost.
+      const key = { currency: code, id: source.id };
+      check(ctx.get(bankCredits, key) === undefined, "CREDIT_MINTED");
+      ctx.put(bankCredits, key, { to, amount });
+    }
+    // BK-2: only the first account counts, so a buyer cannot become another one by changing banks.
+    if (source?.payer !== undefined && ctx.get(payerAccounts, to) === undefined)
+      ctx.put(payerAccounts, to, source.payer);
     check(!currency.paused, "CURRENCY_PAUSED");
     check(ctx.now <= currency.attestedUntil, "ATTESTATION_EXPIRED");
     const supply = addAmounts(currency.supply, amount);
@@ -129,31 +123,7 @@ export const burn = operation({
   },
 });
 
-export const honour = operation({
-  name: "currency.honour",
-  number: 503,
-  fields: { hold: idSchema("hold") },
-  who: "The currency's issuer",
-  description:
-    "Confirm that a redemption was paid off-chain before its deadline. The held money is destroyed, reducing the supply.",
-  codes: ["HOLD_OWNED"],
-  events: [honoured],
-  alwaysAllowed: true,
-  by: ["key"],
-  run(ctx, { hold: id }) {
-    const { payer, currency, owner, until } = ctx.require(holds, id);
-    if (owner.kind !== "redemption" || until === undefined) return refuse("HOLD_OWNED");
-    requireActing(ctx, owner.issuer);
-    check(ctx.now <= until, "DEADLINE_PASSED");
-    const amount = burnHold(ctx, id);
-    lowerSupply(ctx, currency, amount);
-    closeObject(ctx, payer);
-    ctx.cancelTimer(redemptionExpires, until, { hold: id });
-    ctx.emit(honoured, { currency, amount, hold: id, holder: payer });
-  },
-});
-
-function lowerSupply(ctx: Context, code: string, amount: Amount): void {
+export function lowerSupply(ctx: Context, code: string, amount: Amount): void {
   const currency = ctx.require(currencies, code);
   ctx.put(currencies, code, { ...currency, supply: subtractCovered(currency.supply, amount, "the supply") });
 }
@@ -190,60 +160,3 @@ export function resumeCurrency(ctx: Context, code: string): void {
   ctx.put(currencies, code, { ...currency, paused: false });
   ctx.emit(currencyResumed, { currency: code });
 }
-
-// A redemption is a hold that waits for the issuer to pay the holder off-chain.
-
-const issuerDefaulted = event(
-  "currency.issuerDefaulted",
-  504,
-  { ...moneyFields, hold: idSchema("hold"), holder: acct },
-  either(named("holder"), currencyIssuer),
-);
-const redemptionRequested = event(
-  "pay.redeeming",
-  524,
-  { ...moneyFields, hold: idSchema("hold"), holder: acct, until: Nanos.schema },
-  either(named("holder"), currencyIssuer),
-);
-
-export const redemptionExpires = timer({
-  name: "pay.redemptionExpires",
-  number: 501,
-  fields: { hold: idSchema("hold") },
-  description:
-    "Return the money of a redemption that was not honoured in time, and record the issuer's default.",
-  events: [issuerDefaulted],
-  run: (ctx, { hold }) => returnRedemption(ctx, hold),
-  refund: (ctx, { hold }) => returnRedemption(ctx, hold),
-  postpone: (ctx, { hold }, by) => postponeUntil(ctx, holds, hold, by),
-});
-
-function returnRedemption(ctx: Context, hold: Id<"hold">): void {
-  const { payer, currency } = ctx.require(holds, hold);
-  const amount = releaseHold(ctx, hold);
-  closeObject(ctx, payer);
-  ctx.emit(issuerDefaulted, { currency, amount, hold, holder: payer });
-}
-
-export const redeem = operation({
-  name: "pay.redeem",
-  number: 524,
-  fields: { currency: currencyCode, amount: Amount.schema, payout: digestSchema },
-  who: "The account holder",
-  description:
-    "Ask the issuer to pay out money off-chain. The money is put on hold, and returned to you if the issuer does not confirm the payout in time (the `redemptionTerm` parameter).",
-  codes: [...DEBIT_CODES, "BRIDGED_CURRENCY"],
-  events: [redemptionRequested],
-  alwaysAllowed: true,
-  run(ctx, { currency, amount, payout }) {
-    const { issuer, bridged } = ctx.require(currencies, currency);
-    check(bridged !== true, "BRIDGED_CURRENCY");
-    const until = fromNow(ctx, "redemptionTerm");
-    const holder = ctx.acting;
-    openObject(ctx, holder);
-    const owner = { kind: "redemption", issuer, payout } as const;
-    const hold = takeHold(ctx, { payer: holder, currency, amount, owner, until });
-    ctx.setTimer(redemptionExpires, until, { hold });
-    ctx.emit(redemptionRequested, { currency, amount, hold, holder, until });
-  },
-});

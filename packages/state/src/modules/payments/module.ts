@@ -1,5 +1,6 @@
 import type { Module } from "../../engine/module.ts";
-import { attest, burn, honour, mint, redeem, redemptionExpires } from "./currency.ts";
+import { attest, burn, mint } from "./currency.ts";
+import { honour, lock, redeem, redemptionExpires, refund } from "./redemptions.ts";
 import { freeze, hold, holdExpires, post, transfer, unfreeze, voidHold } from "./transfers.ts";
 
 /** Currencies, transfers and holds. */
@@ -9,7 +10,9 @@ export const paymentsModule = {
     "currency.attest": attest,
     "currency.mint": mint,
     "currency.burn": burn,
+    "currency.lock": lock,
     "currency.honour": honour,
+    "currency.refund": refund,
     "pay.transfer": transfer,
     "pay.hold": hold,
     "pay.post": post,

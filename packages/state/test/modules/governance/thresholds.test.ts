@@ -127,6 +127,7 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "currency.license": "roleDelay",
     "currency.pause": "roleDelay",
     "currency.resume": "roleDelay",
+    "redemption.release": "roleDelay",
     "version.activate": "versionDelay",
     "fund.spend": "fundDelay",
     fundBps: "fundDelay",

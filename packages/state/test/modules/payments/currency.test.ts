@@ -1,11 +1,10 @@
 import { addNanos, DAY, Duration, must, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { participants, usageOf } from "../../../src/records/identity.ts";
+import { participants } from "../../../src/records/identity.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
-import { currencies, holds } from "../../../src/records/payments.ts";
-import { readAll } from "../../../src/store/store.ts";
-import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
-import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
+import { currencies, payerAccounts } from "../../../src/records/payments.ts";
+import { codeOf, Ledger } from "../../support/ledger.ts";
+import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 
 const EUR = { currency: "EUR" } as const;
@@ -97,57 +96,42 @@ test("L-22 only the issuer can mint and burn, and it can burn only its own money
   expectMoneyConserved(ledger);
 });
 
-function redeem(ledger: Ledger, value: number) {
-  expect(
-    codeOf(
-      ledger.send("Cy", { kind: "pay.redeem", ...EUR, amount: amount(value), payout: digestOf("account") }),
-    ),
-  ).toBe("ok");
-  return must([...readAll(ledger.store, holds)][0], "a hold")[0];
-}
-
-test("L-22 honouring a redemption burns the money", () => {
+test("L-22 a paused currency blocks minting and debits", () => {
   const ledger = fundedLedger({ Cy: 100 });
-  const hold = redeem(ledger, 60);
-  expect([free(ledger, "Cy"), held(ledger, "Cy")]).toEqual([40, 60]);
-  expect(codeOf(ledger.send("Mia", { kind: "currency.honour", hold }))).toBe("NOT_YOURS");
-  expect(codeOf(ledger.send("Cy", { kind: "pay.void", hold }))).toBe("HOLD_OWNED");
-  expect(codeOf(ledger.send("Cy", { kind: "pay.post", hold, amount: amount(1) }))).toBe("HOLD_OWNED");
-  const receipt = ledger.send("Iss", { kind: "currency.honour", hold });
-  expect([codeOf(receipt), eventsOf(receipt)]).toEqual(["ok", ["currency.honoured"]]);
-  expect([supplyOf(ledger), free(ledger, "Cy"), held(ledger, "Cy")]).toEqual([40, 40, 0]);
-  expect(ledger.wait(10n * DAY).receipts).toEqual([]);
-  expect(usageOf(ledger.view, ledger.id("Cy")).openObjects).toBe(0);
-  expectMoneyConserved(ledger);
-});
-
-test("L-22 a redemption that is not honoured is refunded after its term and records a default", () => {
-  const ledger = fundedLedger({ Cy: 100 });
-  const hold = redeem(ledger, 60);
-  const until = must(ledger.view.get(holds, hold)?.until, "until");
-  const { receipts } = ledger.block([], until);
-  expect(receipts.map((it) => it.kind)).toEqual(["timer"]);
-  expect(receipts.flatMap(eventsOf)).toEqual(["currency.issuerDefaulted"]);
-  expect([supplyOf(ledger), free(ledger, "Cy"), held(ledger, "Cy")]).toEqual([100, 100, 0]);
-  expect(codeOf(ledger.send("Iss", { kind: "currency.honour", hold }))).toBe("NOT_FOUND");
-  expectMoneyConserved(ledger);
-});
-
-test("L-22 the issuer can honour a redemption through its deadline", () => {
-  const ledger = fundedLedger({ Cy: 100 });
-  const hold = redeem(ledger, 60);
-  const until = must(ledger.view.get(holds, hold)?.until, "until");
-  expect(codeOf(ledger.sendAny({ by: "Iss", ops: [{ kind: "currency.honour", hold }], time: until }))).toBe(
-    "ok",
-  );
-});
-
-test("L-22 a paused currency blocks minting and debits but not honouring", () => {
-  const ledger = fundedLedger({ Cy: 100 });
-  const hold = redeem(ledger, 10);
   ledger.plant(currencies, "EUR", { ...must(ledger.view.get(currencies, "EUR"), "EUR"), paused: true });
   const transfer = { kind: "pay.transfer", to: ledger.id("Mia"), ...EUR, amount: amount(1) } as const;
   expect(codeOf(ledger.send("Cy", transfer))).toBe("CURRENCY_PAUSED");
   expect(codeOf(ledger.send("Iss", mint(ledger, 1)))).toBe("CURRENCY_PAUSED");
-  expect(codeOf(ledger.send("Iss", { kind: "currency.honour", hold }))).toBe("ok");
+});
+
+function mintCredit(ledger: Ledger, id: string, payer: string | undefined, to = "Cy") {
+  const credit = { id: digestOf(id), payer: payer === undefined ? undefined : digestOf(payer) };
+  return codeOf(ledger.send("Iss", { ...mint(ledger, 10, to), credit }));
+}
+
+test("BK-1 a bank credit is minted once, also for another recipient, and an equal payment is another credit", () => {
+  const ledger = fundedLedger({ Cy: 1 });
+  expect(mintCredit(ledger, "first", undefined)).toBe("ok");
+  expect(mintCredit(ledger, "first", undefined)).toBe("CREDIT_MINTED");
+  expect(mintCredit(ledger, "first", undefined, "Mia")).toBe("CREDIT_MINTED");
+  expect(mintCredit(ledger, "second", undefined)).toBe("ok");
+  expect([free(ledger, "Cy"), free(ledger, "Mia")]).toEqual([21, 0]);
+});
+
+test("BK-1 a credit that exceeded the reserves can be minted after a new attestation", () => {
+  const ledger = new Ledger();
+  ledger.send("Att", attest(ledger, 9));
+  expect(mintCredit(ledger, "first", "iban")).toBe("RESERVES_EXCEEDED");
+  ledger.send("Att", attest(ledger, 10));
+  expect(mintCredit(ledger, "first", "iban")).toBe("ok");
+});
+
+test("BK-2 a participant keeps the first bank account from which it paid in", () => {
+  const ledger = fundedLedger({ Cy: 1 });
+  const payer = () => ledger.view.get(payerAccounts, ledger.id("Cy"));
+  mintCredit(ledger, "first", undefined);
+  expect(payer()).toBeUndefined();
+  mintCredit(ledger, "second", "one account");
+  mintCredit(ledger, "third", "another account");
+  expect(payer()).toEqual(digestOf("one account"));
 });

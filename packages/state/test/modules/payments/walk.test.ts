@@ -41,6 +41,7 @@ class ReferenceBalances {
         this.move(this.free, event["payee"], sum);
         break;
       case "pay.released":
+      case "currency.refunded":
       case "currency.issuerDefaulted": {
         const payer = event["payer"] ?? event["holder"];
         this.move(this.held, payer, -sum);
@@ -71,6 +72,7 @@ function drawOp(prng: Prng, ledger: Ledger): Named {
   const open = [...readAll(ledger.store, holds)].map(([id]) => id);
   const hold = open.length > 0 ? prng.pick(open) : new Uint8Array(20);
   const until = addNanos(ledger.now, Duration.of(BigInt(prng.between(0, 20)) * SECOND));
+  const lock = digestOf("lock");
   const account = ledger.id(prng.pick(PEOPLE));
   return prng.pick<() => Named>([
     () => ({ kind: "pay.transfer", to: account, ...money }),
@@ -78,7 +80,12 @@ function drawOp(prng: Prng, ledger: Ledger): Named {
     () => ({ kind: "pay.post", hold, amount: money.amount }),
     () => ({ kind: "pay.void", hold }),
     () => ({ kind: "pay.redeem", ...money, payout: digestOf("account") }),
-    () => ({ kind: "currency.honour", hold }),
+    () =>
+      prng.pick<Named>([
+        { kind: "currency.lock", hold, lock },
+        { kind: "currency.honour", hold },
+        { kind: "currency.refund", hold, lock: prng.chance(0.5) ? lock : undefined },
+      ]),
     () => ({ kind: "currency.mint", ...money, to: account }),
     () =>
       prng.chance(0.2)

@@ -17,6 +17,7 @@ when  | who                    | action                                         
 +1 s  | Nova with session till | pay.transfer to=Cy currency=EUR amount=1                             | SESSION_OVER
 +1 s  | Cy                     | pay.transfer to=Nova currency=EUR amount=1                           | ok
 +1 s  | Nova                   | pay.redeem currency=EUR amount=51 payout=digest(account) -> hold way | ok; pay.redeeming holder=Nova
++1 s  | Iss                    | currency.lock hold=way lock=digest(one)                              | ok
 +1 s  | Iss                    | currency.honour hold=way                                             | ok; currency.honoured amount=51
 over  | Nova                   | pay.transfer to=Cy currency=EUR amount=1                             | SUSPENDED;
                                  ... runs participant.suspensionEnds participant=Nova; participant.reinstated by=none

@@ -1,4 +1,5 @@
-import { Amount, type Id } from "@touchmark/core";
+import type { Op } from "../../../src/modules/all.ts";
+import { Amount, type Id, ZERO_DIGEST } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
 import type { paymentsModule } from "../../../src/modules/payments/module.ts";
 import {
@@ -90,7 +91,22 @@ function mint(world: World): WalkAction | undefined {
   const amount = world.chance(0.6) ? world.amountUpTo(300) : world.amountNear(Math.max(0, reserves - supply));
   // Makers need money for bonds.
   const to = world.chance(0.4) ? world.withRole("maker") : world.anyParticipant();
-  return world.by(issuer, { kind: "currency.mint", currency, to, amount });
+  if (world.chance(0.8)) return world.by(issuer, { kind: "currency.mint", currency, to, amount });
+  const id = world.chance(0.3) ? ZERO_DIGEST : world.digest();
+  return world.by(issuer, { kind: "currency.mint", currency, to, amount, credit: { id, payer: world.digest() } });
+}
+
+const LOCK = ZERO_DIGEST;
+
+/** Acts on a hold that is usually a redemption, and usually locked or unlocked as asked. */
+function byIssuer(world: World, isLocked: boolean, build: (hold: Id<"hold">) => Op): WalkAction | undefined {
+  const found = world.pickLikely(
+    holds,
+    ({ owner }) => owner.kind === "redemption" && (owner.lock !== undefined) === isLocked,
+  );
+  if (found === undefined) return undefined;
+  const [hold, { owner, payer }] = found;
+  return world.by(owner.kind === "redemption" ? owner.issuer : payer, build(hold));
 }
 
 /** Sometimes pays the community fund, so that it has money to spend. */
@@ -112,13 +128,14 @@ export const paymentActions: ActionTable<keyof (typeof paymentsModule)["operatio
       return world.by(account, { kind: "currency.burn", ...sum });
     },
   ],
-  "currency.honour": [
-    2,
+  "currency.lock": [2, (world) => byIssuer(world, false, (hold) => ({ kind: "currency.lock", hold, lock: LOCK }))],
+  "currency.honour": [2, (world) => byIssuer(world, true, (hold) => ({ kind: "currency.honour", hold }))],
+  "currency.refund": [
+    1,
     (world) => {
-      const found = world.pickLikely(holds, (it) => it.owner.kind === "redemption");
-      if (found === undefined) return undefined;
-      const [hold, { owner, payer }] = found;
-      return world.by(owner.kind === "redemption" ? owner.issuer : payer, { kind: "currency.honour", hold });
+      const isLocked = world.chance(0.5);
+      const lock = isLocked ? LOCK : undefined;
+      return byIssuer(world, isLocked, (hold) => ({ kind: "currency.refund", hold, lock }));
     },
   ],
   "pay.transfer": [

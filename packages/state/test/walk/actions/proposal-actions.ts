@@ -6,7 +6,7 @@ import { registry } from "../../../src/modules/all.ts";
 import { type Action, type ActionKind, arbiterRoster } from "../../../src/records/governance.ts";
 import { hasRole, type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
 import { PARAMETER_NAMES, parameterOf, type StoredParameter } from "../../../src/records/parameters.ts";
-import { balances, currencies } from "../../../src/records/payments.ts";
+import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { recalls } from "../../../src/records/recalls.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import type { World } from "../world.ts";
@@ -194,6 +194,13 @@ const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawA
       const found = withdrawnOps.length === 0 ? undefined : ([world.pick(withdrawnOps), undefined] as const);
       const operation = keyOrFallback(world, found, () => operationNumber(world));
       return operation === undefined ? undefined : { kind: "kind.restore", operation };
+    },
+  ],
+  "redemption.release": [
+    2,
+    (world) => {
+      const hold = world.pickLikely(holds, (it) => it.owner.kind === "redemption" && it.until === undefined)?.[0];
+      return hold && { kind: "redemption.release", hold };
     },
   ],
   "recall.withdraw": [

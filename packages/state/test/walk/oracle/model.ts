@@ -35,7 +35,7 @@ export interface ModelCurrency {
 
 type HoldOwner =
   | { readonly kind: "parties"; readonly releaser: string; readonly payee: string }
-  | { readonly kind: "redemption"; readonly issuer: string; readonly payout: string }
+  | { readonly kind: "redemption"; readonly issuer: string; readonly payout: string; readonly lock?: { readonly id: string; readonly at: bigint } }
   /** Controlled by the entity with this id. */
   | { readonly kind: "object"; readonly id: string };
 
@@ -265,6 +265,7 @@ export class Model {
   balances = new Map<string, ModelBalance>();
   currencies = new Map<string, ModelCurrency>();
   holds = new Map<string, ModelHold>();
+  bankCredits = new Set<string>();
   lots = new Map<string, ModelLot>();
   programmes = new Map<string, ModelProgramme>();
   versions = new Map<string, ModelVersion>();
@@ -327,6 +328,7 @@ export class Model {
     copy.balances = new Map(this.balances);
     copy.currencies = new Map(this.currencies);
     copy.holds = new Map(this.holds);
+    copy.bankCredits = new Set(this.bankCredits);
     copy.lots = new Map(this.lots);
     copy.programmes = new Map(this.programmes);
     copy.versions = new Map(this.versions);

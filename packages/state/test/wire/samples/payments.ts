@@ -4,14 +4,17 @@ const money = { currency: "EUR", amount: SAMPLE_AMOUNT };
 const hold = sampleId("hold", 7);
 const [ada, ben] = [sampleId("acct", 1), sampleId("acct", 2)];
 const until = SAMPLE_TIME;
+const lock = sampleDigest(4);
 const digest = sampleDigest(9);
 
 export const paymentsSamples: Samples = {
   operations: [
     { kind: "currency.attest", ...money, until, digest },
-    { kind: "currency.mint", ...money, to: ada },
+    { kind: "currency.mint", ...money, to: ada, credit: { id: digest, payer: sampleDigest(8) } },
     { kind: "currency.burn", ...money },
+    { kind: "currency.lock", hold, lock },
     { kind: "currency.honour", hold },
+    { kind: "currency.refund", hold, lock },
     { kind: "pay.transfer", to: ben, ...money },
     { kind: "pay.hold", ...money, releaser: ada, payee: ben, until },
     { kind: "pay.post", hold, amount: SAMPLE_AMOUNT },
@@ -28,6 +31,8 @@ export const paymentsSamples: Samples = {
     { kind: "currency.attested", ...money, until, digest },
     { kind: "currency.minted", ...money, to: ada },
     { kind: "currency.burned", ...money },
+    { kind: "currency.locked", ...money, hold, holder: ada },
+    { kind: "currency.refunded", ...money, hold, holder: ada },
     { kind: "currency.honoured", ...money, hold, holder: ada },
     { kind: "currency.issuerDefaulted", ...money, hold, holder: ada },
     { kind: "currency.licensed", currency: "EUR", issuer: ada, attestor: ben },

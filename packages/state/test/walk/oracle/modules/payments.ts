@@ -217,22 +217,60 @@ function redeem(ctx: OracleContext, op: OpOf<"pay.redeem">): Effect {
   };
 }
 
-function honour(ctx: OracleContext, op: OpOf<"currency.honour">): Effect {
-  const { model } = ctx;
-  const id = show(op.hold);
-  const holdRecord = model.holds.get(id);
+function requireRedemption(ctx: OracleContext, id: string) {
+  const holdRecord = ctx.model.holds.get(id);
   ctx.check(holdRecord !== undefined, "NOT_FOUND");
   if (holdRecord === undefined) return undefined;
-  const { owner, until, currency, left: amount, payer } = holdRecord;
+  const { owner, currency, left: amount, payer: holder } = holdRecord;
   ctx.check(owner.kind === "redemption", "HOLD_OWNED");
-  const currencyRecord = model.currencies.get(currency);
-  if (owner.kind !== "redemption" || currencyRecord === undefined || until === undefined) return undefined;
+  if (owner.kind !== "redemption") return undefined;
+  return { holdRecord, owner, fields: { currency, amount, hold: id, holder } };
+}
+
+function lock(ctx: OracleContext, op: OpOf<"currency.lock">): Effect {
+  const id = show(op.hold);
+  const found = requireRedemption(ctx, id);
+  if (found === undefined) return undefined;
+  const { holdRecord, owner, fields } = found;
   ctx.check(owner.issuer === ctx.acting, "NOT_YOURS");
-  ctx.check(ctx.now <= until, "DEADLINE_PASSED");
+  ctx.check(owner.lock === undefined, "REDEMPTION_LOCKED");
+  ctx.check(ctx.now <= (holdRecord.until ?? ctx.now), "DEADLINE_PASSED");
   return () => {
-    deductFromHold(model, id, holdRecord, amount);
-    addSupply(model, currency, currencyRecord, -amount);
-    ctx.emit("currency.honoured", { currency, amount, hold: id, holder: payer });
+    const locked = { ...owner, lock: { id: show(op.lock), at: ctx.now } };
+    ctx.model.holds.set(id, { ...holdRecord, owner: locked, until: undefined });
+    ctx.model.cancelTimer("pay.redemptionExpires", id);
+    ctx.emit("currency.locked", fields);
+  };
+}
+
+function honour(ctx: OracleContext, op: OpOf<"currency.honour">): Effect {
+  const { model } = ctx;
+  const found = requireRedemption(ctx, show(op.hold));
+  const currencyRecord = found && model.currencies.get(found.fields.currency);
+  if (found === undefined || currencyRecord === undefined) return undefined;
+  const { holdRecord, owner, fields } = found;
+  ctx.check(owner.issuer === ctx.acting, "NOT_YOURS");
+  ctx.check(owner.lock !== undefined, "REDEMPTION_NOT_LOCKED");
+  return () => {
+    deductFromHold(model, fields.hold, holdRecord, fields.amount);
+    addSupply(model, fields.currency, currencyRecord, -fields.amount);
+    ctx.emit("currency.honoured", fields);
+  };
+}
+
+/** Without `op`, a proposal releases the lock. */
+export function refundRedemption(ctx: OracleContext, id: string, op?: OpOf<"currency.refund">): Effect {
+  const found = requireRedemption(ctx, id);
+  if (found === undefined) return undefined;
+  const { holdRecord, owner, fields } = found;
+  ctx.check(op === undefined || owner.issuer === ctx.acting, "NOT_YOURS");
+  if (owner.lock === undefined) ctx.check(op !== undefined && op.lock === undefined, "REDEMPTION_NOT_LOCKED");
+  else if (op === undefined)
+    ctx.check(ctx.now > owner.lock.at + ctx.parameter("redemptionTerm"), "LOCK_TOO_RECENT");
+  else ctx.check(op.lock !== undefined && show(op.lock) === owner.lock.id, "REDEMPTION_LOCKED");
+  return () => {
+    refundHold(ctx, id, holdRecord);
+    ctx.emit("currency.refunded", fields);
   };
 }
 
@@ -269,7 +307,10 @@ function mint(ctx: OracleContext, op: OpOf<"currency.mint">): Effect {
   ctx.check(currencyRecord.supply + amount <= SAFE_MAX, "OVERFLOW");
   ctx.check(currencyRecord.supply + amount <= currencyRecord.attested, "RESERVES_EXCEEDED");
   checkCredit(ctx, to, currency, amount);
+  const source = op.credit && `${currency} ${show(op.credit.id)}`;
+  ctx.check(source === undefined || !ctx.model.bankCredits.has(source), "CREDIT_MINTED");
   return () => {
+    if (source !== undefined) ctx.model.bankCredits.add(source);
     addSupply(ctx.model, currency, currencyRecord, amount);
     addFree(ctx.model, to, currency, amount);
     ctx.emit("currency.minted", { currency, amount, to });
@@ -330,6 +371,10 @@ export function paymentEffect(ctx: OracleContext, op: Op): Effect | "other" {
       return mint(ctx, op);
     case "currency.burn":
       return burn(ctx, op);
+    case "currency.lock":
+      return lock(ctx, op);
+    case "currency.refund":
+      return refundRedemption(ctx, show(op.hold), op);
     case "currency.honour":
       return honour(ctx, op);
     default:

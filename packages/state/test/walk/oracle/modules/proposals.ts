@@ -2,7 +2,7 @@ import type { Action } from "../../../../src/records/governance.ts";
 import { show } from "../encoding.ts";
 import type { OracleContext, StateEntries } from "../model.ts";
 import { withdrawAll } from "./channels.ts";
-import { addFree, checkCredit, checkDebit, type Effect } from "./payments.ts";
+import { addFree, checkCredit, checkDebit, type Effect, refundRedemption } from "./payments.ts";
 import { withdrawRecall } from "./recalls.ts";
 
 function license(ctx: OracleContext, action: Extract<Action, { kind: "currency.license" }>): Effect {
@@ -52,6 +52,8 @@ export function proposalEffect(ctx: OracleContext, action: Action, state: StateE
       return pause(ctx, action.currency, action.kind === "currency.pause");
     case "fund.spend":
       return spend(ctx, action);
+    case "redemption.release":
+      return refundRedemption(ctx, show(action.hold));
     case "recall.withdraw":
       return withdrawRecall(ctx, show(action.recall));
     case "member.remove":

@@ -1,0 +1,148 @@
+/** A redemption is a hold that the issuer locks, pays out through its bank, and then burns or refunds. */
+
+import { Amount, addNanos, digestSchema, type Id, idSchema, Nanos, optional } from "@touchmark/core";
+import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation, timer } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { postponeUntil } from "../../engine/timers/outages.ts";
+import { currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { currencies, currencyIssuer, holds, lockId } from "../../records/payments.ts";
+import { either, named } from "../../store/visibility.ts";
+import { closeObject, openObject } from "../identity/guards.ts";
+import { lowerSupply } from "./currency.ts";
+import { burnHold, DEBIT_CODES, moneyFields, releaseHold, takeHold } from "./money.ts";
+
+const holdId = idSchema("hold");
+const fields = { ...moneyFields, hold: holdId, holder: acct } as const;
+const parties = either(named("holder"), currencyIssuer);
+
+const requested = event("pay.redeeming", 524, { ...fields, until: Nanos.schema }, parties);
+const locked = event("currency.locked", 2700, fields, parties);
+const honoured = event("currency.honoured", 503, fields, parties);
+export const redemptionRefunded = event("currency.refunded", 2701, fields, parties);
+const issuerDefaulted = event("currency.issuerDefaulted", 504, fields, parties);
+
+function requireRedemption(ctx: Context, id: Id<"hold">) {
+  const hold = ctx.require(holds, id);
+  const { owner } = hold;
+  return owner.kind === "redemption" ? { ...hold, owner } : refuse("HOLD_OWNED");
+}
+
+function returnMoney(ctx: Context, hold: Id<"hold">, outcome: typeof issuerDefaulted): void {
+  const { payer, currency } = ctx.require(holds, hold);
+  const amount = releaseHold(ctx, hold);
+  closeObject(ctx, payer);
+  ctx.emit(outcome, { currency, amount, hold, holder: payer });
+}
+
+export const redemptionExpires = timer({
+  name: "pay.redemptionExpires",
+  number: 501,
+  fields: { hold: holdId },
+  description: "Return the money of a redemption that was not locked in time, and record the issuer's default.",
+  events: [issuerDefaulted],
+  run: (ctx, { hold }) => returnMoney(ctx, hold, issuerDefaulted),
+  refund: (ctx, { hold }) => returnMoney(ctx, hold, issuerDefaulted),
+  postpone: (ctx, { hold }, by) => postponeUntil(ctx, holds, hold, by),
+});
+
+export const redeem = operation({
+  name: "pay.redeem",
+  number: 524,
+  fields: { currency: currencyCode, amount: Amount.schema, payout: digestSchema },
+  who: "The account holder",
+  description:
+    "Ask the issuer to pay money out to a bank account. `payout` is a salted digest of the IBAN and its holder's name. The money is put on hold, and returned to you if the issuer does not lock it in time (the `redemptionTerm` parameter).",
+  codes: [...DEBIT_CODES, "BRIDGED_CURRENCY"],
+  events: [requested],
+  alwaysAllowed: true,
+  // BK-3: money that has left the ledger cannot be frozen or traced, so a stolen session must not withdraw it.
+  by: ["key"],
+  run(ctx, { currency, amount, payout }) {
+    const { issuer, bridged } = ctx.require(currencies, currency);
+    check(bridged !== true, "BRIDGED_CURRENCY");
+    const until = fromNow(ctx, "redemptionTerm");
+    const holder = ctx.acting;
+    openObject(ctx, holder);
+    const owner = { kind: "redemption", issuer, payout } as const;
+    const hold = takeHold(ctx, { payer: holder, currency, amount, owner, until });
+    ctx.setTimer(redemptionExpires, until, { hold });
+    ctx.emit(requested, { currency, amount, hold, holder, until });
+  },
+});
+
+export const lock = operation({
+  name: "currency.lock",
+  number: 2700,
+  fields: { hold: holdId, lock: lockId },
+  who: "The currency's issuer",
+  description:
+    "Lock a redemption before you instruct the bank to pay it. It then no longer expires. A redemption can be locked only once. `lock` is a random value that identifies this attempt.",
+  codes: ["HOLD_OWNED", "REDEMPTION_LOCKED"],
+  events: [locked],
+  alwaysAllowed: true,
+  by: ["key"],
+  run(ctx, { hold: id, lock: chosen }) {
+    const hold = requireRedemption(ctx, id);
+    const { owner, until } = hold;
+    requireActing(ctx, owner.issuer);
+    if (until === undefined) return refuse("REDEMPTION_LOCKED");
+    check(ctx.now <= until, "DEADLINE_PASSED");
+    // BK-4: the bank may pay at any later time, so a timer that returned the money could pay the holder twice.
+    ctx.cancelTimer(redemptionExpires, until, { hold: id });
+    ctx.put(holds, id, { ...hold, owner: { ...owner, lock: { id: chosen, at: ctx.now } }, until: undefined });
+    ctx.emit(locked, { currency: hold.currency, amount: hold.left, hold: id, holder: hold.payer });
+  },
+});
+
+export const honour = operation({
+  name: "currency.honour",
+  number: 503,
+  fields: { hold: holdId },
+  who: "The currency's issuer",
+  description:
+    "Confirm that the bank has paid a locked redemption. The held money is destroyed, reducing the supply.",
+  codes: ["HOLD_OWNED", "REDEMPTION_NOT_LOCKED"],
+  events: [honoured],
+  alwaysAllowed: true,
+  by: ["key"],
+  run(ctx, { hold }) {
+    const { payer, currency, owner } = requireRedemption(ctx, hold);
+    requireActing(ctx, owner.issuer);
+    check(owner.lock !== undefined, "REDEMPTION_NOT_LOCKED");
+    const amount = burnHold(ctx, hold);
+    lowerSupply(ctx, currency, amount);
+    closeObject(ctx, payer);
+    ctx.emit(honoured, { currency, amount, hold, holder: payer });
+  },
+});
+
+export const refund = operation({
+  name: "currency.refund",
+  number: 2701,
+  fields: { hold: holdId, lock: optional(lockId) },
+  who: "The currency's issuer",
+  description:
+    "Return a redemption's money to its holder, because you decline it or the bank has rejected the payment. If the redemption is locked, `lock` must be the value that locked it.",
+  codes: ["HOLD_OWNED", "REDEMPTION_LOCKED", "REDEMPTION_NOT_LOCKED"],
+  events: [redemptionRefunded],
+  alwaysAllowed: true,
+  by: ["key"],
+  run(ctx, { hold, lock: expected }) {
+    const { owner, until } = requireRedemption(ctx, hold);
+    requireActing(ctx, owner.issuer);
+    // BK-5: an issuer that has read an old state cannot decline a redemption that is already at the bank.
+    if (owner.lock === undefined) check(expected === undefined, "REDEMPTION_NOT_LOCKED");
+    else check(isSameId(owner.lock.id, expected), "REDEMPTION_LOCKED");
+    if (until !== undefined) ctx.cancelTimer(redemptionExpires, until, { hold });
+    returnMoney(ctx, hold, redemptionRefunded);
+  },
+});
+
+/** BK-6: executes `redemption.release`, which refunds a lock that its issuer has abandoned. */
+export function releaseRedemption(ctx: Context, hold: Id<"hold">): void {
+  const { at } = requireRedemption(ctx, hold).owner.lock ?? refuse("REDEMPTION_NOT_LOCKED");
+  check(ctx.now > addNanos(at, ctx.parameter("redemptionTerm")), "LOCK_TOO_RECENT");
+  returnMoney(ctx, hold, redemptionRefunded);
+}

@@ -1,0 +1,92 @@
+import { DAY, type Id, must, toId } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { readValidatorSet, recoveryCount } from "../../../src/engine/validators.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { usageOf } from "../../../src/records/identity.ts";
+import { currencies, holds } from "../../../src/records/payments.ts";
+import { session } from "../../refusals/cases.ts";
+import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
+import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
+import { digestOf } from "../../support/parties.ts";
+import { createdId, later } from "../identity/world.ts";
+
+const LOCK = digestOf("lock");
+const OTHER_LOCK = digestOf("another lock");
+const REDEEM = { kind: "pay.redeem", currency: "EUR", amount: amount(60), payout: digestOf("iban") } as const;
+
+function requested() {
+  const ledger = fundedLedger({ Cy: 100 });
+  const hold = toId("hold", createdId(ledger.send("Cy", REDEEM), "hold"));
+  return { ledger, hold, until: must(ledger.view.get(holds, hold)?.until, "the deadline") };
+}
+
+function lock(ledger: Ledger, hold: Id<"hold">, id = LOCK): string {
+  return codeOf(ledger.send("Iss", { kind: "currency.lock", hold, lock: id }));
+}
+
+/** The supply, and the holder's free money, held money and open objects. */
+function totals(ledger: Ledger): readonly (number | undefined)[] {
+  expectMoneyConserved(ledger);
+  const { openObjects } = usageOf(ledger.view, ledger.id("Cy"));
+  return [ledger.view.get(currencies, "EUR")?.supply, free(ledger, "Cy"), held(ledger, "Cy"), openObjects];
+}
+
+test("BK-3 a session cannot withdraw, even if its scope lists the operation", () => {
+  const ledger = fundedLedger({ Cy: 100 });
+  expect(codeOf(ledger.send(session(ledger, "Cy", 524), { ...REDEEM, amount: amount(1) }))).toBe("NOT_PERMITTED");
+});
+
+test("BK-3 a redemption that is not locked is refunded after its term and records a default", () => {
+  const { ledger, hold, until } = requested();
+  expect(ledger.block([], until).receipts.flatMap(eventsOf)).toEqual(["currency.issuerDefaulted"]);
+  expect(totals(ledger)).toEqual([100, 100, 0, 0]);
+  expect(lock(ledger, hold)).toBe("NOT_FOUND");
+});
+
+test("BK-4 a locked redemption cannot be cancelled, locked again or time out", () => {
+  const { ledger, hold, until } = requested();
+  const ops = [{ kind: "currency.lock", hold, lock: LOCK }];
+  expect(codeOf(ledger.sendAny({ by: "Iss", ops, time: until }))).toBe("ok");
+  expect(lock(ledger, hold, OTHER_LOCK)).toBe("REDEMPTION_LOCKED");
+  expect(codeOf(ledger.send("Cy", { kind: "pay.void", hold }))).toBe("HOLD_OWNED");
+  expect(codeOf(ledger.send("Cy", { kind: "pay.post", hold, amount: amount(1) }))).toBe("HOLD_OWNED");
+  expect(codeOf(ledger.send("Cy", { kind: "currency.refund", hold, lock: LOCK }))).toBe("NOT_YOURS");
+  expect(ledger.wait(100n * DAY).receipts).toEqual([]);
+  expect(totals(ledger)).toEqual([100, 40, 60, 1]);
+});
+
+test("BK-5 honouring burns a locked redemption, also in a paused currency", () => {
+  const { ledger, hold } = requested();
+  ledger.plant(currencies, "EUR", { ...must(ledger.view.get(currencies, "EUR"), "EUR"), paused: true });
+  expect(codeOf(ledger.send("Iss", { kind: "currency.honour", hold }))).toBe("REDEMPTION_NOT_LOCKED");
+  lock(ledger, hold);
+  expect(eventsOf(ledger.send("Iss", { kind: "currency.honour", hold }))).toEqual(["currency.honoured"]);
+  expect(totals(ledger)).toEqual([40, 40, 0, 0]);
+  expect(codeOf(ledger.send("Iss", { kind: "currency.refund", hold, lock: LOCK }))).toBe("NOT_FOUND");
+});
+
+test("BK-5 the refund of a locked redemption must name its lock", () => {
+  const { ledger, hold } = requested();
+  lock(ledger, hold);
+  const codes = [undefined, OTHER_LOCK, LOCK].map((it) =>
+    codeOf(ledger.send("Iss", { kind: "currency.refund", hold, lock: it })),
+  );
+  expect(codes).toEqual(["REDEMPTION_LOCKED", "REDEMPTION_LOCKED", "ok"]);
+  expect(totals(ledger)).toEqual([100, 100, 0, 0]);
+});
+
+test("BK-5 an issuer that declines a redemption does not default", () => {
+  const { ledger, hold } = requested();
+  expect(codeOf(ledger.send("Iss", { kind: "currency.refund", hold, lock: undefined }))).toBe("ok");
+  expect(ledger.wait(10n * DAY).receipts).toEqual([]);
+  expect(totals(ledger)).toEqual([100, 100, 0, 0]);
+});
+
+test("BK-7 the ledger counts its recovery blocks", () => {
+  const { ledger } = requested();
+  const count = () => ledger.view.get(recoveryCount, SINGLETON_KEY);
+  expect(count()).toBeUndefined();
+  const previous = must(readValidatorSet(ledger.view).current[0], "a validator");
+  ledger.block([], later(ledger, DAY), undefined, [{ previous, next: undefined }]);
+  expect(count()).toBe(1);
+});
