@@ -2,11 +2,11 @@
 import { InputError } from "@touchmark/client";
 import { timeToText } from "@touchmark/client/text";
 import type { Nanos } from "@touchmark/core";
+import { element, leaf, type XmlChild, xmlDocument } from "../xml/xml-writer.ts";
 import type { Charge, LedgerParty } from "./charge.ts";
 import { detailsOf, type InvoiceParty } from "./invoice-details.ts";
 import type { Parties, Vat, VatCategory } from "./parties.ts";
 import { decimalText, type Totals, totalsOf } from "./totals.ts";
-import { element, leaf, type XmlChild, xmlDocument } from "./xml.ts";
 
 const SCHEMA = "urn:oasis:names:specification:ubl:schema:xsd";
 const NAMESPACES = {

@@ -18,12 +18,12 @@ import {
   compareBytes,
   Epoch,
   Height,
+  integer,
   list,
   must,
   Nanos,
   optional,
   trailing,
-  integer,
   tuple,
   type ValueOf,
 } from "@touchmark/core";

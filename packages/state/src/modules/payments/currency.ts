@@ -80,7 +80,14 @@ export const mint = operation({
   who: "The currency's issuer",
   description:
     "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves. If `credit` names the bank credit that pays for the money, that credit can be minted only once.",
-  codes: ["AMOUNT_ZERO", "CURRENCY_PAUSED", "ATTESTATION_EXPIRED", "RESERVES_EXCEEDED", "BRIDGED_CURRENCY", "CREDIT_MINTED"],
+  codes: [
+    "AMOUNT_ZERO",
+    "CURRENCY_PAUSED",
+    "ATTESTATION_EXPIRED",
+    "RESERVES_EXCEEDED",
+    "BRIDGED_CURRENCY",
+    "CREDIT_MINTED",
+  ],
   events: [minted],
   by: ["key"],
   run(ctx, { currency: code, to, amount, credit: source }) {

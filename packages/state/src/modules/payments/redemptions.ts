@@ -29,7 +29,11 @@ function requireRedemption(ctx: Context, id: Id<"hold">) {
   return owner.kind === "redemption" ? { ...hold, owner } : refuse("HOLD_OWNED");
 }
 
-function returnMoney(ctx: Context, hold: Id<"hold">, outcome: typeof issuerDefaulted): void {
+function returnMoney(
+  ctx: Context,
+  hold: Id<"hold">,
+  outcome: typeof issuerDefaulted | typeof redemptionRefunded,
+): void {
   const { payer, currency } = ctx.require(holds, hold);
   const amount = releaseHold(ctx, hold);
   closeObject(ctx, payer);
@@ -40,7 +44,8 @@ export const redemptionExpires = timer({
   name: "pay.redemptionExpires",
   number: 501,
   fields: { hold: holdId },
-  description: "Return the money of a redemption that was not locked in time, and record the issuer's default.",
+  description:
+    "Return the money of a redemption that was not locked in time, and record the issuer's default.",
   events: [issuerDefaulted],
   run: (ctx, { hold }) => returnMoney(ctx, hold, issuerDefaulted),
   refund: (ctx, { hold }) => returnMoney(ctx, hold, issuerDefaulted),

@@ -1,9 +1,9 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { readValidatorSet, recoveryCount } from "../../../src/engine/validators.ts";
-import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { usageOf } from "../../../src/records/identity.ts";
 import { currencies, holds } from "../../../src/records/payments.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { session } from "../../refusals/cases.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
@@ -33,7 +33,9 @@ function totals(ledger: Ledger): readonly (number | undefined)[] {
 
 test("BK-3 a session cannot withdraw, even if its scope lists the operation", () => {
   const ledger = fundedLedger({ Cy: 100 });
-  expect(codeOf(ledger.send(session(ledger, "Cy", 524), { ...REDEEM, amount: amount(1) }))).toBe("NOT_PERMITTED");
+  expect(codeOf(ledger.send(session(ledger, "Cy", 524), { ...REDEEM, amount: amount(1) }))).toBe(
+    "NOT_PERMITTED",
+  );
 });
 
 test("BK-3 a redemption that is not locked is refunded after its term and records a default", () => {
@@ -87,6 +89,6 @@ test("BK-7 the ledger counts its recovery blocks", () => {
   const count = () => ledger.view.get(recoveryCount, SINGLETON_KEY);
   expect(count()).toBeUndefined();
   const previous = must(readValidatorSet(ledger.view).current[0], "a validator");
-  ledger.block([], later(ledger, DAY), undefined, [{ previous, next: undefined }]);
+  ledger.block([], later(ledger, DAY), [{ previous, next: undefined }]);
   expect(count()).toBe(1);
 });

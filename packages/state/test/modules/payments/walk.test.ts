@@ -99,7 +99,7 @@ test.each([1, 2, 3])(
   (seed) => {
     const prng = new Prng(seed);
     const ledger = fundedLedger({ Cy: 2_000, Mia: 500, Iss: 300 });
-    for (let i = 0; i < 250; i++) {
+    for (let i = 0; i < 400; i++) {
       const time = addNanos(ledger.now, Duration.of(BigInt(prng.between(1, 3_000)) * 1_000_000n));
       const sent = (offset: bigint): Sent => ({
         by: prng.pick(PEOPLE),

@@ -1,6 +1,6 @@
-import type { Op } from "../../../src/modules/all.ts";
 import { Amount, type Id, ZERO_DIGEST } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
+import type { Op } from "../../../src/modules/all.ts";
 import type { paymentsModule } from "../../../src/modules/payments/module.ts";
 import {
   type Balance,
@@ -93,7 +93,13 @@ function mint(world: World): WalkAction | undefined {
   const to = world.chance(0.4) ? world.withRole("maker") : world.anyParticipant();
   if (world.chance(0.8)) return world.by(issuer, { kind: "currency.mint", currency, to, amount });
   const id = world.chance(0.3) ? ZERO_DIGEST : world.digest();
-  return world.by(issuer, { kind: "currency.mint", currency, to, amount, credit: { id, payer: world.digest() } });
+  return world.by(issuer, {
+    kind: "currency.mint",
+    currency,
+    to,
+    amount,
+    credit: { id, payer: world.digest() },
+  });
 }
 
 const LOCK = ZERO_DIGEST;
@@ -128,7 +134,10 @@ export const paymentActions: ActionTable<keyof (typeof paymentsModule)["operatio
       return world.by(account, { kind: "currency.burn", ...sum });
     },
   ],
-  "currency.lock": [2, (world) => byIssuer(world, false, (hold) => ({ kind: "currency.lock", hold, lock: LOCK }))],
+  "currency.lock": [
+    2,
+    (world) => byIssuer(world, false, (hold) => ({ kind: "currency.lock", hold, lock: LOCK })),
+  ],
   "currency.honour": [2, (world) => byIssuer(world, true, (hold) => ({ kind: "currency.honour", hold }))],
   "currency.refund": [
     1,

@@ -199,7 +199,10 @@ const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawA
   "redemption.release": [
     2,
     (world) => {
-      const hold = world.pickLikely(holds, (it) => it.owner.kind === "redemption" && it.until === undefined)?.[0];
+      const hold = world.pickLikely(
+        holds,
+        (it) => it.owner.kind === "redemption" && it.until === undefined,
+      )?.[0];
       return hold && { kind: "redemption.release", hold };
     },
   ],

@@ -35,7 +35,12 @@ export interface ModelCurrency {
 
 type HoldOwner =
   | { readonly kind: "parties"; readonly releaser: string; readonly payee: string }
-  | { readonly kind: "redemption"; readonly issuer: string; readonly payout: string; readonly lock?: { readonly id: string; readonly at: bigint } }
+  | {
+      readonly kind: "redemption";
+      readonly issuer: string;
+      readonly payout: string;
+      readonly lock?: { readonly id: string; readonly at: bigint };
+    }
   /** Controlled by the entity with this id. */
   | { readonly kind: "object"; readonly id: string };
 
