@@ -9,7 +9,7 @@ import { build, type Plugin } from "rolldown";
 import { licencesOf } from "./licences.ts";
 
 const ROOT = join(import.meta.dirname, "..");
-const CLI_WORKERS = "packages/cli/src/**/*-worker.ts";
+const CLI_WORKERS = "packages/{cli/src,client/native}/**/*-worker.ts";
 const NODE_WORKERS = "packages/node/src/**/*-worker.ts";
 /** These packages load native code or data files from their own directories. */
 export const NATIVE_PACKAGES = [
@@ -18,6 +18,7 @@ export const NATIVE_PACKAGES = [
   "sodium-native",
   "@chainsafe/hashtree",
   "node-opcua-client",
+  "occt-import-js",
 ];
 const SOURCE_URL = /new URL\("\.\/([\w-]+)\.ts", import\.meta\.url\)/g;
 

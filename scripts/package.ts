@@ -122,7 +122,8 @@ async function bundleBinary(name: "cli" | "node", manifest: Manifest): Promise<M
     publishedAs: join(ROOT, "packages", name, "bundles"),
   });
   writeFileSync(join(OUT, name, "src/main.js"), `#!/usr/bin/env node\nimport "../bundles/${binary}.mjs";\n`);
-  const bundled = name === "cli" ? (["core", "gateway", "integrations"] as const) : (["core"] as const);
+  const bundled =
+    name === "cli" ? (["core", "client", "gateway", "integrations"] as const) : (["core"] as const);
   const native = bundled
     .flatMap((it) => Object.entries(manifestOf(it).dependencies ?? {}))
     .filter(([it]) => NATIVE_PACKAGES.includes(it));

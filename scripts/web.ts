@@ -26,6 +26,7 @@ const CONFIG: InlineConfig = {
   root: ROOT,
   configFile: false,
   logLevel: "warn",
+  worker: { format: "es" },
   oxc: { jsx: { runtime: "automatic", importSource: "preact" } },
 };
 

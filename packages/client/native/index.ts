@@ -24,4 +24,5 @@ export { type ModulePackage, readModulePackage } from "./module-package.ts";
 export { nodeFetch } from "./node-fetch.ts";
 export { type NodeHost, nodeEnv, runNodeCommand, stopSignal } from "./node-process.ts";
 export { pathSource } from "./path-source.ts";
+export { readModelInNode } from "./read-model.ts";
 export { saveStream } from "./save-stream.ts";

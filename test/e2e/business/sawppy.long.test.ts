@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { bytesSource, parseMaterial, readModel } from "@touchmark/client/files";
+import { bytesSource, inMillimetres, measureModel, parseMaterial, readModel } from "@touchmark/client/files";
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, idToText, must, SECOND } from "@touchmark/core";
 import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
@@ -54,8 +54,8 @@ async function publishDrive(ada: TaskClient) {
   const parts = await Promise.all(
     Object.entries(PARTS).map(async ([title, qty]) => {
       const file = fileOf(`${title}.stl`);
-      const { geometry } = await readModel(file.name, file.source);
-      const mg = Math.ceil(must(geometry?.volume, `the volume of ${title}`) * PLA_MG_PER_CUBIC_MM);
+      const { volume } = inMillimetres(await measureModel(file, readModel));
+      const mg = Math.ceil(volume * PLA_MG_PER_CUBIC_MM);
       const { version } = await createDesign(ada, {
         ...terms,
         title,

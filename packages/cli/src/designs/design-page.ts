@@ -19,11 +19,12 @@ const CUBIC_MM_PER_CUBIC_CM = 1_000;
 
 export function formatGeometry({ geometry }: DesignMetadata): string | undefined {
   if (geometry === undefined) return undefined;
-  const { dimensions, triangles, volume } = geometry;
+  const { dimensions, triangles, volume, isWatertight } = geometry;
   const size = `${dimensions.width} × ${dimensions.depth} × ${dimensions.height} mm`;
-  const solid =
-    volume === undefined ? "" : `, ${Number((volume / CUBIC_MM_PER_CUBIC_CM).toPrecision(4))} cm³`;
-  return `${size}${solid}, ${triangles} triangles`;
+  const solid = isWatertight
+    ? `${Number((volume / CUBIC_MM_PER_CUBIC_CM).toPrecision(4))} cm³`
+    : "not watertight";
+  return `${size}, ${solid}, ${triangles} triangles`;
 }
 
 export async function royaltyLines(client: TaskClient, page: DesignPage): Promise<readonly string[]> {

@@ -5,7 +5,13 @@ import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { signerOf } from "@touchmark/client/keys";
-import { directorySpool, Journal, KeyFileError, NATIVE_CRYPTO } from "@touchmark/client/native";
+import {
+  directorySpool,
+  Journal,
+  KeyFileError,
+  NATIVE_CRYPTO,
+  readModelInNode,
+} from "@touchmark/client/native";
 import { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "@touchmark/client/text";
 import { type Amount, DAY, Duration, hexToBytes, type Id, SECOND, type Signer } from "@touchmark/core";
 import {
@@ -94,6 +100,7 @@ export class Invocation {
         remove: (name) => Promise.resolve(void this.finished.add(name)),
       },
       spool: directorySpool(this.spoolDirectory),
+      readModel: readModelInNode,
       dryRun: session.isDryRun,
       confirm: (summary) => this.confirm(summary),
       onProgress: (progress) => this.progress.show(progress),

@@ -1,21 +1,37 @@
 /** Transfers, encrypts and decrypts files, and reads design models and their metadata. */
 
-export type { Point } from "./catalogue/geometry.ts";
+export type { MeasuredModel } from "./catalogue/geometry.ts";
 export { IMAGE_BYTES_MAX, imageBlob, imageMediaType } from "./catalogue/image.ts";
-export type { Mesh } from "./catalogue/mesh.ts";
+export {
+  type Dimensions,
+  type Geometry,
+  inMillimetres,
+  LENGTH_UNITS,
+  type LengthUnit,
+  likelyUnit,
+  type ModelMeasurements,
+} from "./catalogue/measurements.ts";
+export type { Mesh, Point } from "./catalogue/mesh.ts";
 export {
   type DesignImage,
   type DesignMetadata,
-  type Dimensions,
   encodeMetadata,
-  type Geometry,
   METADATA_BYTES_MAX,
   METADATA_IMAGES_MAX,
   METADATA_MEDIA_TYPE,
   parseMetadata,
   UNLISTED_PART_TITLE,
 } from "./catalogue/metadata.ts";
-export { type Model, readMesh, readModel } from "./catalogue/read-model.ts";
+export {
+  formatOf,
+  MODEL_FORMATS,
+  MODEL_READ_SECONDS_MAX,
+  type Model,
+  type ModelReader,
+  measureModel,
+  readModel,
+  requireMeasured,
+} from "./catalogue/read-model.ts";
 export {
   characteristicOf,
   dimensionOutside,
@@ -28,6 +44,7 @@ export {
   parseTolerances,
   type Tolerance,
 } from "./catalogue/specification.ts";
+export { type OpenCascadeFactory, tessellate } from "./catalogue/step.ts";
 export { type Colour, renderThumbnail, type ThumbnailOptions } from "./catalogue/thumbnail.ts";
 export { type WaitForCopiesOptions, waitForCopies } from "./copies.ts";
 export { decryptBytes, decryptStream, encryptBytes, encryptStream } from "./custody/age.ts";

@@ -6,6 +6,7 @@ import {
   METADATA_BYTES_MAX,
   parseMetadata,
 } from "../../src/files/catalogue/metadata.ts";
+import { BOX_GEOMETRY } from "./models.ts";
 
 const HUB: DesignMetadata = {
   title: "Wheel hub",
@@ -13,8 +14,8 @@ const HUB: DesignMetadata = {
   tags: ["rover", "räder"],
   licence: "CC-BY-4.0",
   images: [{ digest: toDigest(new Uint8Array(32).fill(7)), mediaType: "image/png" }],
-  file: { name: "Wheel Hub.stl", format: "stl" },
-  geometry: { dimensions: { width: 40, depth: 40.5, height: 12 }, triangles: 12, volume: 19_440 },
+  file: { name: "Wheel Hub.stl", format: "stl", unit: "in" },
+  geometry: BOX_GEOMETRY,
 };
 
 function reasonOf(bytes: Uint8Array): unknown {
@@ -52,7 +53,7 @@ test.each([
   ["a hidden file name", { file: { name: ".profile", format: "stl" } }, "dot"],
   [
     "a negative width",
-    { geometry: { dimensions: { width: -1, depth: 1, height: 1 }, triangles: 1 } },
+    { geometry: { ...BOX_GEOMETRY, dimensions: { width: -1, depth: 1, height: 1 } } },
     "width",
   ],
 ])("N-215 metadata with %s is rejected", (_, changes, reason) => {

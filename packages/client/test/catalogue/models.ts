@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { crc32, deflateRawSync } from "node:zlib";
+import { inMillimetres } from "../../src/files/catalogue/measurements.ts";
 import { readModel } from "../../src/files/catalogue/read-model.ts";
 
 const SAMPLES = join(import.meta.dirname, "..", "..", "..", "..", "..", "shared", "outside", "models");
@@ -17,7 +18,7 @@ export function thirdPartyModels(): readonly string[] {
 }
 
 /** Reads a file that arrives in chunks of `chunkBytes`. */
-export function read(name: string, content: Uint8Array | string, chunkBytes = 65_536) {
+export async function read(name: string, content: Uint8Array | string, chunkBytes = 65_536) {
   const bytes = Buffer.from(content);
   const stream = (offset: number) => {
     let at = offset;
@@ -29,13 +30,22 @@ export function read(name: string, content: Uint8Array | string, chunkBytes = 65
       },
     });
   };
-  return readModel(name, { size: bytes.length, stream });
+  const model = await readModel({ name, source: { size: bytes.length, stream } });
+  return { ...model, geometry: model.measurements && inMillimetres(model.measurements) };
 }
 
 /** A box of 10 × 20 × 30 with a corner at the origin. */
 const CORNERS = [0, 1, 2, 3, 4, 5, 6, 7].map((i) => [10 * (i & 1), 20 * ((i >> 1) & 1), 30 * (i >> 2)]);
 const FACES = "023 031 457 476 015 054 267 273 046 062 137 175".split(" ").map((it) => [...it].map(Number));
 export const BOX_TRIANGLES = FACES.map((face) => face.map((it) => CORNERS[it] as number[]));
+
+export const BOX_GEOMETRY = {
+  dimensions: { width: 10, depth: 20, height: 30 },
+  volume: 6_000,
+  surface: 2_200,
+  isWatertight: true,
+  triangles: 12,
+};
 
 type Triangles = readonly (readonly (readonly (number | string)[])[])[];
 

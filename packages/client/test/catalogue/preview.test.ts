@@ -1,21 +1,20 @@
 import { crc32, inflateSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { readMesh } from "../../src/files/catalogue/read-model.ts";
+import { MeshBuilder } from "../../src/files/catalogue/mesh.ts";
 import { renderThumbnail } from "../../src/files/catalogue/thumbnail.ts";
-import { bytesSource } from "../../src/files/file-source.ts";
-import { asciiStl, BOX_OBJECT, BOX_TRIANGLES, binaryStl, modelXml, threeMf } from "./models.ts";
+import { asciiStl, BOX_OBJECT, BOX_TRIANGLES, binaryStl, modelXml, read, threeMf } from "./models.ts";
 
 const BOX = Float32Array.from(BOX_TRIANGLES.flat(2));
 
-function meshOf(name: string, content: string | Buffer) {
-  return readMesh(name, bytesSource(Buffer.from(content)));
+async function meshOf(name: string, content: string | Buffer) {
+  return (await read(name, content)).mesh;
 }
 
 test("STL and 3MF files give the same triangles, and other formats give none", async () => {
   expect(await meshOf("box.stl", binaryStl(BOX_TRIANGLES))).toEqual(BOX);
   expect(await meshOf("box.stl", asciiStl(BOX_TRIANGLES))).toEqual(BOX);
   expect(await meshOf("box.3mf", threeMf(modelXml()))).toEqual(BOX);
-  expect(await meshOf("box.step", "ISO-10303-21;")).toBeUndefined();
+  expect(await meshOf("box.obj", "v 0 0 0")).toBeUndefined();
 });
 
 test("a 3MF preview has every placed copy, after its transform", async () => {
@@ -25,15 +24,10 @@ test("a 3MF preview has every placed copy, after its transform", async () => {
   expect(mesh).toEqual(Float32Array.from([...BOX, ...shifted]));
 });
 
-test("a small 3MF file that expands to millions of triangles is rejected", async () => {
-  const copies = (id: number) =>
-    `<object id="${id}"><components>${`<component objectid="${id - 1}"/>`.repeat(100)}</components></object>`;
-  const repeated = BOX_OBJECT.replace(
-    "<triangles>",
-    `<triangles>${'<triangle v1="0" v2="1" v3="2"/>'.repeat(500)}`,
-  );
-  const bomb = threeMf(modelXml(repeated + copies(2) + copies(3), '<item objectid="3"/>'));
-  await expect(meshOf("bomb.3mf", bomb)).rejects.toThrow("at most 1000000 triangles");
+test("a model with more than a million triangles has no preview", () => {
+  const builder = new MeshBuilder();
+  for (let i = 0; i <= 1_000_000; i++) builder.add([0, 0, 0], [1, 0, 0], [0, 1, 0]);
+  expect(builder.finish()).toBeUndefined();
 });
 
 test("a thumbnail is a valid PNG with a lit model in the middle of a transparent background", async () => {

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
-import { asciiStl, BOX_TRIANGLES, binaryStl, read } from "./models.ts";
+import { asciiStl, BOX_GEOMETRY, BOX_TRIANGLES, binaryStl, read } from "./models.ts";
 
-const BOX = { dimensions: { width: 10, depth: 20, height: 30 }, triangles: 12, volume: 6_000 };
 const ASCII = asciiStl(BOX_TRIANGLES);
 
 function withCoordinate(value: number | string) {
@@ -18,26 +17,42 @@ test.each([
   ],
   ["ASCII with CR line endings", ASCII.replaceAll("\n", "\r")],
   ["ASCII with two solids", asciiStl(BOX_TRIANGLES.slice(0, 5)) + asciiStl(BOX_TRIANGLES.slice(5))],
+  ["ASCII with rounding noise in one copy of a vertex", ASCII.replace("vertex 0 0 0", "vertex -0 0 3e-16")],
   ["ASCII with NaN normals", ASCII.replaceAll("normal 0 0 0", "normal nan nan nan")],
 ])("%s is measured, wherever its chunks end", async (_, content) => {
   for (const chunkBytes of [7, 65_536])
-    expect(await read("Box.STL", content, chunkBytes)).toEqual({
-      format: "stl",
-      geometry: BOX,
-    });
+    expect((await read("Box.STL", content, chunkBytes)).geometry).toEqual(BOX_GEOMETRY);
 });
 
 test("a model far from the origin keeps its size and volume", async () => {
   const moved = BOX_TRIANGLES.map((it) => it.map((point) => point.map((value) => value - 1_000_000.1)));
-  expect((await read("box.stl", asciiStl(moved))).geometry).toEqual(BOX);
+  expect((await read("box.stl", asciiStl(moved))).geometry).toEqual(BOX_GEOMETRY);
 });
 
 test.each([
   ["a hole", BOX_TRIANGLES.slice(1)],
-  ["a flipped triangle", BOX_TRIANGLES.map((it, i) => (i === 4 ? it.toReversed() : it))],
-])("a surface with %s has dimensions but no volume", async (_, triangles) => {
+  ["holes in two sides", BOX_TRIANGLES.filter((_, i) => i !== 2 && i !== 11)],
+  ["a flipped triangle", BOX_TRIANGLES.map((it, i) => (i === 2 ? it.toReversed() : it))],
+])("a surface with %s is not watertight, and its volume is estimated", async (_, triangles) => {
   const { geometry } = await read("box.stl", binaryStl(triangles));
-  expect(geometry).toEqual({ dimensions: BOX.dimensions, triangles: triangles.length });
+  const { dimensions } = BOX_GEOMETRY;
+  expect(geometry).toMatchObject({ dimensions, isWatertight: false, volume: expect.closeTo(6_000, -1) });
+});
+
+const INVERTED = BOX_TRIANGLES.map((it) => it.toReversed());
+
+function halved(triangles: typeof BOX_TRIANGLES, offset: number) {
+  return triangles.map((it) => it.map((point) => point.map((value) => value / 2 + offset)));
+}
+
+test.each([
+  ["a part whose triangles all face inwards", INVERTED, 6_000],
+  ["a part with a cavity", [...BOX_TRIANGLES, ...halved(INVERTED, 1)], 5_250],
+  ["two bodies", [...BOX_TRIANGLES, ...halved(BOX_TRIANGLES, 31)], 6_750],
+  ["two bodies, one of which faces inwards", [...BOX_TRIANGLES, ...halved(INVERTED, 31)], 6_750],
+])("%s is watertight and has the volume of its material", async (_, triangles, volume) => {
+  const { geometry } = await read("box.stl", binaryStl(triangles));
+  expect(geometry).toMatchObject({ isWatertight: true, volume: expect.closeTo(volume, -2) });
 });
 
 test("every truncation of a binary or ASCII file is rejected", async () => {
@@ -64,7 +79,7 @@ test.each([
     "triangle 3 has a coordinate that is not a finite",
   ],
   ["an infinite coordinate", binaryStl(withCoordinate(Number.POSITIVE_INFINITY)), "not a finite number"],
-  ["an absurd coordinate", binaryStl(withCoordinate(1e30)), "larger than 10000000 mm"],
+  ["an absurd coordinate", binaryStl(withCoordinate(1e30)), "over 10000000 units long"],
   [
     "an overflowing number",
     asciiStl(withCoordinate("1e999")),
@@ -80,7 +95,6 @@ test.each([
 });
 
 test("a file in another format is accepted without geometry, unless it is empty", async () => {
-  expect(await read("hub.step", "ISO-10303-21;")).toEqual({ format: "step" });
-  expect(await read("README", "text")).toEqual({ format: "bin" });
+  expect(await read("README", "text")).toEqual({ reason: "it is not an STL, 3MF or STEP file" });
   await expect(read("hub.step", "")).rejects.toThrow("hub.step: the file is empty");
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { describe, expect, test } from "vitest";
-import { read, thirdPartyModels } from "./models.ts";
+import { BOX_GEOMETRY, read, thirdPartyModels } from "./models.ts";
 
 const paths = thirdPartyModels();
 
@@ -27,9 +27,9 @@ const REASONS: Readonly<Record<string, string>> = {
 /** Its only defect is an unknown metadata name, which the valid sample 3.4.1c requires a reader to ignore. */
 const CONTRADICTORY = "3.4.1a";
 
-function readSample(ending: string) {
+async function readSample(ending: string) {
   const path = paths.find((it) => it.endsWith(ending)) as string;
-  return read(path, readFileSync(path));
+  return (await read(path, readFileSync(path))).geometry;
 }
 
 describe.skipIf(paths.length === 0)("third-party models", () => {
@@ -52,7 +52,6 @@ describe.skipIf(paths.length === 0)("third-party models", () => {
   });
 
   test("the sample box has its known size and volume", async () => {
-    const box = { dimensions: { width: 10, depth: 20, height: 30 }, triangles: 12, volume: 6_000 };
-    expect((await readSample("/box.3mf")).geometry).toEqual(box);
+    expect(await readSample("/box.3mf")).toEqual(BOX_GEOMETRY);
   });
 });

@@ -20,6 +20,8 @@ test("the unit applies to vertices and to translations", async () => {
     dimensions: { width: 2_540, depth: 508, height: 762 },
     triangles: 24,
     volume: 196_644_768,
+    surface: 2_838_704,
+    isWatertight: true,
   });
 });
 
@@ -33,6 +35,8 @@ test("a component's transform applies before its build item's", async () => {
     dimensions: { width: 30, depth: 35, height: 20 },
     triangles: 24,
     volume: 18_000,
+    surface: 5_400,
+    isWatertight: true,
   });
 });
 
@@ -41,6 +45,12 @@ test("the production extension places objects from another part", async () => {
   const part = { name: "3D/Objects/box.model", content: modelXml(BOX_OBJECT, "") };
   expect(await geometryOf(root, part)).toMatchObject({ triangles: 12, volume: 6_000 });
   await expect(geometryOf(root)).rejects.toThrow('no part "/3d/objects/box.model"');
+});
+
+test("a part in another unit than the root part is converted", async () => {
+  const root = modelXml("", '<item objectid="1" p:path="/box.model"/>', 'unit="inch"');
+  const part = { name: "box.model", content: modelXml(BOX_OBJECT, "", 'unit="centimeter"') };
+  expect((await geometryOf(root, part))?.dimensions).toEqual({ width: 100, depth: 200, height: 300 });
 });
 
 test("supports and objects outside the build are not measured", async () => {
@@ -65,6 +75,10 @@ const MANY_VERTICES = BOX_OBJECT.replace(
   "</vertices>",
   `${'<vertex x="0" y="0" z="0"/>'.repeat(1_000)}</vertices>`,
 );
+const MANY_TRIANGLES = BOX_OBJECT.replace(
+  "</triangles>",
+  `${'<triangle v1="0" v2="1" v3="2"/>'.repeat(500)}</triangles>`,
+);
 const MANY_ATTRIBUTES = Array.from({ length: 100 }, (_, i) => `a${i}=""`).join(" ");
 
 test.each([
@@ -81,6 +95,7 @@ test.each([
   ],
   ["a billion components", nested(9, 10), "more than 200000 copies"],
   ["100,000 copies of a large mesh", nested(5, 10, MANY_VERTICES), "more than 100000000 vertices"],
+  ["100,000 copies of many triangles", nested(5, 10, MANY_TRIANGLES), "more than 20000000 triangles"],
   [
     "a component cycle",
     nested(1, 1).replace('<component objectid="1"', '<component objectid="2"'),

@@ -9,11 +9,16 @@ import {
   digestOfSource,
   encodeMetadata,
   type FileInput,
+  formatOf,
   formatShare,
   type Geometry,
   imageMediaType,
+  inMillimetres,
+  likelyUnit,
   METADATA_MEDIA_TYPE,
-  readModel,
+  type Mesh,
+  MODEL_FORMATS,
+  renderThumbnail,
 } from "@touchmark/client/files";
 import { mediaTypeOf } from "@touchmark/client/text";
 import {
@@ -40,6 +45,7 @@ import {
   VERSION_PARENTS_MAX,
   type Version,
 } from "@touchmark/state";
+import type { TaskClient } from "../runtime/client.ts";
 import type { ClaimedFile } from "./design-claim.ts";
 import { type DesignOptions, REMIX_BPS_DEFAULT } from "./design-options.ts";
 
@@ -65,12 +71,37 @@ export interface Draft {
   readonly fields: ReturnType<typeof fieldsOf>;
 }
 
-export async function draftVersion(input: DraftInput, publisher: Id<"acct">): Promise<Draft> {
+async function measureDesign(client: TaskClient, { file, unit: confirmed }: DraftInput) {
+  const format = formatOf(file.name);
+  const model = await client.readModel(file);
+  const { measurements, mesh } = model;
+  if (measurements === undefined) {
+    if (MODEL_FORMATS.includes(format))
+      client.warn(`The shop will show no price, because ${file.name} cannot be measured: ${model.reason}.`);
+    return { stated: { format }, geometry: undefined, mesh };
+  }
+  const unit = confirmed ?? measurements.unit ?? "mm";
+  const geometry = inMillimetres(measurements, unit);
+  if (confirmed === undefined && likelyUnit(measurements) !== unit)
+    client.warn(`${file.name} is very small in millimetres. If it has another unit, give that unit.`);
+  return { stated: { format, ...(unit !== "mm" && { unit }) }, geometry, mesh };
+}
+
+async function picturesOf(input: DraftInput, mesh: Mesh | undefined): Promise<readonly FileInput[]> {
+  const { images = [], withoutPicture, policy } = input;
+  if (images.length > 0 || withoutPicture || policy === "private" || mesh === undefined) return images;
+  // A valid model can be too complex to draw.
+  const png = await renderThumbnail(mesh).catch(() => undefined);
+  return png === undefined ? [] : [{ name: "the rendered picture", source: bytesSource(png) }];
+}
+
+export async function draftVersion(client: TaskClient, input: DraftInput): Promise<Draft> {
   const { file, licenceFile, policy = "licensed" } = input;
-  const { format, geometry } = await readModel(file.name, file.source);
+  const publisher = await client.me();
+  const { stated, geometry, mesh } = await measureDesign(client, input);
   const content = { ...(await withDigest(file, "content")), isPublic: policy === "open" };
   const images = new Map<string, DraftFile & DesignImage>();
-  for (const image of input.images ?? []) {
+  for (const image of await picturesOf(input, mesh)) {
     const mediaType = await imageMediaType(image.name, image.source);
     const draft = { ...(await withDigest(image, "image")), mediaType };
     images.set(bytesToKey(draft.digest), draft);
@@ -93,7 +124,7 @@ export async function draftVersion(input: DraftInput, publisher: Id<"acct">): Pr
     tags: [...new Set(input.tags?.map((it) => it.trim().toLowerCase()))],
     licence: input.licence ?? (policy === "open" ? "unspecified" : "proprietary"),
     images: [...images.values()].map(({ digest, mediaType }) => ({ digest, mediaType })),
-    file: { name, format },
+    file: { name, ...stated },
     ...(geometry === undefined ? {} : { geometry }),
   };
   const metadataFile = metadataFileOf(metadata);

@@ -4,6 +4,7 @@ import { InputError } from "@touchmark/client";
 import {
   type FileInput,
   formatShare,
+  LENGTH_UNITS,
   type Material,
   parseMaterial,
   parseShare,
@@ -89,7 +90,7 @@ const part = field.parsed<BillLines[number]>(
   },
 );
 
-const model = field.file("Design file", "STL and 3MF files are checked and measured");
+const model = field.file("Design file", "STL, 3MF and STEP files are measured");
 
 /** The catalogue entry contains the file's name, so the name is part of the request. */
 export const DESIGN_FILE = new Field<FileInput>(
@@ -117,6 +118,16 @@ export const DESIGN_OPTIONS = {
     .list()
     .optional()
     .flag("image")
+    .under(LISTING),
+  withoutPicture: field
+    .flag(
+      "Without a rendered picture",
+      "By default, a design that has no pictures and is not private gets a public one that is rendered from the model",
+    )
+    .under(LISTING),
+  unit: field
+    .choice("Unit of the file", "The unit of an STL file's coordinates. The default is mm", LENGTH_UNITS)
+    .optional()
     .under(LISTING),
   price: field
     .money(

@@ -7,9 +7,9 @@ import {
   type DesignMetadata,
   dimensionOutside,
   type FileInput,
+  formatOf,
   formatShare,
   IMAGE_BYTES_MAX,
-  readModel,
 } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
 import { type Amount, equalBytes, type Id, idToText, toId } from "@touchmark/core";
@@ -74,7 +74,7 @@ export const createDesign = task({
     confirmsTerms: field.provided<boolean>("Confirm the terms", () => undefined).optional(),
   },
   async execute(client, input, run) {
-    const draft = await draftVersion(input, await client.me());
+    const draft = await draftVersion(client, input);
     if (input.confirmsTerms && !(await run.isSigned("claim")))
       await confirmTerms(client, draft, input.accessFee);
     return await publishVersion(client, run, input, draft, undefined);
@@ -124,7 +124,7 @@ export const reviseDesign = task({
     const head = await run.remember("previous", async () => (await requireOwnDesign(client, design)).head);
     const previous = toId("vers", head);
     const revision = await inherit(client, previous, input);
-    const draft = await draftVersion(revision, await client.me());
+    const draft = await draftVersion(client, revision);
     const published = await publishVersion(client, run, revision, draft, design);
     if (input.retirePrevious && (await client.require(designVersions, previous)).status === "LIVE")
       await run.submit("retire", () => op("design.retire", { version: previous }));
@@ -237,8 +237,11 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
     throw new InputError(`the previous ${name} is in ${currency}`, `Give the ${name} in ${input.currency}.`);
   };
   const fee = policy === "open" ? undefined : content?.fee;
+  // The other formats state their own unit.
+  const isStillStl = metadata?.file.format === "stl" && formatOf(input.file.name) === "stl";
   return {
     ...input,
+    unit: input.unit ?? (isStillStl ? metadata.file.unit : undefined),
     title: input.title ?? metadata?.title,
     description: input.description ?? metadata?.description,
     tags: input.tags ?? metadata?.tags,
@@ -272,7 +275,7 @@ export const addDesignFile = task({
   examples: ['"Wheel hub" hub.step --as ada'],
   input: { version: ownDesignField(), file: DESIGN_FILE },
   async execute(client, { version: id, file }, run) {
-    await readModel(file.name, file.source);
+    await client.readModel(file);
     const digest = await documentDigest(file);
     const version = await client.require(designVersions, id);
     const upload = { ...file, digest, isPublic: version.policy === "open" };

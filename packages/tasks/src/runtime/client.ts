@@ -18,7 +18,7 @@ import {
   systemTimer,
   TransactionError,
 } from "@touchmark/client";
-import { memorySpool, type Spool } from "@touchmark/client/files";
+import { type ModelReader, memorySpool, readModel, type Spool } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import {
   LightClient,
@@ -131,6 +131,8 @@ export interface TaskClientOptions {
   readonly store?: RunStore | undefined;
   /** The default is in memory, so it suits only small files. */
   readonly spool?: Spool | undefined;
+  /** The default cannot measure STEP files. In Node, `readModelInNode` can. */
+  readonly readModel?: ModelReader | undefined;
   /** Resolves to false to cancel. The default accepts everything. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
   /**
@@ -202,6 +204,7 @@ export class TaskClient {
   readonly proofs: ProofBuilder;
   readonly signal: AbortSignal;
   readonly spool: Spool;
+  readonly readModel: ModelReader;
   readonly hasher: StreamHasher;
   readonly store: RunStore;
   private readonly submitter: Submitter;
@@ -230,6 +233,7 @@ export class TaskClient {
     this.proofs = new ProofBuilder(trusted.chainId);
     this.signal = signal;
     this.spool = options.spool ?? memorySpool();
+    this.readModel = options.readModel ?? readModel;
     this.hasher = options.crypto?.hasher ?? portableHasher;
     this.store = options.dryRun === true ? dryRunStore(store) : store;
     this.submitter = new Submitter({ apis, trusted, light: options.crypto ?? {} });

@@ -9,6 +9,7 @@ import { type Progress, TaskClient } from "@touchmark/tasks";
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
+import { readModelInWorker } from "../viewer/examine-model.ts";
 import { useConnection } from "./account.ts";
 import { type Connection, connect, nodeApi, tokensOf } from "./connection.ts";
 import { ownerOn } from "./database.ts";
@@ -146,6 +147,7 @@ class Task {
         this.clientOn(channel === undefined ? mainChain() : savedChannel(channel), connection, signer),
       apis: [nodeApi(chain, async (need) => (await tokens(need)) ?? (await ownTokens(need)))],
       key: { publicKey: () => client.publicKey(), signer: () => signer.signer(on) },
+      readModel: readModelInWorker,
       spool: databaseSpool(ownerOn(chain.trusted.chainId, idToText("acct", id))),
       chips: async () => (await import("./chips.ts")).chipsInReach(),
       localKey: async (key) => (await import("./machine-keys.ts")).machineKeys(key),

@@ -25,6 +25,8 @@ import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
+import { readModelInWorker } from "../viewer/examine-model.ts";
+import { geometryDetails } from "../viewer/geometry-details.ts";
 import { LoadingModel, ModelViewer } from "../viewer/model-viewer.tsx";
 import { Authorship } from "./authorship.tsx";
 import { DesignFile } from "./design-file.tsx";
@@ -32,7 +34,6 @@ import { Lineage } from "./design-lineage.tsx";
 import { Offers, OrderCard, useOffers } from "./design-offers.tsx";
 import type { DesignView } from "./design-view.ts";
 import { Gallery } from "./gallery.tsx";
-import { geometryDetails } from "./geometry-details.ts";
 import { PolicyBadge } from "./policies.tsx";
 
 const BACK = { href: "/", label: "Designs" };
@@ -171,7 +172,7 @@ function OpenModel({
   );
   return (
     <Loaded load={source} loading={loading}>
-      {(it) => <ModelViewer name={name} source={it} label={`3D view of ${title}`} />}
+      {(it) => <ModelViewer name={name} source={it} read={readModelInWorker} label={`3D view of ${title}`} />}
     </Loaded>
   );
 }

@@ -1,39 +1,20 @@
 /** The design file and the pictures of the publishing form. Nothing here contacts the node. */
 import { InputError } from "@touchmark/client";
-import {
-  blobSource,
-  type FileInput,
-  imageMediaType,
-  METADATA_IMAGES_MAX,
-  readMesh,
-  readModel,
-  renderThumbnail,
-} from "@touchmark/client/files";
+import { blobSource, imageMediaType, METADATA_IMAGES_MAX } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
-import { useMemo, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { BlobImage } from "../records/design-image.tsx";
 import { fileInputOf } from "../records/file-input.ts";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
 import { DropZone } from "../ui/forms/drop-zone.tsx";
 import { Checkbox, FileField } from "../ui/forms/fields.tsx";
+import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Loaded } from "../ui/states.tsx";
+import { readModelInWorker, useModel } from "../viewer/examine-model.ts";
+import { SizeFields, useModelSize } from "../viewer/model-size.tsx";
 import { ModelViewer } from "../viewer/model-viewer.tsx";
 import { Gallery } from "./gallery.tsx";
-import { geometryDetails } from "./geometry-details.ts";
-
-async function examine(file: FileInput) {
-  const { geometry } = await readModel(file.name, file.source);
-  // A valid model can be too large to preview. It is then published without an automatic picture.
-  const mesh = await readMesh(file.name, file.source).catch(() => undefined);
-  const png = mesh && (await renderThumbnail(mesh).catch(() => undefined));
-  return {
-    geometry,
-    hasMesh: mesh !== undefined,
-    picture: png && new Blob([new Uint8Array(png)], { type: "image/png" }),
-  };
-}
 
 async function checkImages(files: readonly File[]): Promise<readonly Blob[]> {
   // The automatic picture takes one place.
@@ -49,13 +30,14 @@ export function usePublishFiles() {
   const [chosen, choose] = useState<File>();
   const [photoFiles, setPhotoFiles] = useState<readonly File[]>([]);
   const [usesPicture, setUsesPicture] = useState(true);
-  const file = useMemo(() => chosen && fileInputOf(chosen), [chosen]);
-  const model = useLoad(async () => file && (await examine(file)), [file]);
+  const file = chosen && fileInputOf(chosen);
+  const model = useModel(file, { wantsPicture: true });
+  const size = useModelSize(valueOfLoad(model)?.model.measurements);
   const photos = useLoad(() => checkImages(photoFiles), [photoFiles]);
   const picture = usesPicture ? valueOfLoad(model)?.picture : undefined;
   const images = [...(valueOfLoad(photos) ?? []), ...(picture === undefined ? [] : [picture])];
-  const isBlocked = model.status !== "done" || photos.status !== "done";
-  return { file, choose, model, photos, setPhotoFiles, usesPicture, setUsesPicture, images, isBlocked };
+  const isBlocked = model.status !== "done" || photos.status !== "done" || size?.error !== undefined;
+  return { file, choose, model, size, photos, setPhotoFiles, usesPicture, setUsesPicture, images, isBlocked };
 }
 
 interface FilesProps {
@@ -64,7 +46,7 @@ interface FilesProps {
 }
 
 export function FileFields({ files, onChoose }: FilesProps) {
-  const { file, model, photos, images } = files;
+  const { file, model, size, photos, images } = files;
   const pictures = images.map((value) => (alt: string) => <BlobImage blob={value} alt={alt} />);
   return (
     <Card title="Model and pictures">
@@ -75,7 +57,7 @@ export function FileFields({ files, onChoose }: FilesProps) {
         hint={
           file
             ? `${formatSize(file.source.size)}. Drop or choose another file to replace it.`
-            : "STL and 3MF files get a preview. Other CAD formats work too."
+            : "STL, 3MF and STEP files get a preview and a price. Other CAD formats work too."
         }
         onFiles={([first]) => first && onChoose(first)}
       />
@@ -87,12 +69,17 @@ export function FileFields({ files, onChoose }: FilesProps) {
                 title="your design"
                 images={pictures}
                 model={
-                  it?.hasMesh && (
-                    <ModelViewer name={file.name} source={file.source} label="3D view of your design" />
+                  it?.model.mesh && (
+                    <ModelViewer {...file} read={readModelInWorker} label="3D view of your design" />
                   )
                 }
               />
-              <Details items={geometryDetails(it?.geometry)} />
+              {size && <SizeFields {...size} />}
+              {it && it.model.measurements === undefined && (
+                <Notice title="The shop will show no price for this design">
+                  The file cannot be measured: {it.model.reason}.
+                </Notice>
+              )}
               {it?.picture && (
                 <Checkbox
                   label="Publish a picture rendered from the model"

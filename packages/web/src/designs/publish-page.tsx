@@ -9,7 +9,6 @@ import { PencilRuler } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
-import { valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
@@ -85,7 +84,7 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
   const { route } = useLocation();
   const [files, start] = [usePublishFiles(), useStartTask()];
   const [values, bind] = useForm(INITIAL_VALUES);
-  const isMeasured = valueOfLoad(files.model)?.geometry !== undefined;
+  const isMeasured = files.size !== undefined;
   const images = files.images.map((it, at) => ({
     name: `picture-${at + 1}.${extensionOf(it.type)}`,
     source: blobSource(it),
@@ -94,7 +93,9 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
     fixed: {
       ...entriesOf(values, isMeasured),
       file: files.file,
+      unit: files.size?.unit,
       images,
+      withoutPicture: "true",
       parents: parent && idToText("vers", parent.id),
       ...(parent && { currency: parent.record.currency }),
     },

@@ -1,5 +1,10 @@
 import { blobSource, type FileInput } from "@touchmark/client/files";
 
+const inputs = new WeakMap<File, FileInput>();
+
+/** The same file gives the same object, so that a model is measured only once. */
 export function fileInputOf(file: File): FileInput {
-  return { name: file.name, source: blobSource(file) };
+  const input = inputs.get(file) ?? { name: file.name, source: blobSource(file) };
+  inputs.set(file, input);
+  return input;
 }

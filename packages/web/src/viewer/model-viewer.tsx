@@ -1,5 +1,10 @@
-import { InputError } from "@touchmark/client";
-import { type FileSource, type Mesh, readMesh } from "@touchmark/client/files";
+import {
+  type FileSource,
+  type Mesh,
+  type ModelReader,
+  readModel,
+  requireMeasured,
+} from "@touchmark/client/files";
 import { ArrowDown, ArrowLeft, ArrowRight, ArrowUp, ZoomIn, ZoomOut } from "lucide-preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { useLoad } from "../network/use-load.ts";
@@ -16,6 +21,8 @@ interface ModelViewerProps {
   readonly source: FileSource;
   /** Describes the model for screen readers. */
   readonly label: string;
+  /** The default reads STL and 3MF on this thread. */
+  readonly read?: ModelReader;
 }
 
 const TURN_RADIANS = Math.PI / 8;
@@ -29,18 +36,22 @@ const CONTROLS = [
   { label: "Zoom out", icon: ZoomOut, apply: (it: ModelScene) => it.zoom(1 / ZOOM_FACTOR) },
 ];
 
-/** An interactive view of an STL or 3MF file. It fills the width of its parent, at a ratio of 4:3. */
-export function ModelViewer({ name, source, label }: ModelViewerProps) {
+/** An interactive view of a model file. It fills the width of its parent, at a ratio of 4:3. */
+export function ModelViewer({ name, source, label, read = readModel }: ModelViewerProps) {
   const load = useLoad(async () => {
-    const [mesh, { showModel: show }] = await Promise.all([readMesh(name, source), import("./scene.ts")]);
-    if (mesh === undefined)
-      throw new InputError("this file has no 3D view", "Only STL and 3MF files have one.");
-    return { mesh, show };
+    const [model, { showModel: show }] = await Promise.all([read({ name, source }), import("./scene.ts")]);
+    return { mesh: requireMeasured(name, model).mesh, show };
   }, [name, source]);
   return (
     <div class="model-viewer">
       <Loaded load={load} loading={<LoadingModel />}>
-        {(it) => <Stage {...it} label={label} />}
+        {({ mesh, show }) =>
+          mesh === undefined ? (
+            <Notice title="This model is too detailed for the 3D view" />
+          ) : (
+            <Stage mesh={mesh} show={show} label={label} />
+          )
+        }
       </Loaded>
     </div>
   );

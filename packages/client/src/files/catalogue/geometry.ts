@@ -1,10 +1,16 @@
-/** Measures a triangle mesh in one pass and in constant memory. */
-import { DIMENSION_MM_MAX, type Geometry } from "./metadata.ts";
+/** Measures the triangles of a model in one pass and in bounded memory. */
+import { DIMENSION_MM_MAX, type LengthUnit, longestSide, type ModelMeasurements } from "./measurements.ts";
+import { type Mesh, MeshBuilder, type Point } from "./mesh.ts";
 import { ModelDefect } from "./model-defect.ts";
+import { estimateVolume, invertedVolume } from "./ray-volume.ts";
 
-export type Point = readonly [x: number, y: number, z: number];
+export interface MeasuredModel {
+  readonly measurements: ModelMeasurements;
+  /** Undefined if the model has too many triangles to display. */
+  readonly mesh: Mesh | undefined;
+}
 
-export class BoundingBox {
+class BoundingBox {
   private minX = Number.POSITIVE_INFINITY;
   private minY = Number.POSITIVE_INFINITY;
   private minZ = Number.POSITIVE_INFINITY;
@@ -13,7 +19,7 @@ export class BoundingBox {
   private maxZ = Number.NEGATIVE_INFINITY;
 
   /** `Math.min` and `Math.max` propagate NaN, so a coordinate that overflowed cannot go unnoticed. */
-  add(x: number, y: number, z: number): void {
+  add([x, y, z]: Point): void {
     this.minX = Math.min(this.minX, x);
     this.minY = Math.min(this.minY, y);
     this.minZ = Math.min(this.minZ, z);
@@ -27,9 +33,8 @@ export class BoundingBox {
   }
 }
 
-/** Accumulates triangles, and reports the volume that they enclose. */
-export class Surface {
-  triangles = 0;
+/** One or more bodies, whose triangles must all face the same way. */
+class Shell {
   /** Measuring from a point on the surface avoids cancellation in models that are far from the origin. */
   private origin: Point | undefined;
   private signedVolumeTimesSix = 0;
@@ -40,7 +45,6 @@ export class Surface {
   private edgeSum = 0;
 
   add(a: Point, b: Point, c: Point): void {
-    this.triangles++;
     this.origin ??= a;
     const [ox, oy, oz] = this.origin;
     const [ax, ay, az] = [a[0] - ox, a[1] - oy, a[2] - oz];
@@ -52,12 +56,85 @@ export class Surface {
     this.edgeSum = (this.edgeSum + hashEdge(p, q) + hashEdge(q, r) + hashEdge(r, p)) | 0;
   }
 
-  /** Undefined if the surface is empty, has holes or has triangles that face the wrong way. */
-  get volume(): number | undefined {
-    return this.triangles > 0 && this.edgeSum === 0 ? Math.abs(this.signedVolumeTimesSix) / 6 : undefined;
+  get isClosed(): boolean {
+    return this.edgeSum === 0;
+  }
+
+  /** It does not matter whether the triangles face inwards or outwards. */
+  get volume(): number {
+    return Math.abs(this.signedVolumeTimesSix) / 6;
   }
 }
 
+export class Measurer {
+  triangles = 0;
+  private readonly box = new BoundingBox();
+  private readonly preview = new MeshBuilder();
+  private shell = new Shell();
+  private shells = 0;
+  private surface = 0;
+  private volume = 0;
+  private isWatertight = true;
+
+  add(a: Point, b: Point, c: Point): void {
+    this.triangles++;
+    this.box.add(a);
+    this.box.add(b);
+    this.box.add(c);
+    this.surface += areaOf(a, b, c);
+    this.shell.add(a, b, c);
+    this.preview.add(a, b, c);
+  }
+
+  /** Adds a point of a shape that has no triangles, such as a beam. The volume is then only an estimate. */
+  addLoosePoint(point: Point): void {
+    this.box.add(point);
+    this.isWatertight = false;
+  }
+
+  /** The next triangles belong to another body, which may face the other way. */
+  endBody(): void {
+    this.shells++;
+    this.volume += this.shell.volume;
+    this.isWatertight &&= this.shell.isClosed;
+    this.shell = new Shell();
+  }
+
+  /** Call it after `endBody`. Rejects a model that has no size or an impossible one. */
+  finish(unit: LengthUnit | undefined): MeasuredModel {
+    const [width, depth, height] = this.box.size;
+    const dimensions = { width, depth, height };
+    const length = longestSide(dimensions);
+    if (!(length <= DIMENSION_MM_MAX))
+      throw new ModelDefect(
+        `the model is over ${DIMENSION_MM_MAX} units long, so its coordinates are corrupt`,
+      );
+    if (length === 0) throw new ModelDefect("the model has no size, because all its points are the same");
+    const { surface, isWatertight, triangles } = this;
+    const mesh = this.preview.finish();
+    const volume = this.volumeOf(mesh);
+    return {
+      measurements: { unit, inFileUnits: { dimensions, volume, surface, isWatertight, triangles } },
+      mesh,
+    };
+  }
+
+  private volumeOf(mesh: Mesh | undefined): number {
+    if (mesh === undefined) return this.volume;
+    if (!this.isWatertight) return estimateVolume(mesh) ?? this.volume;
+    // STL does not separate bodies, so the sum has subtracted a mirrored body instead of adding it.
+    return this.shells === 1 ? this.volume + 2 * invertedVolume(mesh) : this.volume;
+  }
+}
+
+function areaOf(a: Point, b: Point, c: Point): number {
+  const [ux, uy, uz] = [b[0] - a[0], b[1] - a[1], b[2] - a[2]];
+  const [vx, vy, vz] = [c[0] - a[0], c[1] - a[1], c[2] - a[2]];
+  return Math.sqrt((uy * vz - uz * vy) ** 2 + (uz * vx - ux * vz) ** 2 + (ux * vy - uy * vx) ** 2) / 2;
+}
+
+/** CAD programs write a shared vertex as 0 in one triangle, and as -0 or 3e-16 in the next. */
+const ROUNDING_NOISE = 1e-9;
 const FLOAT = new Float32Array(1);
 const FLOAT_BITS = new Int32Array(FLOAT.buffer);
 
@@ -69,8 +146,7 @@ function mix(value: number): number {
 }
 
 function bitsOf(coordinate: number): number {
-  // Adding zero turns -0 into 0.
-  FLOAT[0] = coordinate + 0;
+  FLOAT[0] = Math.abs(coordinate) < ROUNDING_NOISE ? 0 : coordinate;
   return FLOAT_BITS[0] ?? 0;
 }
 
@@ -80,23 +156,4 @@ function hashPoint(point: Point): number {
 
 function hashEdge(from: number, to: number): number {
   return mix(mix(from) + to) - mix(mix(to) + from);
-}
-
-function toThousandths(value: number): number {
-  return Math.round(value * 1_000) / 1_000;
-}
-
-/** Rounds the measurements, and rejects a model that has no size or an impossible one. */
-export function geometryOf(box: BoundingBox, triangles: number, volume: number | undefined): Geometry {
-  const { size } = box;
-  if (!size.every((it) => it <= DIMENSION_MM_MAX))
-    throw new ModelDefect(`the model is larger than ${DIMENSION_MM_MAX} mm, so its coordinates are corrupt`);
-  const [width, depth, height] = [toThousandths(size[0]), toThousandths(size[1]), toThousandths(size[2])];
-  if (width + depth + height === 0) throw new ModelDefect("the model is smaller than a micrometre");
-  const hasVolume = volume !== undefined && volume <= DIMENSION_MM_MAX ** 3;
-  return {
-    dimensions: { width, depth, height },
-    triangles,
-    ...(hasVolume ? { volume: toThousandths(volume) } : {}),
-  };
 }

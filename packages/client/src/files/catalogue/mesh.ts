@@ -1,8 +1,8 @@
-/** A model's triangles in memory, for previews. Publishing measures a model without keeping them. */
-import type { Point } from "./geometry.ts";
-import { ModelDefect } from "./model-defect.ts";
+/** A model's triangles in memory, for previews. */
 
-/** Nine coordinates in millimetres for each triangle. The z axis points up. */
+export type Point = readonly [x: number, y: number, z: number];
+
+/** Nine coordinates for each triangle. The z axis points up. */
 export type Mesh = Float32Array;
 
 export const TRIANGLE_COORDINATES = 9;
@@ -10,18 +10,13 @@ export const TRIANGLE_COORDINATES = 9;
 const MESH_TRIANGLES_MAX = 1_000_000;
 const TRIANGLES_INITIAL = 1_024;
 
-export function checkMeshSize(triangles: number): void {
-  if (triangles > MESH_TRIANGLES_MAX)
-    throw new ModelDefect(`a preview can show at most ${MESH_TRIANGLES_MAX} triangles`);
-}
-
 export class MeshBuilder {
   private coordinates = new Float32Array(TRIANGLES_INITIAL * TRIANGLE_COORDINATES);
   private triangles = 0;
 
   add(a: Point, b: Point, c: Point): void {
     const at = this.triangles++ * TRIANGLE_COORDINATES;
-    checkMeshSize(this.triangles);
+    if (this.triangles > MESH_TRIANGLES_MAX) return;
     if (at === this.coordinates.length) {
       const larger = new Float32Array(2 * at);
       larger.set(this.coordinates);
@@ -32,9 +27,9 @@ export class MeshBuilder {
     this.coordinates.set(c, at + 6);
   }
 
-  /** Undefined if no triangle was added. */
+  /** Undefined if no triangle was added, or too many. */
   finish(): Mesh | undefined {
-    return this.triangles === 0
+    return this.triangles === 0 || this.triangles > MESH_TRIANGLES_MAX
       ? undefined
       : this.coordinates.slice(0, this.triangles * TRIANGLE_COORDINATES);
   }

@@ -13,6 +13,13 @@ import {
   utf8Length,
   utf8ToBytes,
 } from "@touchmark/core";
+import {
+  DIMENSION_MM_MAX,
+  type Geometry,
+  LENGTH_UNITS,
+  type LengthUnit,
+  MAGNITUDE_MAX,
+} from "./measurements.ts";
 
 export const METADATA_MEDIA_TYPE = "application/vnd.touchmark.design+json";
 /** D-12: shown in place of the title of an unlisted part, which has no metadata file. */
@@ -21,8 +28,6 @@ export const METADATA_BYTES_MAX = 32_768;
 export const METADATA_IMAGES_MAX = 8;
 /** SVG is excluded, because it can contain scripts. */
 const IMAGE_MEDIA_TYPES = ["image/png", "image/jpeg", "image/webp", "image/gif"] as const;
-/** Ten kilometres. The limit keeps volumes and conversions to micrometres well inside a double's range. */
-export const DIMENSION_MM_MAX = 10_000_000;
 
 const SCHEMA = "touchmark.design/1";
 const TITLE_BYTES_MAX = 200;
@@ -41,20 +46,6 @@ export interface DesignImage {
   readonly mediaType: (typeof IMAGE_MEDIA_TYPES)[number];
 }
 
-/** The size of a model's bounding box along x, y and z, in millimetres. */
-export interface Dimensions {
-  readonly width: number;
-  readonly depth: number;
-  readonly height: number;
-}
-
-export interface Geometry {
-  readonly dimensions: Dimensions;
-  readonly triangles: number;
-  /** In cubic millimetres. Absent if the surface does not enclose a volume. */
-  readonly volume?: number;
-}
-
 export interface DesignMetadata {
   readonly title: string;
   /** Plain text, which may be empty or have several lines. */
@@ -64,8 +55,14 @@ export interface DesignMetadata {
   /** An SPDX identifier such as `CC-BY-4.0`, or another short name. */
   readonly licence: string;
   readonly images: readonly DesignImage[];
-  /** `name` has no directory, so it is safe to save under. `format` is a lowercase extension, such as `stl`. */
-  readonly file: { readonly name: string; readonly format: string };
+  readonly file: {
+    /** It has no directory, so it is safe to save under. */
+    readonly name: string;
+    /** A lowercase extension, such as `stl`. */
+    readonly format: string;
+    /** The unit of the file's coordinates. Absent if it is millimetres or unknown. */
+    readonly unit?: LengthUnit;
+  };
   /** Absent for formats that the SDK does not read. */
   readonly geometry?: Geometry;
 }
@@ -177,12 +174,15 @@ function readImage(json: unknown): DesignImage {
 }
 
 function readFile(json: unknown): DesignMetadata["file"] {
-  const fields = readObject(json, "file", ["name", "format"]);
+  const fields = readObject(json, "file", ["name", "format", "unit"]);
   const name = readLine(fields.get("name"), "the file name", FILE_NAME_BYTES_MAX);
   check(!/^\.|[/\\:]/.test(name), "the file name begins with a dot, or contains a slash or a colon");
   const format = fields.get("format");
   check(typeof format === "string" && FORMAT.test(format), "the format must be a lowercase file extension");
-  return { name, format };
+  if (!fields.has("unit")) return { name, format };
+  const unit = LENGTH_UNITS.find((it) => it === fields.get("unit"));
+  check(unit !== undefined, `the unit must be one of ${LENGTH_UNITS.join(", ")}`);
+  return { name, format, unit };
 }
 
 function readNumber(json: unknown, name: string, max: number): number {
@@ -191,15 +191,24 @@ function readNumber(json: unknown, name: string, max: number): number {
 }
 
 function readGeometry(json: unknown): Geometry {
-  const fields = readObject(json, "geometry", ["dimensions", "triangles", "volume"]);
+  const fields = readObject(json, "geometry", [
+    "dimensions",
+    "volume",
+    "surface",
+    "isWatertight",
+    "triangles",
+  ]);
   const size = readObject(fields.get("dimensions"), "dimensions", ["width", "depth", "height"]);
   const length = (name: string) => readNumber(size.get(name), name, DIMENSION_MM_MAX);
   const triangles = readNumber(fields.get("triangles"), "triangles", Number.MAX_SAFE_INTEGER);
   check(Number.isInteger(triangles), "triangles must be a whole number");
-  const volume = fields.get("volume");
+  const isWatertight = fields.get("isWatertight");
+  check(typeof isWatertight === "boolean", "isWatertight must be true or false");
   return {
     dimensions: { width: length("width"), depth: length("depth"), height: length("height") },
+    volume: readNumber(fields.get("volume"), "volume", MAGNITUDE_MAX),
+    surface: readNumber(fields.get("surface"), "surface", MAGNITUDE_MAX),
+    isWatertight,
     triangles,
-    ...(volume === undefined ? {} : { volume: readNumber(volume, "volume", DIMENSION_MM_MAX ** 3) }),
   };
 }

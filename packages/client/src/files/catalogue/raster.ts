@@ -1,5 +1,5 @@
 /** A depth buffer that is filled with flat-shaded triangles. */
-import type { Point } from "./geometry.ts";
+import type { Point } from "./mesh.ts";
 
 export const EMPTY_DEPTH = Number.NEGATIVE_INFINITY;
 

@@ -1,51 +1,72 @@
-/** Identifies a design file by its extension, and checks and measures it if it is STL or 3MF. */
-import { ClientError } from "../../errors.ts";
-import type { FileSource } from "../file-source.ts";
-import { type Mesh, MeshBuilder } from "./mesh.ts";
-import type { Geometry } from "./metadata.ts";
+/** Identifies a design file by its extension, and checks and measures it if it is STL, 3MF or STEP. */
+import { ClientError, InputError } from "../../errors.ts";
+import type { FileInput } from "../file-source.ts";
+import type { MeasuredModel } from "./geometry.ts";
+import type { ModelMeasurements } from "./measurements.ts";
 import { ModelDefect } from "./model-defect.ts";
+import { readStep, type Tessellator } from "./step.ts";
 import { readStl } from "./stl.ts";
 
-export interface Model {
-  /** The lowercase extension, or `bin` if the name has none. */
-  readonly format: string;
-  /** Undefined for a file that the SDK cannot measure. */
-  readonly geometry: Geometry | undefined;
+/** The extensions of the files that can be measured. */
+export const MODEL_FORMATS: readonly string[] = ["stl", "3mf", "step", "stp"];
+/** A host that reads a model in a worker terminates it after this time. */
+export const MODEL_READ_SECONDS_MAX = 120;
+
+interface UnmeasuredModel {
+  readonly measurements?: undefined;
+  readonly mesh?: undefined;
+  /** Completes "The file cannot be measured:". The file may still be valid. */
+  readonly reason: string;
 }
+
+export type Model = MeasuredModel | UnmeasuredModel;
 
 /** Throws `MODEL_INVALID` for an empty file, and for an STL or 3MF file that is corrupt or exceeds a limit. */
-export function readModel(name: string, source: FileSource): Promise<Model> {
-  return read(name, source, undefined);
+export type ModelReader = (file: FileInput) => Promise<Model>;
+
+/** The lowercase extension, or `bin` if the name has none. */
+export function formatOf(name: string): string {
+  return /\.([a-z0-9][a-z0-9_]{0,15})$/.exec(name.toLowerCase())?.[1] ?? "bin";
 }
 
-/**
- * Reads a model's triangles. Returns undefined for a file that the SDK cannot measure. Throws like
- * `readModel`, and also for a model with more than `MESH_TRIANGLES_MAX` triangles.
- */
-export async function readMesh(name: string, source: FileSource): Promise<Mesh | undefined> {
-  const preview = new MeshBuilder();
-  await read(name, source, preview);
-  return preview.finish();
-}
-
-async function read(name: string, source: FileSource, preview: MeshBuilder | undefined): Promise<Model> {
-  const format = /\.([a-z0-9][a-z0-9_]{0,15})$/.exec(name.toLowerCase())?.[1] ?? "bin";
+/** A `ModelReader`. It measures STEP only with a tessellator, as `readModelInNode` and the web app have. */
+export async function readModel(file: FileInput, tessellator?: Tessellator): Promise<Model> {
   try {
-    return { format, geometry: await measure(format, source, preview) };
+    return await read(file, tessellator);
   } catch (cause) {
-    throw cause instanceof ModelDefect ? new ClientError("MODEL_INVALID", name, cause.message) : cause;
+    throw cause instanceof ModelDefect ? new ClientError("MODEL_INVALID", file.name, cause.message) : cause;
   }
 }
 
-async function measure(
-  format: string,
-  source: FileSource,
-  preview: MeshBuilder | undefined,
-): Promise<Geometry | undefined> {
+async function read({ name, source }: FileInput, tessellator: Tessellator | undefined): Promise<Model> {
   if (source.size === 0) throw new ModelDefect("the file is empty");
-  if (format === "stl") return readStl(source, preview);
-  if (format !== "3mf") return undefined;
-  // Imported on demand, so that only programs that read 3MF load the ZIP and XML libraries.
-  const { readThreeMf } = await import("./three-mf.ts");
-  return readThreeMf(source, preview);
+  const format = formatOf(name);
+  if (!MODEL_FORMATS.includes(format)) return { reason: "it is not an STL, 3MF or STEP file" };
+  if (format === "stl") return await readStl(source);
+  if (format === "3mf") {
+    // Imported on demand, so that only programs that read 3MF load the ZIP and XML libraries.
+    const { readThreeMf } = await import("./three-mf.ts");
+    return (await readThreeMf(source)) ?? { reason: "it requires an unknown 3MF extension" };
+  }
+  if (tessellator === undefined) return { reason: "this client has no STEP reader" };
+  // Open CASCADE cannot read every valid STEP file, so a failure does not prove that the file is invalid.
+  return await readStep(source, tessellator).catch((cause: unknown) => {
+    if (cause instanceof ModelDefect) return { reason: cause.message };
+    throw cause;
+  });
+}
+
+/** Throws `MODEL_INVALID` unless the model was measured. */
+export function requireMeasured(name: string, model: Model): MeasuredModel {
+  if (model.measurements !== undefined) return model;
+  throw new InputError(
+    `${name} cannot be measured: ${model.reason}`,
+    "Export the part again from your CAD program, as STL, 3MF or STEP.",
+    "MODEL_INVALID",
+  );
+}
+
+/** Throws `MODEL_INVALID` if the file cannot be measured. In a task, `reader` is `client.readModel`. */
+export async function measureModel(file: FileInput, reader: ModelReader): Promise<ModelMeasurements> {
+  return requireMeasured(file.name, await reader(file)).measurements;
 }

@@ -8,7 +8,7 @@ import {
   parseMeasurement,
   storageUnitOf,
 } from "../../text/measurements.ts";
-import type { Dimensions } from "./metadata.ts";
+import type { Dimensions } from "./measurements.ts";
 
 export type Material = Version["materials"][number];
 
@@ -91,7 +91,7 @@ export function characteristicOf(tolerance: Tolerance, dimensions: Dimensions | 
   if (dimensions === undefined)
     throw new InputError(
       `the ${code} of this file cannot be measured`,
-      `Give the nominal value, as in ${code}=40mm±0.2mm, or publish an STL or 3MF file.`,
+      `Give the nominal value, as in ${code}=40mm±0.2mm, or publish an STL, 3MF or STEP file.`,
     );
   const nominal = micrometresOf(dimensions, code);
   return { code, nominal, lower: nominal - micrometres, upper: nominal + micrometres, unit: MICROMETRES };

@@ -1,9 +1,8 @@
-/** Reads ASCII and binary STL as a stream. STL has no unit, so coordinates count as millimetres. */
+/** Reads ASCII and binary STL as a stream. STL states no unit. */
 import { concatBytes } from "@touchmark/core";
 import type { FileSource } from "../file-source.ts";
-import { BoundingBox, geometryOf, type Point, Surface } from "./geometry.ts";
-import type { MeshBuilder } from "./mesh.ts";
-import type { Geometry } from "./metadata.ts";
+import { type MeasuredModel, Measurer } from "./geometry.ts";
+import type { Point } from "./mesh.ts";
 import { decimalOf, ModelDefect, quote } from "./model-defect.ts";
 import { readRange } from "./read-range.ts";
 
@@ -13,12 +12,12 @@ const TRIANGLE_BYTES = 50;
 const POINT_BYTES = 12;
 const LINE_LENGTH_MAX = 4_096;
 
-export async function readStl(source: FileSource, preview?: MeshBuilder): Promise<Geometry> {
+export async function readStl(source: FileSource): Promise<MeasuredModel> {
   const head = await readRange(source, 0, HEADER_BYTES);
   const count =
     head.length < HEADER_BYTES ? 0 : new DataView(head.buffer, head.byteOffset).getUint32(COUNT_OFFSET, true);
   const binarySize = HEADER_BYTES + count * TRIANGLE_BYTES;
-  const mesh = new StlMesh(preview);
+  const mesh = new StlMesh();
   // Many binary files also begin with "solid". Their triangle count has a zero byte, and text has none.
   const isText = /^\s*solid/i.test(new TextDecoder().decode(head)) && !head.includes(0);
   if (source.size === binarySize) await readBinary(source, mesh);
@@ -31,29 +30,17 @@ export async function readStl(source: FileSource, preview?: MeshBuilder): Promis
       `the file ${defect} or is not STL: its header declares ${count} triangles, which need ${binarySize} bytes, but it has ${source.size}`,
     );
   }
-  if (mesh.surface.triangles === 0) throw new ModelDefect("the file has no triangles");
-  return geometryOf(mesh.box, mesh.surface.triangles, mesh.surface.volume);
+  if (mesh.triangles === 0) throw new ModelDefect("the file has no triangles");
+  mesh.endBody();
+  return mesh.finish(undefined);
 }
 
-class StlMesh {
-  readonly box = new BoundingBox();
-  readonly surface = new Surface();
-  private readonly preview: MeshBuilder | undefined;
-
-  constructor(preview: MeshBuilder | undefined) {
-    this.preview = preview;
-  }
-
-  add(a: Point, b: Point, c: Point): void {
-    for (const [x, y, z] of [a, b, c]) {
+class StlMesh extends Measurer {
+  override add(a: Point, b: Point, c: Point): void {
+    for (const [x, y, z] of [a, b, c])
       if (!Number.isFinite(x + y + z))
-        throw new ModelDefect(
-          `triangle ${this.surface.triangles + 1} has a coordinate that is not a finite number`,
-        );
-      this.box.add(x, y, z);
-    }
-    this.surface.add(a, b, c);
-    this.preview?.add(a, b, c);
+        throw new ModelDefect(`triangle ${this.triangles + 1} has a coordinate that is not a finite number`);
+    super.add(a, b, c);
   }
 }
 

@@ -1,6 +1,6 @@
-/** Reads one model part of a 3MF file into objects and build items, with lengths in millimetres. */
-import { type Point, Surface } from "./geometry.ts";
-import { checkMeshSize } from "./mesh.ts";
+/** Reads one model part of a 3MF file into objects and build items. */
+import { type LengthUnit, MILLIMETRES_PER_UNIT } from "./measurements.ts";
+import type { Point } from "./mesh.ts";
 import { decimalOf, ModelDefect, quote } from "./model-defect.ts";
 import { attributeOf, requireAttribute, type XmlElement, type XmlHandler } from "./xml-part.ts";
 import { partKey } from "./zip-archive.ts";
@@ -20,13 +20,13 @@ const MEASURABLE_EXTENSIONS: readonly string[] = [
   `${SCHEMAS}/trianglesets/2021/07`,
 ];
 
-const MILLIMETRES_PER_UNIT: ReadonlyMap<string, number> = new Map([
-  ["micron", 0.001],
-  ["millimeter", 1],
-  ["centimeter", 10],
-  ["inch", 25.4],
-  ["foot", 304.8],
-  ["meter", 1_000],
+const UNITS: ReadonlyMap<string, LengthUnit> = new Map([
+  ["micron", "um"],
+  ["millimeter", "mm"],
+  ["centimeter", "cm"],
+  ["inch", "in"],
+  ["foot", "ft"],
+  ["meter", "m"],
 ]);
 
 /** The core elements that each core element may contain. `document` stands for the top level. */
@@ -46,8 +46,9 @@ const CHILDREN: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 const EXTENSION = "extension";
 
-/** Vertices stay in memory, at 12 bytes each, because a rotated copy has a different bounding box. */
+/** Vertices and triangles stay in memory, because each transformed copy is measured separately. */
 const VERTICES_MAX = 10_000_000;
+export const TRIANGLES_MAX = 20_000_000;
 /** Objects, components, build items and metadata entries together. */
 const RECORDS_MAX = 100_000;
 const NAME_LENGTH_MAX = 1_024;
@@ -57,8 +58,7 @@ const VERTICES_INITIAL = 8;
 export interface ModelUsage {
   vertices: number;
   records: number;
-  /** The triangles that are kept for a preview. Undefined if the file is only measured. */
-  triangles: number | undefined;
+  triangles: number;
 }
 
 /** An affine map, as the images of the three unit vectors and of the origin. */
@@ -80,9 +80,8 @@ export interface Placement {
 
 export class ModelObject {
   readonly type: string;
-  readonly surface = new Surface();
   readonly components: Placement[] = [];
-  /** Three vertex indexes for each triangle. Empty if the file is only measured. */
+  /** Three vertex indexes for each triangle. */
   readonly corners: number[] = [];
   vertexCount = 0;
   hasBeams = false;
@@ -125,6 +124,8 @@ export class ModelPart implements XmlHandler {
   readonly items: Placement[] = [];
   /** False if the part requires an extension that changes the shape in a way that this reader does not know. */
   isMeasurable = true;
+  /** The unit of the lengths in `objects` and `items`. It is that of the root part. */
+  unit: LengthUnit | undefined;
   private readonly key: string;
   private readonly usage: ModelUsage;
   private readonly path: string[] = [];
@@ -133,7 +134,8 @@ export class ModelPart implements XmlHandler {
   private scale = 1;
   private object = new ModelObject("other");
 
-  constructor(key: string, usage: ModelUsage) {
+  constructor(key: string, usage: ModelUsage, rootUnit?: LengthUnit) {
+    this.unit = rootUnit;
     this.key = key;
     this.usage = usage;
   }
@@ -206,10 +208,11 @@ export class ModelPart implements XmlHandler {
 
   private readModel(element: XmlElement): void {
     this.requireFirst("<model>");
-    const unit = attributeOf(element, "unit") ?? "millimeter";
-    const scale = MILLIMETRES_PER_UNIT.get(unit);
-    if (scale === undefined) throw new ModelDefect(`the unit ${quote(unit)} is unknown`);
-    this.scale = scale;
+    const name = attributeOf(element, "unit") ?? "millimeter";
+    const unit = UNITS.get(name);
+    if (unit === undefined) throw new ModelDefect(`the unit ${quote(name)} is unknown`);
+    this.unit ??= unit;
+    this.scale = MILLIMETRES_PER_UNIT[unit] / MILLIMETRES_PER_UNIT[this.unit];
     const required = attributeOf(element, "requiredextensions")?.match(/\S+/g) ?? [];
     this.isMeasurable = required.every((prefix) => MEASURABLE_EXTENSIONS.includes(element.ns[prefix] ?? ""));
   }
@@ -231,17 +234,16 @@ export class ModelPart implements XmlHandler {
 
   private readTriangle(element: XmlElement): void {
     const { object, usage } = this;
-    if (usage.triangles !== undefined) checkMeshSize(++usage.triangles);
-    const corner = (name: string) => {
+    if (++usage.triangles > TRIANGLES_MAX)
+      throw new ModelDefect(`the file has more than ${TRIANGLES_MAX} triangles`);
+    for (const name of ["v1", "v2", "v3"]) {
       const index = readIndex(element, name);
       if (index >= object.vertexCount)
         throw new ModelDefect(
           `a triangle uses vertex ${index}, but the mesh has ${object.vertexCount} vertices`,
         );
-      if (usage.triangles !== undefined) object.corners.push(index);
-      return object.vertex(index);
-    };
-    object.surface.add(corner("v1"), corner("v2"), corner("v3"));
+      object.corners.push(index);
+    }
   }
 
   private readPlacement(element: XmlElement): Placement {

@@ -1,11 +1,17 @@
 /** Reads a 3MF file, and measures the objects that its build places. */
 
 import type { FileSource } from "../file-source.ts";
-import { BoundingBox, geometryOf, type Point } from "./geometry.ts";
-import { checkMeshSize, type MeshBuilder } from "./mesh.ts";
-import type { Geometry } from "./metadata.ts";
+import { type MeasuredModel, Measurer } from "./geometry.ts";
+import type { Point } from "./mesh.ts";
 import { ModelDefect, quote } from "./model-defect.ts";
-import { IDENTITY, type ModelObject, ModelPart, type Placement, type Transform } from "./three-mf-model.ts";
+import {
+  IDENTITY,
+  type ModelObject,
+  ModelPart,
+  type Placement,
+  TRIANGLES_MAX,
+  type Transform,
+} from "./three-mf-model.ts";
 import { attributeOf, parseXmlPart, requireAttribute } from "./xml-part.ts";
 import { partKey, ZipArchive } from "./zip-archive.ts";
 
@@ -14,19 +20,19 @@ const PRINT_TICKET_RELATIONSHIP = "http://schemas.microsoft.com/3dmanufacturing/
 const CONTENT_TYPES = "/[content_types].xml";
 
 const NESTING_MAX = 32;
-/** A few nested components can multiply into billions of copies. These two limits bound the work. */
+/** A few nested components can multiply into billions of copies. These limits bound the work. */
 const COPIES_MAX = 200_000;
 const PLACED_VERTICES_MAX = 100_000_000;
 
 /** Returns undefined for a well-formed file that requires an extension that this reader cannot measure. */
-export async function readThreeMf(source: FileSource, preview?: MeshBuilder): Promise<Geometry | undefined> {
+export async function readThreeMf(source: FileSource): Promise<MeasuredModel | undefined> {
   const archive = await ZipArchive.open(source);
   await parseXmlPart(archive, CONTENT_TYPES, { open: () => undefined });
   const rootKey = await readRelationships(archive, "/", MODEL_RELATIONSHIP);
   if (rootKey === undefined) throw new ModelDefect("the archive names no 3D model");
   if (archive.has(relationshipsKeyOf(rootKey)))
     await readRelationships(archive, rootKey, PRINT_TICKET_RELATIONSHIP);
-  const usage = { vertices: 0, records: 0, triangles: preview && 0 };
+  const usage = { vertices: 0, records: 0, triangles: 0 };
   const root = new ModelPart(rootKey, usage);
   await parseXmlPart(archive, rootKey, root);
   const parts = new Map([[rootKey, root]]);
@@ -34,17 +40,13 @@ export async function readThreeMf(source: FileSource, preview?: MeshBuilder): Pr
   const placements = [...root.items, ...[...root.objects.values()].flatMap((it) => it.components)];
   for (const { part: key } of root.isMeasurable ? placements : []) {
     if (parts.has(key)) continue;
-    const part = new ModelPart(key, usage);
+    const part = new ModelPart(key, usage, root.unit);
     parts.set(key, part);
     await parseXmlPart(archive, key, part);
   }
   await archive.checkUnread();
   if (![...parts.values()].every((it) => it.isMeasurable)) return undefined;
-  const geometry = measureBuild(parts, root.items);
-  if (preview === undefined) return geometry;
-  checkMeshSize(geometry.triangles);
-  collectTriangles(parts, root.items, preview);
-  return geometry;
+  return measureBuild(parts, root.items).finish(root.unit);
 }
 
 function relationshipsKeyOf(key: string): string {
@@ -98,40 +100,34 @@ function visitCopies(
     // Supports are removed after printing, so they are not part of the product.
     if (object.type === "support" || object.type === "solidsupport") return;
     const transform = compose(local, outer);
-    if (object.surface.triangles > 0 || object.hasBeams) visit(object, transform);
+    if (object.corners.length > 0 || object.hasBeams) visit(object, transform);
     for (const component of object.components) place(component, transform, depth + 1);
   };
   for (const item of items) place(item, IDENTITY, 0);
 }
 
-function measureBuild(parts: Parts, items: readonly Placement[]): Geometry {
+function measureBuild(parts: Parts, items: readonly Placement[]): Measurer {
   // Count first, so that an oversized build is rejected before any vertex is transformed.
-  let vertices = 0;
+  let [vertices, triangles] = [0, 0];
   visitCopies(parts, items, (object) => {
     vertices += object.vertexCount;
+    triangles += object.corners.length / 3;
     if (vertices > PLACED_VERTICES_MAX)
       throw new ModelDefect(`components expand to more than ${PLACED_VERTICES_MAX} vertices`);
+    if (triangles > TRIANGLES_MAX)
+      throw new ModelDefect(`components expand to more than ${TRIANGLES_MAX} triangles`);
   });
   if (vertices === 0) throw new ModelDefect("the build has no triangles");
-  const box = new BoundingBox();
-  let triangles = 0;
-  let volume: number | undefined = 0;
+  const measurer = new Measurer();
   visitCopies(parts, items, (object, transform) => {
-    for (let i = 0; i < object.vertexCount; i++) box.add(...apply(transform, object.vertex(i), 1));
-    triangles += object.surface.triangles;
-    const own = object.hasBeams ? undefined : object.surface.volume;
-    volume =
-      volume === undefined || own === undefined ? undefined : volume + own * Math.abs(determinant(transform));
+    const vertex = (index = 0) => apply(transform, object.vertex(index), 1);
+    const { corners } = object;
+    for (let at = 0; at < corners.length; at += 3)
+      measurer.add(vertex(corners[at]), vertex(corners[at + 1]), vertex(corners[at + 2]));
+    if (object.hasBeams) for (let at = 0; at < object.vertexCount; at++) measurer.addLoosePoint(vertex(at));
+    measurer.endBody();
   });
-  return geometryOf(box, triangles, volume);
-}
-
-function collectTriangles(parts: Parts, items: readonly Placement[], preview: MeshBuilder): void {
-  visitCopies(parts, items, (object, transform) => {
-    const corner = (at: number) => apply(transform, object.vertex(object.corners[at] ?? 0), 1);
-    for (let at = 0; at < object.corners.length; at += 3)
-      preview.add(corner(at), corner(at + 1), corner(at + 2));
-  });
+  return measurer;
 }
 
 /** `weight` is 1 for a position, and 0 for a direction, which is not translated. */
@@ -145,12 +141,4 @@ function apply([i, j, k, origin]: Transform, [x, y, z]: Point, weight: 0 | 1): P
 
 function compose([i, j, k, origin]: Transform, outer: Transform): Transform {
   return [apply(outer, i, 0), apply(outer, j, 0), apply(outer, k, 0), apply(outer, origin, 1)];
-}
-
-function determinant([i, j, k]: Transform): number {
-  return (
-    i[0] * (j[1] * k[2] - j[2] * k[1]) +
-    i[1] * (j[2] * k[0] - j[0] * k[2]) +
-    i[2] * (j[0] * k[1] - j[1] * k[0])
-  );
 }

@@ -1,7 +1,6 @@
 /** Renders a model's catalogue picture in software, so that it looks the same from every browser and from Node. */
 import { InputError } from "../../errors.ts";
-import type { Point } from "./geometry.ts";
-import { type Mesh, TRIANGLE_COORDINATES } from "./mesh.ts";
+import { type Mesh, type Point, TRIANGLE_COORDINATES } from "./mesh.ts";
 import { CHANNELS, encodePng } from "./png.ts";
 import { blur, EMPTY_DEPTH, Raster } from "./raster.ts";
 

@@ -16,6 +16,8 @@ function build(directory: string): void {
     "index.html": "app",
     "passport.html": "passport",
     "assets/a.js": "script",
+    "assets/model-worker-a1.js": "worker",
+    "assets/a.wasm": "wasm",
     "secret.txt": "secret",
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
@@ -109,6 +111,17 @@ test("the main chain's app may connect to a channel's node, but run only its own
   const policy = await policyOf((await startWebNode()).url);
   expect(policy).toContain("connect-src 'self' https: http://127.0.0.1:* http://localhost:*");
   expect(policy).toContain("script-src 'self'");
+});
+
+test("only the model worker may use eval and WebAssembly, and it cannot reach other hosts", async () => {
+  const { url } = await startWebNode();
+  for (const path of ["/", "/p/unit1", "/assets/a.js"])
+    expect((await policyOf(url + path))?.join(), path).not.toContain("eval");
+  expect(await policyOf(url)).toContain("trusted-types model-worker");
+  expect(await policyOf(`${url}/assets/model-worker-a1.js`)).toEqual(
+    expect.arrayContaining(["script-src 'self' 'unsafe-eval'", "connect-src 'self'", "worker-src 'none'"]),
+  );
+  expect((await fetch(`${url}/assets/a.wasm`)).headers.get("content-type")).toBe("application/wasm");
 });
 
 test("a channel's node serves the app for a passport, and lets it connect to no other node", async () => {

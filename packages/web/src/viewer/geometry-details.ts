@@ -11,10 +11,9 @@ function rounded(value: number): string {
 /** A model's measurements, as items for `Details`. */
 export function geometryDetails(geometry: Geometry | undefined): DetailItems {
   if (geometry === undefined) return [];
-  const { dimensions, volume, triangles } = geometry;
+  const { dimensions, volume, isWatertight } = geometry;
   return [
     ["Size", `${[dimensions.width, dimensions.depth, dimensions.height].map(rounded).join(" × ")} mm`],
-    ["Volume", volume === undefined ? undefined : `${rounded(volume / CUBIC_MM_PER_CUBIC_CM)} cm³`],
-    ["Triangles", triangles.toLocaleString("en-GB")],
+    ["Volume", `${isWatertight ? "" : "about "}${rounded(volume / CUBIC_MM_PER_CUBIC_CM)} cm³`],
   ];
 }
