@@ -26,6 +26,7 @@ const DOMAIN_COMMANDS: Readonly<Partial<Record<DomainName, () => Promise<DomainC
   governance: () => import("./governance/index.ts"),
   designs: () => import("./designs/index.ts"),
   trade: () => import("./trade/index.ts"),
+  shop: () => import("./shop/index.ts"),
   production: () => import("./production/index.ts"),
   units: () => import("./units/index.ts"),
   service: () => import("./service/index.ts"),

@@ -39,6 +39,7 @@ const NOUN_GROUPS: readonly string[] = [
   "service meter",
   "service recall",
   "service warranty",
+  "shop review",
   "trade bid",
   "trade contract",
   "trade offer",

@@ -33,6 +33,7 @@ import { ordersModule } from "./orders/module.ts";
 import { paymentsModule } from "./payments/module.ts";
 import { recallsModule } from "./recalls/module.ts";
 import { remanufactureModule } from "./remanufacture/module.ts";
+import { reviewsModule } from "./reviews/module.ts";
 import { rewardsModule } from "./rewards/module.ts";
 import { rfqsModule } from "./rfqs/module.ts";
 import { sealsModule } from "./seals/module.ts";
@@ -44,7 +45,8 @@ import { warrantiesModule } from "./warranties/module.ts";
  *
  * identity, payments, unit-lifecycle, file-lifecycle, certification, materials, arbitration, designs, kits,
  * licences, files, reputation, job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units,
- * gtins, meters, seals, recalls, remanufacture, warranties, contracts, rewards, channels, governance.
+ * gtins, meters, seals, recalls, remanufacture, warranties, contracts, rewards, reviews, channels,
+ * governance.
  *
  * The `-lifecycle` directories and `reputation` have no operations. They hold the transitions that several
  * modules trigger. Any module may import any file in `records/`.
@@ -74,6 +76,7 @@ export const MODULES = [
   warrantiesModule,
   channelsModule,
   gtinsModule,
+  reviewsModule,
 ] as const;
 
 type KindsOf<Ops extends Readonly<Record<string, Operation>>> = {

@@ -26,6 +26,7 @@ import { rateCardsManifest } from "./rate-cards.ts";
 import { recallsManifest } from "./recalls.ts";
 import { remanufactureManifest } from "./remanufacture.ts";
 import { reputationManifest } from "./reputation.ts";
+import { reviewsManifest } from "./reviews.ts";
 import { rewardsManifest } from "./rewards.ts";
 import { rfqsManifest } from "./rfqs.ts";
 import { sealsManifest } from "./seals.ts";
@@ -55,6 +56,7 @@ export * from "./rate-cards.ts";
 export * from "./recalls.ts";
 export * from "./remanufacture.ts";
 export * from "./reputation.ts";
+export * from "./reviews.ts";
 export * from "./rewards.ts";
 export * from "./rfqs.ts";
 export * from "./seals.ts";
@@ -82,6 +84,7 @@ const ALL = [
   fabricationManifest,
   unitsManifest,
   gtinsManifest,
+  reviewsManifest,
   metersManifest,
   sealsManifest,
   remanufactureManifest,

@@ -19,6 +19,7 @@ import { PARTICIPANTS } from "./participants.ts";
 import { PAYMENTS } from "./payments.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
+import { REVIEWS } from "./reviews.ts";
 import { REWARDS } from "./rewards.ts";
 import { RFQS } from "./rfqs.ts";
 import { SEALS } from "./seals.ts";
@@ -49,6 +50,7 @@ export const CASES: readonly Case[] = [
   ...FABRICATION,
   ...UNITS,
   ...GTINS,
+  ...REVIEWS,
   ...METERS,
   ...GOVERNANCE,
   ...CHANNELS,

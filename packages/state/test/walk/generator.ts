@@ -27,6 +27,7 @@ import { orderActions } from "./actions/orders.ts";
 import { paymentActions } from "./actions/payments.ts";
 import { recallActions } from "./actions/recalls.ts";
 import { remanufactureActions, replenishStock } from "./actions/remanufacture.ts";
+import { reviewActions } from "./actions/reviews.ts";
 import { rewardActions } from "./actions/rewards.ts";
 import { rfqActions } from "./actions/rfqs.ts";
 import { sealActions } from "./actions/seals.ts";
@@ -60,6 +61,7 @@ const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...governanceActions,
   ...channelActions,
   ...gtinActions,
+  ...reviewActions,
 };
 
 type WeightedAction = (typeof ALL_ACTIONS)[Op["kind"]];

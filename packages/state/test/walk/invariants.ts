@@ -49,6 +49,7 @@ import { moneyViolations } from "../invariants/payments.ts";
 import { projectionViolations } from "../invariants/projections.ts";
 import { recallViolations } from "../invariants/recalls.ts";
 import { remanufactureViolations } from "../invariants/remanufacture.ts";
+import { reviewViolations } from "../invariants/reviews.ts";
 import { rewardViolations } from "../invariants/rewards.ts";
 import { rfqViolations } from "../invariants/rfqs.ts";
 import { sealViolations } from "../invariants/seals.ts";
@@ -86,6 +87,7 @@ export function violationsOf(store: WalkStore, registry: Registry): readonly Vio
     ...violationsNamed("fabrication", fabricationViolations(store)),
     ...violationsNamed("units", unitViolations(store)),
     ...violationsNamed("gtins", gtinViolations(store)),
+    ...violationsNamed("reviews", reviewViolations(store)),
     ...violationsNamed("meters", meterViolations(store)),
     ...violationsNamed("projections", projectionViolations(store)),
     ...violationsNamed("governance", governanceViolations(store)),

@@ -33,6 +33,7 @@ const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   rateCard: ["set", "withdraw"],
   rfq: ["publish", "bid", "commit", "reveal", "cancel"],
   reward: ["claim"],
+  review: ["create", "reply"],
   invoice: ["pay"],
   receivable: ["accept", "rescind", "redeem"],
   advance: ["fund", "cancel", "repay"],

@@ -12,6 +12,7 @@ import { useRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantBadge, ParticipantLink } from "../records/links.tsx";
+import { MakerReviews } from "../reviews/maker-reviews.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
@@ -79,6 +80,7 @@ function Sections({ id, record }: ParticipantView) {
           ["Id", <CopyableId kind="acct" id={id} />],
         ]}
       />
+      {roles.includes("maker") && <MakerReviews maker={id} />}
       <Loaded load={profile}>
         {(it) =>
           it === undefined ? (

@@ -23,6 +23,7 @@ import {
   files,
   isCatalogueFile,
   resolveActor,
+  reviewFiles,
 } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { ContentMismatch, wholeOf } from "../../files/content.ts";
@@ -71,10 +72,10 @@ export const FILE_ROUTES: readonly Route[] = [
 /** N-183: a hidden file gets the same response as a missing one. */
 function readableFile({ chain }: Service, viewer: Viewer, id: Id<"file">): StoredFile {
   const record = chain.view.get(files, id);
-  const isDisclosed = chain.view.get(disclosedFiles, id) !== undefined;
+  const isPublished = (chain.view.get(disclosedFiles, id) ?? chain.view.get(reviewFiles, id)) !== undefined;
   if (
     record?.status === "LIVE" &&
-    (isDisclosed || isCatalogueFile(record) || viewer.canSeeEntry(files, id, record))
+    (isPublished || isCatalogueFile(record) || viewer.canSeeEntry(files, id, record))
   )
     return { id, digest: record.digest, size: record.size };
   throw viewer.canSeeAll("members") ? new Problem("RECORD_NOT_FOUND") : viewer.denial();

@@ -14,6 +14,7 @@ import { orderSamples } from "./orders.ts";
 import { paymentsSamples } from "./payments.ts";
 import { recallSamples } from "./recalls.ts";
 import { remanufactureSamples } from "./remanufacture.ts";
+import { reviewSamples } from "./reviews.ts";
 import { rewardSamples } from "./rewards.ts";
 import { rfqSamples } from "./rfqs.ts";
 import type { Samples } from "./sample.ts";
@@ -42,4 +43,5 @@ export const SAMPLES: readonly Samples[] = [
   governanceSamples,
   channelSamples,
   gtinSamples,
+  reviewSamples,
 ];

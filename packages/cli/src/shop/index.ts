@@ -1,0 +1,4 @@
+import { commands } from "../session/command.ts";
+import { addReviewCommands } from "./reviews.ts";
+
+export const addCommands = commands(addReviewCommands);

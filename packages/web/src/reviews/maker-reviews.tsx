@@ -1,0 +1,39 @@
+import { type Id, idToText } from "@touchmark/core";
+import { ratingText, readReviews } from "@touchmark/tasks/shop";
+import { useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import { useLoad } from "../network/use-load.ts";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { Review } from "./review.tsx";
+
+export function MakerReviews({ maker }: { readonly maker: Id<"acct"> }) {
+  const [client, [page, setPage]] = [useClient(), useState(0)];
+  const load = useLoad(() => readReviews(client, maker, page), [client, idToText("acct", maker), page]);
+  return (
+    <Card title="Reviews">
+      <Loaded load={load}>
+        {({ rating, reviews }) => (
+          <div class="stack">
+            <p>
+              <strong>{ratingText(rating)}.</strong>{" "}
+              <span class="muted">
+                Only buyers with a completed order can write a review. Each counts once.
+              </span>
+            </p>
+            {reviews.map((it) => (
+              <Review key={it.number} review={it} />
+            ))}
+            <div class="row">
+              {page > 0 && <Button onClick={() => setPage(page - 1)}>Newer reviews</Button>}
+              {(reviews.at(-1)?.number ?? 0) > 0 && (
+                <Button onClick={() => setPage(page + 1)}>Older reviews</Button>
+              )}
+            </div>
+          </div>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
