@@ -166,6 +166,7 @@ export {
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/seals/proofs.ts";
 export { isTraceEvent, type TraceEvent } from "./modules/trace-events.ts";
+export { jobRequirement } from "./modules/fabrication/job-requirement.ts";
 export { isComplete, matchesBill } from "./modules/unit-lifecycle/bills.ts";
 export {
   certified as certifiedEvent,

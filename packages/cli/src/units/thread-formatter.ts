@@ -122,7 +122,7 @@ export class ThreadFormatter {
   private async origin({ unit: { maker, version, job } }: ProvenThread): Promise<readonly Branch[]> {
     const { value: jobRecord } = await this.light.read(publicJobs, job);
     const { value: design } = await this.light.read(designVersions, version);
-    const machine = jobRecord && (await this.light.read(publicMachines, jobRecord.machine)).value;
+    const machine = jobRecord?.machine && (await this.light.read(publicMachines, jobRecord.machine)).value;
     const authors: string[] = [];
     for (const it of design?.confirmedAuthors ?? []) authors.push(await this.names.nameOf(it));
     const byAuthors = authors.length === 0 ? "" : ` by ${authors.join(", ")}`;
@@ -131,7 +131,9 @@ export class ThreadFormatter {
       parents.push({ text: `remix of ${await this.designOf(it.version)}` });
     const materials: Branch[] = [];
     for (const lot of jobRecord?.lots ?? []) materials.push(await this.material(lot));
-    const equipment = machine === undefined ? "" : ` on ${machine.model} (${machine.serial})`;
+    const isDeclared = jobRecord !== undefined && jobRecord.machine === undefined;
+    const declaration = isDeclared ? ", by its own declaration, without machine or material records" : "";
+    const equipment = machine === undefined ? declaration : ` on ${machine.model} (${machine.serial})`;
     return [
       { text: `made by ${await this.names.nameOf(maker)}${equipment}` },
       { text: `design ${await this.designOf(version)}${byAuthors}`, branches: parents },

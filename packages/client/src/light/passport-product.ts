@@ -176,7 +176,8 @@ export interface Product {
   /** The versions that the design is a remix of, nearest first. */
   readonly lineage: readonly PassportDesign[];
   readonly maker: PassportParty;
-  readonly machine: PassportMachine;
+  /** J-7: undefined if the maker declared the unit, so that no machine reported it. */
+  readonly machine: PassportMachine | undefined;
   readonly materials: readonly PassportMaterial[];
   /** Of the unit and of its lots, including failed and revoked ones. */
   readonly certificates: readonly PassportCertificate[];
@@ -274,7 +275,7 @@ class ProductReader {
       this.design(unit.version),
       this.lineage(),
       this.party(unit.maker),
-      this.require(publicMachines, job.machine),
+      job.machine && this.require(publicMachines, job.machine),
       this.materialsAndCertificates(job.lots),
       this.inspections(),
       this.usage(id),

@@ -72,6 +72,7 @@ export class RecallFinder {
 
   /** The recalls of the job's machine that cover the job. */
   async onMachineOf(id: Id<"job">, job: PublicJob): Promise<readonly OpenRecall[]> {
+    if (job.machine === undefined) return [];
     const open = await this.on({ kind: "machine", id: job.machine });
     const period = open.length === 0 ? undefined : await this.read(jobPeriods, id);
     return open.filter((it) => machineRecallCovers(it.record, job, period));

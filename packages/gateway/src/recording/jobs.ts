@@ -28,7 +28,7 @@ export async function activeJobs(client: TaskClient, machine: Id<"mach">): Promi
 
 async function namedJob(client: TaskClient, machine: Id<"mach">, id: Id<"job">): Promise<MachineJob> {
   const job = await getIfReadable(client, jobs, id);
-  if (job !== undefined && equalBytes(job.machine, machine)) return { id, ...job };
+  if (job?.machine !== undefined && equalBytes(job.machine, machine)) return { id, ...job };
   throw new InputError(`${shortId("job", id)} is not a job of this machine`, CHOOSE_ADVICE, "NOT_YOURS");
 }
 

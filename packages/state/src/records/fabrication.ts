@@ -44,7 +44,8 @@ const job = tuple({
   kit: optional(idSchema("kit")),
   fee: Amount.schema,
   licence: optional(idSchema("licn")),
-  machine: idSchema("mach"),
+  /** J-7: absent if the maker declared the units, so that no machine reported them. */
+  machine: optional(idSchema("mach")),
   /** The quantity still reserved in each lot. */
   lots: list(tuple({ lot: lotId, reserved: Quantity.schema }), 0, JOB_LOTS_MAX),
   qty: integer(1, JOB_UNITS_MAX),
@@ -78,7 +79,7 @@ const publicJob = tuple({
   isTest: boolean,
   version: versionId,
   kit: optional(idSchema("kit")),
-  machine: idSchema("mach"),
+  machine: optional(idSchema("mach")),
   lots: list(lotId, 0, JOB_LOTS_MAX),
 });
 export type PublicJob = ValueOf<typeof publicJob>;
@@ -123,6 +124,11 @@ export const fabricationManifest = {
       706,
       "Measurements do not match the design",
       "Give one value per characteristic.",
+    ],
+    JOB_REQUIRED: [
+      2400,
+      "Order needs a job on a registered machine",
+      "See `reason` in the error details, and open a job with `job.open`.",
     ],
   },
 } as const satisfies Manifest;

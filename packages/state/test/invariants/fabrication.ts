@@ -43,7 +43,7 @@ export function fabricationViolations(reader: Reader): readonly string[] {
     violations.push(...faults.map((it) => `job ${bytesToHex(id)}: ${it}`));
     for (const { lot, reserved } of job.lots) lotTotals.add(lot, reserved);
     if (!isJobOpen(job)) continue;
-    machineTotals.add(job.machine, 1);
+    if (job.machine !== undefined) machineTotals.add(job.machine, 1);
     if (job.licence !== undefined && job.type !== "test") licenceTotals.add(job.licence, job.qty - job.made);
   }
   const compare = (kind: string, id: Uint8Array, recorded: number, sums: Sums) => {
@@ -62,6 +62,8 @@ function* jobFaults(reader: Reader, job: Job): Iterable<string> {
   const balance = job.royaltyHold === undefined ? 0 : (viewOf(reader).get(holds, job.royaltyHold)?.left ?? 0);
   const expected = isJobOpen(job) && job.type === "stock" ? owed : 0;
   if (balance !== expected) yield `royalty hold has ${balance}, expected ${expected}`;
+  const isDeclarable = job.type === "order" && job.status === "COMPLETED" && job.lots.length === 0;
+  if (job.machine === undefined && !isDeclarable) yield "has no machine, but is not a completed declaration";
   if (isJobOpen(job)) return;
   const isReleased = job.lots.every((it) => it.reserved === 0) && job.tested.length === 0;
   if (!isReleased) yield `${job.status} but still has reserved material or test units`;

@@ -37,7 +37,7 @@ const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   invoice: ["pay"],
   receivable: ["accept", "rescind", "redeem"],
   advance: ["fund", "cancel", "repay"],
-  job: ["open", "produce", "inspect", "close"],
+  job: ["open", "produce", "declare", "inspect", "close"],
   lot: ["register", "split", "merge", "accept"],
   unit: ["accept", "install", "note"],
   meter: ["submit"],

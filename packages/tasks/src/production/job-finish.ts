@@ -25,7 +25,7 @@ import { suggest, task } from "../runtime/task.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob } from "./job-fields.ts";
 import { planConsumption, type Stock } from "./job-materials.ts";
-import { actingMachine, machineSigner } from "./machines.ts";
+import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 import { nextSerials, serialPrefixOf } from "./serials.ts";
 
 const STEP_FIELDS = {
@@ -52,7 +52,7 @@ export const recordStep = task({
   examples: ['"Wheel hub" print --took 2h --as mia'],
   input: STEP_FIELDS,
   async execute(client, input, run) {
-    const signer = await machineSigner(client, (await client.require(jobs, input.job)).machine);
+    const signer = await machineSigner(client, machineOfJob(await client.require(jobs, input.job)));
     await run.submitOnly(() => stepOp(client, input), { signer });
   },
   fixes: { WRONG_STATUS: "production.job.show" },
@@ -193,12 +193,13 @@ export const finishJob = task({
     const { job } = input;
     const receipt = await run.submit("produce", async () => {
       const ops = await planProduction(client, input);
-      const { version, stepsDone, machine } = await client.require(jobs, job);
+      const record = await client.require(jobs, job);
+      const { version, stepsDone } = record;
       const missing = (await client.require(designVersions, version)).requiredSteps.filter(
         (it) => !stepsDone.includes(it),
       );
       if (missing.length === 0) return ops;
-      const signer = await machineSigner(client, machine);
+      const signer = await machineSigner(client, machineOfJob(record));
       await run.submit("steps", () => Promise.all(missing.map((step) => stepOp(client, { job, step }))), {
         signer,
       });

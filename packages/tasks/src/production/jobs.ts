@@ -12,7 +12,7 @@ import { licenseOrder } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from "./job-fields.ts";
 import { JOB_OPTIONS, type JobOptions, type JobTarget, planJob } from "./job-plans.ts";
-import { actingMachine, machineSigner } from "./machines.ts";
+import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 
 async function contentOf(client: TaskClient, version: Id<"vers">, content: Digest | undefined) {
   const { contentDigest, representations } = await client.require(designVersions, version);
@@ -54,8 +54,9 @@ async function open(
 }
 
 async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: string): Promise<TaskReport> {
-  const { qty, version, machine, lots: reserved } = await client.require(jobs, id);
-  const [{ serial }, job] = [await client.require(machines, machine), idToText("job", id)];
+  const record = await client.require(jobs, id);
+  const { qty, version, lots: reserved } = record;
+  const [{ serial }, job] = [await client.require(machines, machineOfJob(record)), idToText("job", id)];
   return {
     message: `${past} a job for ${qty} × ${await versionTitle(client, version)} on ${serial}.`,
     fields: { job, ...(reserved.length > 0 && { lots: reserved.map((it) => idToText("lot", it.lot)) }) },
@@ -75,7 +76,7 @@ export const createJob = task({
 });
 
 async function start(client: TaskClient, run: Run, job: Id<"job">, content: Digest | undefined) {
-  const signer = await machineSigner(client, (await client.require(jobs, job)).machine);
+  const signer = await machineSigner(client, machineOfJob(await client.require(jobs, job)));
   const build = async () => {
     const { version } = await requireJob(client, job, ["OPEN"]);
     return op("job.start", { job, content: await contentOf(client, version, content) });

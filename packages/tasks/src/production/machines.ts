@@ -5,7 +5,7 @@ import { recipientFromText, recipientToText } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, SIGNATURE_BYTES } from "@touchmark/core";
-import { keys, type Machine, machineSerials, machines, participants, type Role } from "@touchmark/state";
+import { keys, type Machine, machineSerials, machines, participants, type Role , type Job } from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { CERTIFICATE_FIELDS, issueCertificate } from "../certification/certificates.ts";
 import { field } from "../fields/field.ts";
@@ -352,4 +352,9 @@ export async function machineSigner(client: TaskClient, id: Id<"mach">): Promise
     "Only create the job here. Then start and finish it where the key is.\nIf the key is lost, replace it.",
     "NOT_FOUND",
   );
+}
+
+export function machineOfJob({ machine }: Job): Id<"mach"> {
+  if (machine !== undefined) return machine;
+  throw new InputError("the job has ended, because its maker declared the units", "", "WRONG_STATUS");
 }

@@ -135,9 +135,13 @@ export function Origin({ product: { design, lineage, machine } }: { readonly pro
           ["Licence", record.termsCode],
           [
             "Machine",
-            <>
-              {machine.model} <span class="muted">({machine.serial})</span>
-            </>,
+            machine === undefined ? (
+              "Not recorded. The maker declared this item as made, without machine or material records."
+            ) : (
+              <>
+                {machine.model} <span class="muted">({machine.serial})</span>
+              </>
+            ),
           ],
           [
             "Remix of",

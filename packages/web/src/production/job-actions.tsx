@@ -3,7 +3,7 @@
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { cancelJob, closeJob, finishJob, materialKindsOf, startJob } from "@touchmark/tasks/production";
+import { cancelJob, closeJob, finishJob, materialKindsOf, startJob, machineOfJob } from "@touchmark/tasks/production";
 import { hasMachineKey } from "../account/machine-keys.ts";
 import { Read } from "../account/reads.tsx";
 import { useLoad } from "../network/use-load.ts";
@@ -23,7 +23,7 @@ interface JobProps {
 
 async function readContext(client: TaskClient, job: Job) {
   const [machine, version] = await Promise.all([
-    client.require(machines, job.machine),
+    client.require(machines, machineOfJob(job)),
     client.require(designVersions, job.version),
   ]);
   return { machine, version };

@@ -14,7 +14,7 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { TwoLines } from "../ui/tables/table.tsx";
-import { JobBadge, MachineName } from "../units/labels.tsx";
+import { JobBadge, JobMachine } from "../units/labels.tsx";
 import { JobActions } from "./job-actions.tsx";
 import { Workshop } from "./workshop.tsx";
 
@@ -36,7 +36,7 @@ const COLUMNS: readonly Column<Row>[] = [
       <TwoLines first={<DesignLink version={record.version} />} second={<Purpose job={record} />} />
     ),
   },
-  { header: "Machine", wideOnly: true, cell: ({ record }) => <MachineName id={record.machine} /> },
+  { header: "Machine", wideOnly: true, cell: ({ record }) => <JobMachine job={record} /> },
   {
     header: "Status",
     cell: ({ record }) => (

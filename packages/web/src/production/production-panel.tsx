@@ -25,7 +25,7 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
 import { HandOverChip } from "../units/chip-controls.tsx";
-import { JobBadge, MachineName, PassportLink, QualityBadge, SealBadge } from "../units/labels.tsx";
+import { JobBadge, JobMachine, PassportLink, QualityBadge, SealBadge } from "../units/labels.tsx";
 import { StepActions } from "./step-actions.tsx";
 import { stepText } from "./step-text.ts";
 import "./production.css";
@@ -67,7 +67,7 @@ const UNIT_COLUMNS: readonly Column<SealedUnit>[] = [
 ];
 
 const JOB_COLUMNS: readonly Column<Found<"job", Job>>[] = [
-  { header: "Job on machine", cell: ({ record }) => <MachineName id={record.machine} /> },
+  { header: "Job on machine", cell: ({ record }) => <JobMachine job={record} /> },
   { header: "Status", cell: ({ record }) => <JobBadge status={record.status} /> },
   { header: "Failed pieces", number: true, wideOnly: true, cell: ({ record }) => record.scrapped },
   { header: "Made", number: true, cell: ({ record }) => `${record.made} of ${record.qty}` },

@@ -35,7 +35,7 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
     parties: orderParties(state, order),
     details: {
       job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })),
-      job_machines: [{ job: text, machine: idToText("mach", machine) }],
+      ...(machine && { job_machines: [{ job: text, machine: idToText("mach", machine) }] }),
       ...markRows(state, { kind: "job", id }, text),
     },
   })),

@@ -3,6 +3,7 @@
  * reserves its material, its licence quota and, for stock, its royalties, so that no other job can use them.
  *
  *   open → OPEN → start → RUNNING → close → COMPLETED, or abort → ABORTED
+ *   declare → COMPLETED
  */
 
 import {
@@ -24,6 +25,7 @@ import {
   tuple,
   type ValueOf,
   variant,
+  ZERO_DIGEST,
 } from "@touchmark/core";
 import {
   fromNow,
@@ -79,6 +81,7 @@ import {
 import { recordJobOutput, recordJobStart } from "../job-lifecycle/periods.ts";
 import {
   changeJob,
+  declared,
   END_EVENTS,
   emitJobEvent,
   endJob,
@@ -116,6 +119,7 @@ import { addAmounts, HOLDING_CODES, multiplyAmount, takeHold } from "../payments
 import { recordVerdict } from "../reputation/counters.ts";
 import { addUnit, changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { inspected, made as unitMade } from "../unit-lifecycle/events.ts";
+import { jobRequirement } from "./job-requirement.ts";
 
 /** An order job takes its version, kit and licence from the order. */
 const purposeSchema = variant({
@@ -135,6 +139,16 @@ type Purpose = ValueOf<typeof purposeSchema>;
 
 /** The version, prices and licence of a job, resolved before anything is reserved. */
 type Plan = Pick<Job, "order" | "version" | "priceSeq" | "currency" | "table" | "kit" | "fee" | "licence">;
+
+const NEW_JOB = {
+  ...EMPTY_THREAD,
+  scrapped: 0,
+  stepsDone: [],
+  tested: [],
+  passed: 0,
+  failed: 0,
+  region: undefined,
+} as const satisfies Partial<Job>;
 
 const open = operation({
   name: "job.open",
@@ -185,6 +199,7 @@ const open = operation({
     ctx.setTimer(JOB_OVERDUE, dueBy, { job });
     const royaltyHold = purpose.kind === "stock" ? holdRoyalties(ctx, job, plan, qty) : undefined;
     ctx.put(jobs, job, {
+      ...NEW_JOB,
       maker,
       type,
       ...plan,
@@ -192,16 +207,9 @@ const open = operation({
       lots: lots.map(({ lot, quantity }) => ({ lot, reserved: quantity })),
       qty,
       made: 0,
-      scrapped: 0,
       royaltyHold,
       settingsDigest,
-      ...EMPTY_THREAD,
-      stepsDone: [],
-      tested: [],
-      passed: 0,
-      failed: 0,
       openedAt: ctx.now,
-      region: undefined,
       dueBy,
       status: "OPEN",
     });
@@ -214,7 +222,11 @@ function subjectOf(purpose: Purpose): Uint8Array {
 }
 
 function planOf(ctx: Context, purpose: Purpose, settings: Digest): Plan {
-  if (purpose.kind === "order") return planOfOrder(ctx, purpose.order, settings);
+  if (purpose.kind === "order") {
+    const order = ctx.require(orders, purpose.order);
+    if (order.terms.kit === undefined) requireNoKitFeeOwed(ctx, order, settings);
+    return orderPlan(ctx, purpose.order);
+  }
   requireRole(ctx, ctx.acting, "maker");
   const { version: id, licence } = purpose;
   const version = requireAvailableVersion(ctx, id);
@@ -233,10 +245,9 @@ function planOf(ctx: Context, purpose: Purpose, settings: Digest): Plan {
 }
 
 /** Uses the prices fixed in the order, regardless of later changes to the version, kit or licence. */
-function planOfOrder(ctx: Context, id: Id<"ordr">, settings: Digest): Plan {
+function orderPlan(ctx: Context, id: Id<"ordr">): Plan {
   const order = ctx.require(orders, id);
   const { version, priceSeq, currency, table, kit, fee } = order.terms;
-  if (kit === undefined) requireNoKitFeeOwed(ctx, order, settings);
   // J-1: an order can be accepted without a licence, but its jobs need one unless the design is licence-free.
   if (order.licence === undefined)
     check(isLicenceFree(ctx.require(designVersions, version)), "LICENCE_MISMATCH");
@@ -345,15 +356,18 @@ const abort = operation({
 });
 
 // Running a job. Only the machine's own key can report the start and the process steps (J-3). `job.produce`
-// is the only operation that creates units (J-4). It consumes the job's reserved material and licence quota.
+// creates the units (J-4). It consumes the job's reserved material and licence quota.
+
+type MachineJob = Job & { readonly machine: Id<"mach"> };
 
 /** Requires a job in the given status that runs on the machine whose key signed the transaction. */
-function requireMachineJob(ctx: Context, id: Id<"job">, status: Job["status"]): Job {
+function requireMachineJob(ctx: Context, id: Id<"job">, status: Job["status"]): MachineJob {
   const job = ctx.require(jobs, id);
-  check(isSameId(job.machine, ctx.machine), "NOT_YOURS");
+  const { machine } = job;
+  if (machine === undefined || !isSameId(machine, ctx.machine)) return refuse("NOT_YOURS");
   check(job.status === status, "WRONG_STATUS", { expected: status });
   check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
-  return job;
+  return { ...job, machine };
 }
 
 const start = operation({
@@ -460,7 +474,7 @@ export const produce = operation({
 function requireActiveJob(ctx: Context, id: Id<"job">): Job {
   const job = ctx.require(jobs, id);
   requireActing(ctx, job.maker);
-  check(ctx.machine === undefined || equalBytes(job.machine, ctx.machine), "NOT_YOURS");
+  check(ctx.machine === undefined || isSameId(job.machine, ctx.machine), "NOT_YOURS");
   check(job.status === "RUNNING", "WRONG_STATUS", { expected: "RUNNING" });
   check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
   return job;
@@ -528,6 +542,53 @@ function createUnit(ctx: Context, id: Id<"job">, job: Job, { serial, ...submitte
   emitUnitEvent(ctx, unitMade, { unit, job: id, order, version, maker, serial });
   return unit;
 }
+
+const declare = operation({
+  name: "job.declare",
+  number: 2400,
+  fields: { order: idSchema("ordr"), serials: list(serialText, 1, JOB_UNITS_MAX) },
+  who: "The maker of a rate-card order",
+  description:
+    "Create units for a rate-card order on your own word, without a machine or lots. They use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
+  codes: [...new Set([...RESERVE_QUOTA_CODES, ...USE_QUOTA_CODES]), "QUANTITY_EXCEEDED", "JOB_REQUIRED"],
+  events: [declared, unitMade, ...ORDER_HOOK_EVENTS],
+  objects: (fields) => [fields.order],
+  run(ctx, { order, serials }) {
+    const [maker, qty, id] = [ctx.acting, serials.length, ctx.newId("job")];
+    const ordered = ctx.require(orders, order);
+    // L-38: this comes first, so that only the maker learns anything about the order.
+    requireActing(ctx, ordered.terms.maker);
+    const reason = jobRequirement(ctx, ordered);
+    check(reason === undefined, "JOB_REQUIRED", { reason: reason ?? "" });
+    const plan = orderPlan(ctx, order);
+    const { version, licence } = plan;
+    reserveLicence(ctx, plan, { maker, version, order, test: false }, id, qty);
+    if (licence !== undefined) useQuota(ctx, licence, { made: qty, scrapped: 0, test: false });
+    const job: Job = {
+      ...NEW_JOB,
+      ...plan,
+      maker,
+      type: "order",
+      machine: undefined,
+      lots: [],
+      qty,
+      made: qty,
+      royaltyHold: undefined,
+      settingsDigest: ZERO_DIGEST,
+      openedAt: ctx.now,
+      dueBy: ctx.now,
+      status: "COMPLETED",
+    };
+    ctx.put(jobs, id, job);
+    recordJobStart(ctx, id);
+    emitJobEvent(ctx, declared, { job: id, maker, order, version, units: qty });
+    const ids = serials.map((serial) =>
+      createUnit(ctx, id, job, { serial, fingerprints: [], bestBefore: undefined }),
+    );
+    jobEnded(ctx, order, id);
+    unitsMade(ctx, order, ids);
+  },
+});
 
 // J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
 // reported defect fails the unit regardless. A failed unit stays FAIL until it is reworked or its deviation is
@@ -638,6 +699,7 @@ export const fabricationModule = {
     "job.start": start,
     "job.step": step,
     "job.produce": produce,
+    "job.declare": declare,
     "job.inspect": inspect,
     "job.close": close,
     "job.abort": abort,

@@ -5,6 +5,7 @@ import {
   type Fields,
   type Id,
   idSchema,
+  must,
   Nanos,
   optional,
   Quantity,
@@ -75,6 +76,13 @@ export const produced = event(
   { job: jobId, units: countSchema, scrap: countSchema, consumed: lotQuantities },
   readersOf(jobs, "job"),
 );
+/** J-7: the only event of a job whose units the maker declared. */
+export const declared = event(
+  "job.declared",
+  2400,
+  { job: jobId, maker: acct, order: idSchema("ordr"), version: versionId, units: countSchema },
+  readersOf(jobs, "job"),
+);
 const ended = { job: jobId, made: countSchema, scrapped: countSchema } as const;
 const aborted = event("job.aborted", 705, ended, readersOf(jobs, "job"));
 const completed = event("job.completed", 706, ended, readersOf(jobs, "job"));
@@ -107,7 +115,7 @@ export function endJob(
   // An emptied hold has already been deleted.
   if (royaltyHold !== undefined && ctx.get(holds, royaltyHold) !== undefined) releaseHold(ctx, royaltyHold);
   for (const unit of job.tested) if (ctx.require(units, unit).status !== "SCRAPPED") voidUnit(ctx, unit);
-  adjustJobCount(ctx, job.machine, -1);
+  adjustJobCount(ctx, must(job.machine, "the machine of an open job"), -1);
   closeObject(ctx, job.maker);
   ctx.cancelTimer(JOB_OVERDUE, job.dueBy, { job: id });
   const lots = job.lots.map(({ lot }) => ({ lot, reserved: Quantity.of(0) }));

@@ -15,7 +15,7 @@ import {
   integer,
   must,
   text,
-} from "@touchmark/core";
+must } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -76,7 +76,7 @@ const publish = operation({
     check(equalBytes(ctx.require(settingsAuthors, settingsDigest), author), "SETTINGS_COPIED");
     openObject(ctx, author);
     const kit = ctx.newId("kit");
-    const { model: machineModel } = ctx.require(machines, job.machine);
+    const { model: machineModel } = ctx.require(machines, must(job.machine, "the machine of a test job"));
     const summary = { author, version, machineModel, settingsDigest, currency, fee };
     const initial = { feeSeq: 1, publishedAt: ctx.now, used: 0, status: "LIVE" } as const;
     ctx.put(kits, kit, { ...summary, reportDigest, testJob, ...initial });

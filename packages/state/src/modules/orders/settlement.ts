@@ -228,12 +228,14 @@ export const dispute = operation({
   fields: { order: orderId, digest: digestSchema },
   who: "The order's buyer",
   description:
-    "Dispute a delivered order before the buyer's review window ends. The `rulingTerm` parameter sets how long the arbiter then has to rule.",
+    "Dispute a delivered order before the buyer's review window ends, or a rate-card order from its shipping onwards. The `rulingTerm` parameter sets how long the arbiter then has to rule.",
   events: [statusChanged, disputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, digest }) {
-    const { terms } = requireOrder(ctx, id, "DELIVERED");
+    // A-20: a rate-card order settles if the buyer stays silent, so a lost parcel must be reportable.
+    const inTransit = ctx.require(orders, id).purchase === undefined ? [] : (["SHIPPED"] as const);
+    const { terms } = requireOrder(ctx, id, "DELIVERED", ...inTransit);
     requireActing(ctx, terms.buyer);
     addDocument(ctx, id, "dispute", digest);
     openDispute(ctx, id, ctx.acting, digest);
@@ -316,12 +318,13 @@ export const productionEnds = timer({
   ...TIMERS.productionEnds,
   number: 611,
   description:
-    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or a design's owner may have withheld the licence, the file or a part, open a dispute instead.",
-  events: [...CANCELLATION_EVENTS, disputed, paid],
+    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, or a design's owner may have withheld the licence, the file or a part, open a dispute instead. Settle a shipped rate-card order whose buyer has reported no problem.",
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
-    if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
+    if (isPresumedDelivered(ctx, order)) settle(ctx, id, PAY_IN_FULL);
+    else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
     else if (mayBeDeniedParts(ctx, order)) {
       stopProduction(ctx, id, order);
       openDispute(ctx, id);
@@ -330,6 +333,13 @@ export const productionEnds = timer({
   postpone: postponeOrder,
   refund: refundOrder,
 });
+
+/** A-20: a buyer that has refused or returned a unit is not silent, so its order goes to the arbiter. */
+function isPresumedDelivered(ctx: Context, { purchase, status, terms, units: made, received }: Order): boolean {
+  const isWithBuyer = (unit: Id<"unit">) =>
+    includesId(received, unit) || isSameId(ctx.require(units, unit).offer?.to, terms.buyer);
+  return purchase !== undefined && status === "SHIPPED" && made.every(isWithBuyer);
+}
 
 /**
  * A-11: whether the design's owner may have kept the maker from starting. The owner can be the buyer or its

@@ -3,7 +3,7 @@
  * meaning handed or offered to the buyer. An order's `lines` are payments to third parties, such as freight.
  */
 
-import { addNanos, bytesToKey, type Id } from "@touchmark/core";
+import { addNanos, bytesToKey, DAY, Duration, type Id } from "@touchmark/core";
 import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -26,6 +26,12 @@ import {
 } from "./lifecycle.ts";
 import { isEvidenceComplete, openDispute, PAY_IN_FULL, settle, shippingObstacles } from "./settlement.ts";
 
+/**
+ * A-20: the buyer of a rate-card order has this long after shipping, plus the review window, to report a problem.
+ * The maker writes the other terms, so this is fixed. Otherwise the payment could be released before a parcel is due.
+ */
+const TRANSIT_ALLOWANCE = Duration.of(21n * DAY);
+
 function payLines(ctx: Context, id: Id<"ordr">, { lines }: Terms, when: "shipped" | "delivered"): void {
   for (const { payee, amount, when: due } of lines)
     if (due === when) payThirdParty(ctx, id, { payee, amount, what: "line" });
@@ -47,7 +53,8 @@ export const ship = operation({
     requireActing(ctx, terms.maker);
     const [obstacle] = shippingObstacles(ctx, order);
     check(obstacle === undefined, "RELEASE_UNMET", { missing: obstacle ?? "" });
-    changeOrder(ctx, id, { shippedAt: ctx.now, status: "SHIPPED" });
+    const reportBy = order.purchase && { until: addNanos(addNanos(ctx.now, TRANSIT_ALLOWANCE), terms.window) };
+    changeOrder(ctx, id, { shippedAt: ctx.now, status: "SHIPPED", ...reportBy });
     recordTender(ctx, id, terms.carrier === undefined ? order.units : order.received);
     const until = fromNow(ctx, "deadlineMax");
     const receiver = terms.carrier ?? terms.buyer;

@@ -23,10 +23,10 @@ export function targetOfLink(link: RecallLink): RecallSubject {
 /** A job that has not started has no period. No recall covers it, because a recall is for a past period. */
 export function machineRecallCovers(
   { source, issuer, as }: Recall,
-  job: { readonly machine: Id<"mach">; readonly maker: Id<"acct"> },
+  job: { readonly machine: Id<"mach"> | undefined; readonly maker: Id<"acct"> },
   period: JobPeriod | undefined,
 ): boolean {
-  if (source.kind !== "machine" || !equalBytes(source.id, job.machine)) return false;
+  if (source.kind !== "machine" || !isSameId(source.id, job.machine)) return false;
   // Buying a used machine gives no right to recall what its previous owner made.
   if (as === "producer" && !equalBytes(issuer, job.maker)) return false;
   return period !== undefined && period.to >= source.from && period.from <= source.to;
@@ -45,7 +45,7 @@ export function isValidLink(ctx: Context, id: Id<"rcll">, recall: Recall, link: 
     case "machineToJob": {
       const job = ctx.require(jobs, link.to);
       const isCovered = machineRecallCovers(recall, job, ctx.get(jobPeriods, link.to));
-      return isCovered && equalBytes(job.machine, link.from);
+      return isCovered && isSameId(job.machine, link.from);
     }
     case "unitToLot":
       ctx.require(units, link.from);

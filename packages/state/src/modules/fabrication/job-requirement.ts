@@ -1,0 +1,21 @@
+import { must } from "@touchmark/core";
+import { designVersions } from "../../records/designs.ts";
+import { attachments, files } from "../../records/files.ts";
+import { licences } from "../../records/licences.ts";
+import type { Order } from "../../records/orders.ts";
+import type { StateView } from "../../store/keyspace.ts";
+
+/** J-7: why the order's units need a job on a registered machine. Undefined if the maker may declare them. */
+export function jobRequirement(state: StateView, { purchase, terms, licence }: Order): string | undefined {
+  if (purchase === undefined) return "the order was not placed on a rate card";
+  if (terms.kit !== undefined) return "the order names machine settings";
+  // A job without lots would satisfy every standard for lots.
+  if (terms.lotStandards.length > 0) return "the order requires certified material";
+  const { requiredSteps } = must(state.get(designVersions, terms.version), "the version of an order");
+  if (requiredSteps.length > 0) return "the design requires process steps that a machine records";
+  if (licence !== undefined && state.get(licences, licence)?.machine !== undefined)
+    return "the licence is for one machine";
+  const attached = state.get(attachments, { kind: "version", id: terms.version }) ?? [];
+  const isRestricted = attached.some((it) => state.get(files, it.file)?.restriction !== undefined);
+  return isRestricted ? "the design is restricted to certified machines" : undefined;
+}
