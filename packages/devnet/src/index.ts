@@ -2,6 +2,7 @@
 export { Actors } from "./actors.ts";
 export { CHANNEL_NAME, DevnetChannel } from "./channel.ts";
 export { DEMOS } from "./demos/all.ts";
+export { publishCatalogue } from "./demos/catalogue.ts";
 export type { Demo, DemoOutput } from "./demos/demo.ts";
 export { runManufacturingDemo } from "./demos/manufacturing.ts";
 export { equipMaker, makeStock, publishProduct } from "./demos/products.ts";
@@ -22,5 +23,6 @@ export { NodeProcesses } from "./node-processes.ts";
 export { withOperatorApis } from "./operator-apis.ts";
 export { listedParticipants } from "./participants.ts";
 export { DevnetServers } from "./servers.ts";
+export { publishRateCards } from "./rate-cards.ts";
 export { DevnetService } from "./service.ts";
 export { setUp } from "./setup.ts";

@@ -32,7 +32,7 @@ export const PARTICIPANTS: Readonly<Record<string, DevnetParticipant>> = {
   attestor: { roles: ["attestor"], about: "attests the bank's reserves" },
   fund: { roles: [] },
   otto: { roles: ["maker"] },
-  moe: { roles: ["maker"] },
+  moe: { roles: ["maker"], about: "maker in the United Kingdom, with no registered machine" },
   alice: { roles: [] },
   bob: { roles: [] },
   carol: { roles: [] },

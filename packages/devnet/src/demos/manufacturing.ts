@@ -2,6 +2,7 @@ import type { Id } from "@touchmark/core";
 import { TaskClient } from "@touchmark/tasks";
 import { fund } from "../faucet.ts";
 import { assignDemoGtins } from "../gtins.ts";
+import { publishRateCards } from "../rate-cards.ts";
 import { watchBalances } from "./balances.ts";
 import { publishCatalogue } from "./catalogue.ts";
 import { type Demo, formatCents, itemOf } from "./demo.ts";
@@ -47,7 +48,7 @@ export async function runManufacturingDemo({ actors, apis, out }: Demo): Promise
     equipMaker(actors, "otto"),
   );
   const [{ version, file }] = await step("Publish a catalogue, with Ada's hinge and Ben's remix of it", () =>
-    Promise.all([publishHinges(actors, standard, run), publishCatalogue(actors)]),
+    Promise.all([publishHinges(actors, standard, run), publishCatalogue(actors), publishRateCards(actors)]),
   );
   const kit = await step("Test and publish Otto's print settings", () =>
     publishSettings(actors, version, run),

@@ -45,7 +45,8 @@ const cardMaterial = tuple({
 export type CardMaterial = ValueOf<typeof cardMaterial>;
 
 const shippingZone = tuple({
-  countries: list(countryCode, 1, ZONE_COUNTRIES_MAX),
+  /** Empty for the zone of all countries that no other zone lists. */
+  countries: list(countryCode, 0, ZONE_COUNTRIES_MAX),
   /** For one order, whatever its size. */
   price: Amount.schema,
   transitTime: Duration.schema,
@@ -119,7 +120,7 @@ export function shippingZoneOf(
   { zones }: Pick<RateCard, "zones">,
   country: string,
 ): ShippingZone | undefined {
-  return zones.find((it) => it.countries.includes(country));
+  return zones.find((it) => it.countries.includes(country)) ?? zones.find((it) => it.countries.length === 0);
 }
 
 /** the least that making an order on this card can cost, whatever the part. */

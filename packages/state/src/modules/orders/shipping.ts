@@ -3,11 +3,11 @@
  * meaning handed or offered to the buyer. An order's `lines` are payments to third parties, such as freight.
  */
 
-import { addNanos, bytesToKey, DAY, Duration, type Id } from "@touchmark/core";
+import { addNanos, bytesToKey, DAY, Duration, type Id, type Nanos } from "@touchmark/core";
 import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { type Order, orderId, orders, type Terms } from "../../records/orders.ts";
+import { type Order, orderId, orders, type Purchase, type Terms } from "../../records/orders.ts";
 import { units } from "../../records/units.ts";
 import { CUSTODY_EVENTS } from "../unit-lifecycle/events.ts";
 import { isHeldBy, offerCustody } from "../unit-lifecycle/transitions.ts";
@@ -26,11 +26,14 @@ import {
 } from "./lifecycle.ts";
 import { isEvidenceComplete, openDispute, PAY_IN_FULL, settle, shippingObstacles } from "./settlement.ts";
 
-/**
- * A-20: the buyer of a rate-card order has this long after shipping, plus the review window, to report a problem.
- * The maker writes the other terms, so this is fixed. Otherwise the payment could be released before a parcel is due.
- */
-const TRANSIT_ALLOWANCE = Duration.of(21n * DAY);
+/** A-20: the maker writes the terms, so it could otherwise be paid before the buyer has missed the parcel. */
+const REPORTING_PERIOD_MIN = Duration.of(14n * DAY);
+
+/** A-20: until when the buyer of a rate-card order that ships now can report a problem. */
+function reportingDeadline(ctx: Context, { window }: Terms, { transitTime }: Purchase): Nanos {
+  const period = window > REPORTING_PERIOD_MIN ? window : REPORTING_PERIOD_MIN;
+  return addNanos(addNanos(ctx.now, transitTime), period);
+}
 
 function payLines(ctx: Context, id: Id<"ordr">, { lines }: Terms, when: "shipped" | "delivered"): void {
   for (const { payee, amount, when: due } of lines)
@@ -53,7 +56,7 @@ export const ship = operation({
     requireActing(ctx, terms.maker);
     const [obstacle] = shippingObstacles(ctx, order);
     check(obstacle === undefined, "RELEASE_UNMET", { missing: obstacle ?? "" });
-    const reportBy = order.purchase && { until: addNanos(addNanos(ctx.now, TRANSIT_ALLOWANCE), terms.window) };
+    const reportBy = order.purchase && { until: reportingDeadline(ctx, terms, order.purchase) };
     changeOrder(ctx, id, { shippedAt: ctx.now, status: "SHIPPED", ...reportBy });
     recordTender(ctx, id, terms.carrier === undefined ? order.units : order.received);
     const until = fromNow(ctx, "deadlineMax");
