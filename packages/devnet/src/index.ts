@@ -22,7 +22,7 @@ export { giveMoney } from "./faucet.ts";
 export { NodeProcesses } from "./node-processes.ts";
 export { withOperatorApis } from "./operator-apis.ts";
 export { listedParticipants } from "./participants.ts";
-export { DevnetServers } from "./servers.ts";
 export { publishRateCards } from "./rate-cards.ts";
+export { DevnetServers } from "./servers.ts";
 export { DevnetService } from "./service.ts";
 export { setUp } from "./setup.ts";

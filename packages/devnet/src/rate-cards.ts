@@ -29,8 +29,8 @@ const RATE_CARDS: Readonly<Record<string, Entries>> = {
     zones: ["NL,BE=3.95:2d", "EU=7.50:4d", "GB=11.50:5d", "US=22.00:10d", "world=27.00:16d"],
   },
   moe: {
-    ...{ process: "SLS printing", town: "Sheffield", country: "GB", buildVolume: "340x340x600" },
-    materials: ["Nylon PA12=0.32:white,black,grey", "TPU=0.45:white,black"],
+    ...{ process: "FDM and SLS printing", town: "Sheffield", country: "GB", buildVolume: "340x340x600" },
+    materials: ["PLA=0.10:black,white,yellow", "Nylon PA12=0.32:white,black,grey", "TPU=0.45:white,black"],
     ...{ setupFee: "6.00", minPrice: "12.00", pricePerBoxLitre: "4.00", leadTime: "4d", taxBps: "20%" },
     discounts: ["10=12%", "50=25%"],
     zones: ["GB=4.50:2d", "EU=12.00:5d", "US=16.00:7d", "world=24.00:12d"],

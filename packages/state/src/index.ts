@@ -117,6 +117,7 @@ export { readingOf as contractReadingOf, terminatesAtOnce } from "./modules/cont
 export { minContestBond } from "./modules/designs/contests.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
+export { jobRequirement } from "./modules/fabrication/job-requirement.ts";
 export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
 export { amountDue } from "./modules/finance/interest.ts";
 export { memberRequestDigest } from "./modules/governance/channel-members.ts";
@@ -166,7 +167,6 @@ export {
 export { bindingDigest, deviceAttestationContext } from "./modules/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/seals/proofs.ts";
 export { isTraceEvent, type TraceEvent } from "./modules/trace-events.ts";
-export { jobRequirement } from "./modules/fabrication/job-requirement.ts";
 export { isComplete, matchesBill } from "./modules/unit-lifecycle/bills.ts";
 export {
   certified as certifiedEvent,

@@ -5,7 +5,15 @@ import { recipientFromText, recipientToText } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, SIGNATURE_BYTES } from "@touchmark/core";
-import { keys, type Machine, machineSerials, machines, participants, type Role , type Job } from "@touchmark/state";
+import {
+  type Job,
+  keys,
+  type Machine,
+  machineSerials,
+  machines,
+  participants,
+  type Role,
+} from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { CERTIFICATE_FIELDS, issueCertificate } from "../certification/certificates.ts";
 import { field } from "../fields/field.ts";

@@ -94,7 +94,8 @@ export function parseBuildVolume(text: string): RateCard["buildVolume"] {
 /** "EU" stands for the members that no earlier zone lists. */
 function placesOf({ countries }: ShippingZone, earlier: readonly ShippingZone[]): string {
   const members = EU.filter((it) => !earlier.some((zone) => zone.countries.includes(it)));
-  if (members.length < 2 || !members.every((it) => countries.includes(it))) return countries.join(", ") || WORLD;
+  if (members.length < 2 || !members.every((it) => countries.includes(it)))
+    return countries.join(", ") || WORLD;
   return ["EU", ...countries.filter((it) => !EU.includes(it))].join(", ");
 }
 
@@ -107,7 +108,9 @@ export function rateCardEntries(card: RateCard, { decimals }: CurrencyFormat) {
     town: location.town,
     country: location.country,
     buildVolume: `${size.x}x${size.y}x${size.z}`,
-    materials: card.materials.map((it) => joinCardRow([it.name, amount(it.pricePerCm3), it.colours.join(", ")])),
+    materials: card.materials.map((it) =>
+      joinCardRow([it.name, amount(it.pricePerCm3), it.colours.join(", ")]),
+    ),
     setupFee: amount(card.setupFee),
     minPrice: amount(card.minPrice),
     pricePerBoxLitre: amount(card.pricePerBoxLitre),

@@ -46,7 +46,8 @@ function cardField(fits: (card: RateCard) => boolean) {
     display: async (id, { client }) => (await client.require(rateCards, id)).process,
     async find(text, { client }, where) {
       for (const it of await ownRateCards(client))
-        if (it.record.process.toLowerCase() === text.toLowerCase() && (await where(it.record, it.id))) return it;
+        if (it.record.process.toLowerCase() === text.toLowerCase() && (await where(it.record, it.id)))
+          return it;
       return await resolve(client, rateCards, text, { where });
     },
   });
@@ -65,7 +66,9 @@ const CARD_FIELDS = {
     .parsed("Country", "Where you ship from", { argument: "code", parse: parseCountry })
     .optional(),
   town: field
-    .text("Town", "Your town, or the nearest larger one. Buyers see it, and their distance to it", { bytesMax: 64 })
+    .text("Town", "Your town, or the nearest larger one. Buyers see it, and their distance to it", {
+      bytesMax: 64,
+    })
     .optional(),
   buildVolume: field
     .parsed("Largest part", "Width, depth and height in millimetres, such as 250x210x220", {
@@ -85,13 +88,20 @@ const CARD_FIELDS = {
   minPrice: price("Minimum price", "The least that you charge for making an order"),
   leadTime: field.duration("Lead time", "The time from an order to its shipping").optional(),
   zones: field
-    .parsed("Shipping", "Countries, the price and the time in transit, such as DE=4.90:2d, EU=9.90:4d or world=24.90:12d", {
-      parse: async (it, context) => parseZone(it, await context.currency()),
-    })
+    .parsed(
+      "Shipping",
+      "Countries, the price and the time in transit, such as DE=4.90:2d, EU=9.90:4d or world=24.90:12d",
+      {
+        parse: async (it, context) => parseZone(it, await context.currency()),
+      },
+    )
     .list()
     .optional()
     .flag("shipping"),
-  taxBps: field.percent("Tax rate", "Added to every price and paid out to you, such as 19%").optional().flag("tax"),
+  taxBps: field
+    .percent("Tax rate", "Added to every price and paid out to you, such as 19%")
+    .optional()
+    .flag("tax"),
   discounts: field
     .parsed("Quantity discounts", `A quantity and its discount, such as 10=5%, or ${NO_DISCOUNTS}`, {
       parse: (it) => (it === NO_DISCOUNTS ? [] : [parseDiscount(it)]),
@@ -149,22 +159,32 @@ async function locate(country: string | undefined, name: string | undefined): Pr
       `Give the English name of the nearest larger town, such as ${known.join(", ")}.`,
     );
   }
+  // Adding zero turns -0 into 0, which the ledger requires.
   const scaled = (degrees: number) => Math.round(degrees * COORDINATE_SCALE) + 0;
   return { town: town.name, country, latitude: scaled(town.latitude), longitude: scaled(town.longitude) };
 }
 
 /** The card that `shop.card.set` publishes. A value that is left out keeps its current value, or its default. */
-export async function draftRateCard(client: TaskClient, input: Values<typeof CARD_FIELDS>): Promise<RateCard> {
+export async function draftRateCard(
+  client: TaskClient,
+  input: Values<typeof CARD_FIELDS>,
+): Promise<RateCard> {
   const current = input.card && (await client.require(rateCards, input.card));
   if (current !== undefined && current.currency !== input.currency)
-    throw new InputError(`this card's prices are in ${current.currency}`, "Publish a new card for another currency.");
+    throw new InputError(
+      `this card's prices are in ${current.currency}`,
+      "Publish a new card for another currency.",
+    );
   const { country = current?.location.country, town = current?.location.town } = input;
   const isUnmoved = current?.location.country === country && current?.location.town === town;
   const location = current !== undefined && isUnmoved ? current.location : await locate(country, town);
   const base = current ?? (await defaultRateCard(client, await client.currency(input.currency), location));
   const { leadTime = base.leadTime, taxBps = base.taxBps, deposit } = input;
   if (taxBps > TAX_BPS_MAX)
-    throw new InputError(`a tax rate of ${formatShare(taxBps)} is too high`, `Use at most ${formatShare(TAX_BPS_MAX)}.`);
+    throw new InputError(
+      `a tax rate of ${formatShare(taxBps)} is too high`,
+      `Use at most ${formatShare(TAX_BPS_MAX)}.`,
+    );
   return {
     ...base,
     ...{ location, leadTime, taxBps },

@@ -3,7 +3,14 @@
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, type Version } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { cancelJob, closeJob, finishJob, materialKindsOf, startJob, machineOfJob } from "@touchmark/tasks/production";
+import {
+  cancelJob,
+  closeJob,
+  finishJob,
+  machineOfJob,
+  materialKindsOf,
+  startJob,
+} from "@touchmark/tasks/production";
 import { hasMachineKey } from "../account/machine-keys.ts";
 import { Read } from "../account/reads.tsx";
 import { useLoad } from "../network/use-load.ts";

@@ -5,14 +5,21 @@ import { licences } from "../../records/licences.ts";
 import type { Order } from "../../records/orders.ts";
 import type { StateView } from "../../store/keyspace.ts";
 
+/** Only ASCII letters, because the case of other letters depends on the runtime's version of Unicode. */
+function lowerCase(text: string): string {
+  return text.replace(/[A-Z]/g, (it) => it.toLowerCase());
+}
+
 /** J-7: why the order's units need a job on a registered machine. Undefined if the maker may declare them. */
 export function jobRequirement(state: StateView, { purchase, terms, licence }: Order): string | undefined {
   if (purchase === undefined) return "the order was not placed on a rate card";
   if (terms.kit !== undefined) return "the order names machine settings";
   // A job without lots would satisfy every standard for lots.
   if (terms.lotStandards.length > 0) return "the order requires certified material";
-  const { requiredSteps } = must(state.get(designVersions, terms.version), "the version of an order");
+  const { requiredSteps, materials } = must(state.get(designVersions, terms.version), "the version of an order");
   if (requiredSteps.length > 0) return "the design requires process steps that a machine records";
+  const isListed = materials.some((it) => lowerCase(it.class) === lowerCase(purchase.material));
+  if (materials.length > 0 && !isListed) return "the design does not list the ordered material";
   if (licence !== undefined && state.get(licences, licence)?.machine !== undefined)
     return "the licence is for one machine";
   const attached = state.get(attachments, { kind: "version", id: terms.version }) ?? [];

@@ -15,7 +15,7 @@ import {
   integer,
   must,
   text,
-must } from "@touchmark/core";
+} from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";

@@ -335,7 +335,10 @@ export const productionEnds = timer({
 });
 
 /** a buyer that has refused or returned a unit is not silent, so its order goes to the arbiter. */
-function isPresumedDelivered(ctx: Context, { purchase, status, terms, units: made, received }: Order): boolean {
+function isPresumedDelivered(
+  ctx: Context,
+  { purchase, status, terms, units: made, received }: Order,
+): boolean {
   const isWithBuyer = (unit: Id<"unit">) =>
     includesId(received, unit) || isSameId(ctx.require(units, unit).offer?.to, terms.buyer);
   return purchase !== undefined && status === "SHIPPED" && made.every(isWithBuyer);

@@ -341,6 +341,17 @@ export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["o
     },
   ],
   "job.produce": [18, produce],
+  "job.declare": [
+    6,
+    (world) => {
+      const isUnmade = (it: Order) => it.purchase !== undefined && ["ACCEPTED", "MAKING"].includes(it.status);
+      const found = world.pickMatching(orders, isUnmade);
+      if (found === undefined) return undefined;
+      const [order, { terms, units: made }] = found;
+      const serials = Array.from({ length: terms.qty - made.length }, () => `D-${world.prng.below(1_000_000)}`);
+      return world.by(terms.maker, { kind: "job.declare", order, serials });
+    },
+  ],
   "job.inspect": [10, inspect],
   "job.close": [
     2.5,

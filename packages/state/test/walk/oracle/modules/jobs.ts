@@ -249,6 +249,24 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
   };
 }
 
+/** J-7: a declared job is complete at once, and holds neither material nor money. */
+function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
+  const { model, acting: maker = "" } = ctx;
+  const serials = op.serials.map((it) => `${maker} ${it}`);
+  ctx.check(new Set(serials).size === serials.length && !serials.some((it) => model.serials.has(it)), "DUPLICATE");
+  const charges = model.orderCharges.get(show(op.order));
+  if (charges === undefined) return undefined;
+  return () => {
+    const [id, qty] = [ctx.newId("job"), BigInt(serials.length)];
+    const output = { qty, made: qty, lastOutputAt: ctx.now };
+    model.jobs.set(id, { ...charges, ...output, maker, machine: "", type: "order", lots: new Map(), hold: undefined });
+    for (const serial of serials) {
+      model.serials.add(serial);
+      model.unitJobs.set(ctx.newId("unit"), id);
+    }
+  };
+}
+
 /** J-6: releases the job's unused material and money. Also used when its order is cancelled. */
 export function endJob(ctx: OracleContext, id: string): void {
   const { model } = ctx;
@@ -322,6 +340,8 @@ export function jobEffect(ctx: OracleContext, op: Op): Effect | "other" {
       return open(ctx, op);
     case "job.produce":
       return produce(ctx, op);
+    case "job.declare":
+      return declare(ctx, op);
     case "job.close":
     case "job.abort":
       return end(ctx, op);
