@@ -4,6 +4,7 @@ import { shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idFromText, idToText, isRejection, SECOND } from "@touchmark/core";
 import { jobs } from "@touchmark/state";
 import { findRelated, getIfReadable, type TaskClient } from "@touchmark/tasks";
+import { machineOfJob } from "@touchmark/tasks/production";
 import type { BodyOf } from "../buffer/event.ts";
 import type { QueuedEvent } from "../buffer/queue.ts";
 import type { MachineJob } from "../machine-data/input.ts";
@@ -18,7 +19,7 @@ export async function activeJobs(client: TaskClient, machine: Id<"mach">): Promi
     client,
     jobs,
     idToText("mach", machine),
-    (it) => equalBytes(it.machine, machine) && (it.status === "RUNNING" || it.status === "OPEN"),
+    (it) => (it.status === "RUNNING" || it.status === "OPEN") && equalBytes(machineOfJob(it), machine),
   );
   const rank = ({ status }: MachineJob) => (status === "RUNNING" ? 0 : 1);
   return found

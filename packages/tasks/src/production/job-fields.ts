@@ -59,6 +59,7 @@ export function jobField(statuses: Statuses, fits: (job: Job) => boolean = () =>
         const [me, machine] = [await client.me(), await actingMachine(client)];
         const where = (it: Job, id: Id<"job">) =>
           equalBytes(it.maker, me) &&
+          it.machine !== undefined &&
           equalBytes(it.machine, machine ?? it.machine) &&
           UNFINISHED.includes(it.status) &&
           isPreferred(it, id);

@@ -95,7 +95,7 @@ export class FileFixture extends RoyaltyFixture {
     const statement = { standard, verdict: "PASS", values: [], digest, until: undefined } as const;
     const issued = ledger.send("Cy", {
       kind: "certificate.issue",
-      subject: { kind: "machine", id: machine },
+      subject: { kind: "machine", id: must(machine, "a machine") },
       ...statement,
       encryptionKey: keyOf("machine"),
     });

@@ -63,7 +63,7 @@ function open(world: World): WalkAction | undefined {
     openBy(world, unit.maker, { kind: "units", ids: [id] }),
     openBy(world, unit.maker, { kind: "units", ids: [id] }),
     openBy(world, unit.maker, { kind: "job", id: unit.job }),
-    openBy(world, unit.maker, { kind: "machine", id: job.machine, ...period }),
+    job.machine && openBy(world, unit.maker, { kind: "machine", id: job.machine, ...period }),
     openBy(world, design && world.find(designs, design)?.owner, { kind: "version", id: unit.version }),
     origin && openBy(world, world.find(lots, origin)?.producers[0], { kind: "lot", id: origin }),
   ]);
@@ -85,7 +85,7 @@ function extend(world: World): WalkAction | undefined {
       .all(jobs)
       .flatMap(([to, job]): RecallLink[] => [
         ...job.lots.map(({ lot: from }) => ({ kind: "lotToJob", from, to }) as const),
-        { kind: "machineToJob", from: job.machine, to },
+        ...(job.machine === undefined ? [] : [{ kind: "machineToJob", from: job.machine, to } as const]),
       ]),
   ].filter((it) => isSource(it.from));
   if (links.length === 0) return undefined;

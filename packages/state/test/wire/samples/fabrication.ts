@@ -40,7 +40,7 @@ export const fabricationSamples: Samples = {
     },
     { kind: "job.close", job },
     { kind: "job.abort", job },
-    { kind: "job.declare", order: sampleId("ordr", 11), serials: ["S-1", "S-2"] },
+    { kind: "job.declare", order, serials: ["S-1", "S-2"] },
   ],
   timers: [{ kind: "job.overdue", job }],
   events: [
@@ -60,6 +60,6 @@ export const fabricationSamples: Samples = {
     },
     { kind: "job.aborted", ...end },
     { kind: "job.completed", ...end },
-    { kind: "job.declared", job, maker, order: sampleId("ordr", 11), version: opened.version, units: 2 },
+    { kind: "job.declared", job, maker, order, version, units: 2 },
   ],
 };

@@ -258,7 +258,7 @@ function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
   if (charges === undefined) return undefined;
   return () => {
     const [id, qty] = [ctx.newId("job"), BigInt(serials.length)];
-    const output = { qty, made: qty, lastOutputAt: ctx.now };
+    const output = { qty, made: qty, startedAt: ctx.now, lastOutputAt: ctx.now };
     model.jobs.set(id, { ...charges, ...output, maker, machine: "", type: "order", lots: new Map(), hold: undefined });
     for (const serial of serials) {
       model.serials.add(serial);
