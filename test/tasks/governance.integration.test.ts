@@ -59,8 +59,6 @@ taskStories("governance", {
     await enact(story, governance.proposeSuspension, "Suspend moe indefinitely");
     await enact(story, governance.proposeReinstatement, "Reinstate moe");
 
-    for (const name of ["recoverySecondDelay", "recoveryDelay"])
-      await story.run(`governance proposal create set ${name} 1d --wait --as operator-0`);
     writeFileSync(
       "recovery.json",
       JSON.stringify(await story.json("participant request-recovery cy --key cy-new")),

@@ -1,4 +1,5 @@
 export { resolveActor, resolveReader } from "./engine/actor.ts";
+export { requestedOperations } from "./engine/staff.ts";
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/channel-genesis.ts";

@@ -17,8 +17,8 @@ function untilText(until: Nanos | undefined): string {
 function recoveryText({ recovery }: Participant): string | undefined {
   if (recovery === undefined) return undefined;
   const [key, due] = [bytesToHex(recovery.key), timeToText(recovery.due)];
-  return recovery.objected && recovery.second === undefined
-    ? `objected to, and ends unless a second registrar confirms key ${key} by ${due}`
+  return recovery.second === undefined
+    ? `ends unless a second registrar confirms key ${key} by ${due}`
     : `key ${key} takes over at ${due}`;
 }
 

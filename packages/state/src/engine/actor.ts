@@ -26,16 +26,13 @@ import {
   type Session,
   sessions,
 } from "../records/identity.ts";
+import type { ApprovalRequest } from "../records/staff.ts";
+import { roleCovers, type StaffRole } from "../records/staff-roles.ts";
 import type { StateView } from "../store/keyspace.ts";
 import { isSameId } from "./checks.ts";
 import type { Payer } from "./limits/quota.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
 import { validators } from "./validators.ts";
-
-/** Identifies the session or delegation record whose spending limits apply. */
-type ScopeRef =
-  | { readonly kind: "session"; readonly id: Id<"sess"> }
-  | { readonly kind: "delegation"; readonly from: Id<"acct">; readonly to: Id<"acct"> };
 
 export interface Actor {
   readonly via: Via;
@@ -44,8 +41,14 @@ export interface Actor {
   readonly participant: Id<"acct"> | undefined;
   readonly isSuspended: boolean;
   readonly machine: Id<"mach"> | undefined;
+  /** The participant that signed under a delegation from `participant`. */
   readonly delegate: Id<"acct"> | undefined;
-  readonly scopeRef: ScopeRef | undefined;
+  /** The session that signed. With a `delegate`, it is the delegate's session, and both scopes apply. */
+  readonly session: Id<"sess"> | undefined;
+  /** I-20: the role that decides which operations are allowed. After an approval, it is the requester's. */
+  readonly staffRole: StaffRole | undefined;
+  /** I-22: the request that the transaction has approved. */
+  readonly approval: ApprovalRequest | undefined;
 }
 
 /** Operations that a machine key may sign on behalf of the machine's owner. */
@@ -130,8 +133,8 @@ function isSessionCurrent(state: StateView, { grantor, generation, revoked }: Se
 }
 
 /**
- * L-7: resolves the actor, or returns the refusal code. Only a participant's current key can act for another
- * participant (`actsFor`), so a delegate cannot pass its delegation on.
+ * L-7: resolves the actor, or returns the refusal code. Only a participant's current key, or a staff member's
+ * session, can act for another participant (`actsFor`), so a delegate cannot pass its delegation on.
  */
 export function resolveActor(
   state: StateView,
@@ -144,7 +147,10 @@ export function resolveActor(
     return actsFor === undefined ? unregisteredActor(sender) : reject("UNKNOWN_SENDER");
   if (record.kind === "participant") return resolveParticipantKey(state, now, sender, record.id, actsFor);
   if (record.kind === "seal") return reject("UNKNOWN_SENDER");
-  if (actsFor !== undefined) return reject("NOT_DELEGATED");
+  if (actsFor !== undefined)
+    return record.kind === "session"
+      ? resolveStaffSession(state, now, resolveSessionKey(state, now, sender, record.id), actsFor)
+      : reject("NOT_DELEGATED");
   switch (record.kind) {
     case "machine":
       return resolveMachineKey(state, sender, record.id);
@@ -163,11 +169,13 @@ function unregisteredActor(sender: Uint8Array): Actor {
     isSuspended: false,
     machine: undefined,
     delegate: undefined,
-    scopeRef: undefined,
+    session: undefined,
+    staffRole: undefined,
+    approval: undefined,
   };
 }
 
-type Authority = Partial<Pick<Actor, "machine" | "delegate" | "scopeRef">> & { readonly via: Via };
+type Authority = Partial<Pick<Actor, "machine" | "delegate" | "session" | "staffRole">> & { readonly via: Via };
 
 function actorFor(
   state: StateView,
@@ -194,7 +202,9 @@ function toActor(
     isSuspended: participant.status === "SUSPENDED",
     machine: authority.machine,
     delegate: authority.delegate,
-    scopeRef: authority.scopeRef,
+    session: authority.session,
+    staffRole: authority.staffRole,
+    approval: undefined,
   };
 }
 
@@ -220,11 +230,33 @@ function resolveParticipantKey(
   if (via !== "key") return reject("NOT_DELEGATED");
   if (participant.status === "SUSPENDED") return reject("SUSPENDED");
   if (participant.status === "CLOSED") return reject("CLOSED");
-  const delegation = state.get(delegations, { from: actsFor, to: id });
+  return resolveDelegate(state, now, { sender, delegate: id, session: undefined }, actsFor);
+}
+
+function resolveDelegate(
+  state: StateView,
+  now: Nanos,
+  { sender, delegate, session }: Pick<Actor, "sender" | "session"> & { readonly delegate: Id<"acct"> },
+  from: Id<"acct">,
+): Result<Actor, ActorCode> {
+  const delegation = state.get(delegations, { from, to: delegate });
   if (delegation === undefined || !delegation.accepted || now > delegation.until)
     return reject("NOT_DELEGATED");
-  const scopeRef = { kind: "delegation", from: actsFor, to: id } as const;
-  return actorFor(state, sender, actsFor, { via: "delegation", delegate: id, scopeRef });
+  const staffRole = delegation.staff?.role;
+  if (session !== undefined && staffRole === undefined) return reject("NOT_DELEGATED");
+  return actorFor(state, sender, from, { via: "delegation", delegate, session, staffRole });
+}
+
+/** I-19: people work in a browser, which signs with a session. */
+function resolveStaffSession(
+  state: StateView,
+  now: Nanos,
+  own: Result<Actor, ActorCode>,
+  company: Id<"acct">,
+): Result<Actor, ActorCode> {
+  if (isRejection(own)) return own;
+  if (own.participant === undefined) return reject("NOT_DELEGATED");
+  return resolveDelegate(state, now, { ...own, delegate: own.participant }, company);
 }
 
 function resolveMachineKey(state: StateView, sender: Uint8Array, id: Id<"mach">): Result<Actor, ActorCode> {
@@ -250,7 +282,7 @@ function resolveSessionKey(
   const session = state.get(sessions, id);
   if (session === undefined) return reject("UNKNOWN_SENDER");
   if (!isSessionCurrent(state, session) || now > session.until) return reject("SESSION_OVER");
-  return actorFor(state, sender, session.grantor, { via: "session", scopeRef: { kind: "session", id } });
+  return actorFor(state, sender, session.grantor, { via: "session", session: id });
 }
 
 /**
@@ -265,18 +297,12 @@ export function resolveReader(
 ): Result<Id<"acct">, ActorCode | "OUT_OF_SCOPE"> {
   const actor = resolveActor(state, now, key, undefined);
   if (isRejection(actor)) return actor;
-  const { participant, via, scopeRef } = actor;
+  const { participant, via, session } = actor;
   if (participant === undefined) return reject("UNKNOWN_SENDER");
   if (actor.isSuspended) return reject("SUSPENDED");
-  if (scopeRef?.kind === "session")
-    return state.get(sessions, scopeRef.id)?.read === true ? participant : reject("OUT_OF_SCOPE");
+  if (session !== undefined)
+    return state.get(sessions, session)?.read === true ? participant : reject("OUT_OF_SCOPE");
   return via === "key" ? participant : reject("NOT_PERMITTED");
-}
-
-function scopeOf(state: StateView, ref: ScopeRef): Scope | undefined {
-  return ref.kind === "session"
-    ? state.get(sessions, ref.id)
-    : state.get(delegations, { from: ref.from, to: ref.to });
 }
 
 /** L-8: returns the refusal code if the actor may not run the operation. */
@@ -290,13 +316,21 @@ export function checkPermission(
   // I-5: a thief could still vote with a suspended participant's key, so the recovery key must keep working.
   const isBlocked = actor.isSuspended && actor.via !== "recovery";
   if (isBlocked && operation.alwaysAllowed !== true) return "SUSPENDED";
-  if (actor.scopeRef === undefined) return undefined;
+  const { via, participant: from, delegate: to, session, staffRole } = actor;
+  if (via !== "session" && via !== "delegation") return undefined;
   // A session may always revoke itself, because that grants it nothing.
-  if (actor.via === "session" && operation.name === "session.revoke") return undefined;
+  if (via === "session" && operation.name === "session.revoke") return undefined;
   if (!isDelegable(operation.name)) return "NOT_PERMITTED";
-  const scope = scopeOf(state, actor.scopeRef);
-  if (scope === undefined || !scope.ops.includes(operation.number)) return "OUT_OF_SCOPE";
-  return isWithinObjects(scope, operation, fields) ? undefined : "OUT_OF_SCOPE";
+  if (session !== undefined) {
+    if (!isAllowedVia("session", operation)) return "NOT_PERMITTED";
+    if (!isInScope(state.get(sessions, session), operation, fields)) return "OUT_OF_SCOPE";
+  }
+  if (via === "session") return undefined;
+  const isAllowed =
+    staffRole === undefined
+      ? isInScope(from && to && state.get(delegations, { from, to }), operation, fields)
+      : roleCovers(staffRole, operation.name);
+  return isAllowed ? undefined : "OUT_OF_SCOPE";
 }
 
 function isAllowedVia(via: Via, operation: Operation): boolean {
@@ -304,7 +338,8 @@ function isAllowedVia(via: Via, operation: Operation): boolean {
   return (operation.by ?? DEFAULT_VIA).includes(via);
 }
 
-function isWithinObjects(scope: Scope, operation: Operation, fields: { readonly kind: string }): boolean {
+function isInScope(scope: Scope | undefined, operation: Operation, fields: { readonly kind: string }): boolean {
+  if (scope === undefined || !scope.ops.includes(operation.number)) return false;
   if (scope.objects === undefined) return true;
   const touched = operation.objects?.(fields) ?? [];
   const allowed = new Set(scope.objects.map(bytesToKey));

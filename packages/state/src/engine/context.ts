@@ -1,5 +1,6 @@
 /** The engine's implementation of `Context`. One instance is reused for every transaction and timer. */
 import {
+  Amount,
   AssertionFailed,
   DIGEST_BYTES,
   type Digest,
@@ -7,6 +8,7 @@ import {
   deriveId,
   Epoch,
   encode,
+  equalBytes,
   type Fields,
   Height,
   type Id,
@@ -28,6 +30,8 @@ import {
   parameterOf,
   parameters,
 } from "../records/parameters.ts";
+import type { ApprovalRequest } from "../records/staff.ts";
+import type { StaffRole } from "../records/staff-roles.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
 import type { Actor } from "./actor.ts";
@@ -45,6 +49,7 @@ import {
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry, TimerEntry, TimerKey } from "./registry.ts";
+import { type StaffEffect, TRACKED_ID_KINDS } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
 import { latestVersion, versionOfNumber } from "./version-numbers.ts";
@@ -76,11 +81,14 @@ export class RunContext implements Context {
   faults: HandlerFault[] = [];
   /** L-9: the number of state reads so far. */
   reads = 0;
+  /** Undefined in a timer. An approval changes it for the rest of its transaction (I-22). */
+  actor: Actor | undefined;
+  /** Empty unless a staff member acts. */
+  readonly staffEffects: StaffEffect[] = [];
   private readonly overlay: Overlay;
   private readonly registry: Registry;
   private readonly parameters: ParameterCache;
   private currentCause: Digest | undefined;
-  private actor: Actor | undefined;
   private declaredEvents: readonly EventDefinition[] = [];
   private idCount = 0;
   private timersSet: TimerKey[] = [];
@@ -102,6 +110,7 @@ export class RunContext implements Context {
     this.now = now;
     this.actor = actor;
     this.events = [];
+    this.staffEffects.length = 0;
     this.cost = 0;
     this.reads = 0;
     this.timersSet = [];
@@ -176,7 +185,7 @@ export class RunContext implements Context {
   }
 
   get delegate(): Id<"acct"> | undefined {
-    return this.actor?.delegate;
+    return this.actor?.approval?.requester ?? this.actor?.delegate;
   }
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
@@ -207,7 +216,10 @@ export class RunContext implements Context {
 
   newId<Kind extends IdKind>(kind: Kind): Id<Kind> {
     // W-10: the id depends on the txid or timer id, the operation index and a per-operation counter.
-    return deriveId(this.chain.hasher, kind, this.cause, this.opIndex, this.idCount++);
+    const id = deriveId(this.chain.hasher, kind, this.cause, this.opIndex, this.idCount++);
+    if (this.actor?.staffRole !== undefined && TRACKED_ID_KINDS.includes(kind))
+      this.staffEffects.push({ kind: "created", opIndex: this.opIndex, id });
+    return id;
   }
 
   emit<const F extends Fields>(event: EventDefinition<F>, fields: TupleOf<F>): void {
@@ -285,21 +297,33 @@ export class RunContext implements Context {
   }
 
   spend(currency: string, amount: number): void {
-    const ref = this.actor?.scopeRef;
-    if (ref === undefined || amount === 0) return;
-    if (ref.kind === "session") {
-      const session = this.require(sessions, ref.id);
-      this.put(sessions, ref.id, { ...session, limits: spendWithin(session, currency, amount) });
-      return;
+    if (this.actor === undefined || amount === 0) return;
+    const { session: id, delegate, staffRole } = this.actor;
+    if (id !== undefined) {
+      const session = this.require(sessions, id);
+      this.put(sessions, id, { ...session, limits: spendWithin(session, currency, amount) });
     }
-    const pair = { from: ref.from, to: ref.to };
-    const delegation = this.require(delegations, pair);
-    this.put(delegations, pair, { ...delegation, limits: spendWithin(delegation, currency, amount) });
+    if (staffRole !== undefined) this.countOutflow(this.acting, currency, amount);
+    else if (delegate !== undefined) {
+      const pair = { from: this.acting, to: delegate };
+      const delegation = this.require(delegations, pair);
+      this.put(delegations, pair, { ...delegation, limits: spendWithin(delegation, currency, amount) });
+    }
+  }
+
+  countOutflow(payer: Id<"acct">, currency: string, amount: number): void {
+    if (this.actor?.staffRole !== undefined && amount > 0 && equalBytes(payer, this.acting))
+      this.staffEffects.push({ kind: "outflow", currency, amount: Amount.of(amount) });
+  }
+
+  continueApproved(approval: ApprovalRequest, staffRole: StaffRole): void {
+    this.actor = { ...must(this.actor, "the approver"), via: "delegation", staffRole, approval };
   }
 
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined {
     const { overlay, idCount, timersRemoved, isDryRun } = this;
     const [mark, events, timers] = [overlay.mark(), this.events.length, this.timersSet.length];
+    const staffEffects = this.staffEffects.length;
     this.isDryRun ||= mode === "dryRun";
     let isApplied = false;
     try {
@@ -312,6 +336,7 @@ export class RunContext implements Context {
         overlay.revert(mark);
         this.events.length = events;
         this.timersSet.length = timers;
+        this.staffEffects.length = staffEffects;
         this.timersRemoved = timersRemoved;
         this.idCount = idCount;
       }

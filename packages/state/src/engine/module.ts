@@ -25,6 +25,8 @@ import {
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { RefusalCode } from "../records/all.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
+import type { ApprovalRequest } from "../records/staff.ts";
+import type { StaffRole } from "../records/staff-roles.ts";
 import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { CertificateVerifier } from "./certificates.ts";
 import type { Refusal } from "./refusal.ts";
@@ -69,7 +71,7 @@ export type Via =
   /** The key replaced by the last rotation. For a limited time it can object to further key changes. */
   | "previous"
   | "session"
-  /** A delegate's current key. The transaction's `for` field names the delegator. */
+  /** A delegate's current key, or a staff member's session. The transaction's `for` field names the delegator. */
   | "delegation"
   /** A machine's key, acting for the machine's owner. */
   | "machine"
@@ -106,7 +108,7 @@ export interface Context {
   readonly acting: Id<"acct">;
   /** The machine that signed, if `via` is "machine". */
   readonly machine: Id<"mach"> | undefined;
-  /** The participant that signed on behalf of `acting`, if `via` is "delegation". */
+  /** The participant that acts for `acting`, if `via` is "delegation". After an approval, it is the requester. */
   readonly delegate: Id<"acct"> | undefined;
 
   /** Values are immutable. To change one, `put` a copy. */
@@ -132,6 +134,13 @@ export interface Context {
    * limit is too low. The payments module calls this whenever it debits the acting participant.
    */
   spend(currency: string, amount: number): void;
+  /**
+   * I-21: counts money that `payer` loses without a debit, such as released escrow or a new debt, against the
+   * limit of a staff member who acts for `payer`.
+   */
+  countOutflow(payer: Id<"acct">, currency: string, amount: number): void;
+  /** I-22: the rest of the transaction runs as this request, with the requester's role. */
+  continueApproved(request: ApprovalRequest, role: StaffRole): void;
   /**
    * Runs a step and returns its refusal instead of failing the operation. A refused step is rolled back. In
    * "dryRun" mode the step is always rolled back, and its events do not have to be declared.

@@ -26,7 +26,7 @@ import { type Chain, chainDigest } from "./module.ts";
 import { type RefusalRecord, toRefusalRecord } from "./receipt.ts";
 import { Refusal } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
-import { runOperation } from "./runner.ts";
+import { runAll } from "./runner.ts";
 import type { Envelope } from "./transaction.ts";
 import { firstUnsupportedVersion, versionAt } from "./versions.ts";
 
@@ -97,11 +97,8 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const actor = resolveActor(overlay, time, sender, request.for);
   if (isRejection(actor)) return refused(new Refusal(actor.code, {}), undefined);
   context.begin(chainDigest(chain, "preview-transaction", u64ToBytes(time)), time, actor);
-  for (const [opIndex, op] of ops.entries()) {
-    const refusal = runOperation({ overlay, registry, context }, op, opIndex, actor);
-    if (refusal !== undefined) return refused(refusal, opIndex);
-  }
-  return { kind: "ok", events: context.events };
+  const failed = runAll({ overlay, registry, context }, ops);
+  return failed === undefined ? { kind: "ok", events: context.events } : refused(failed.refusal, failed.opIndex);
 }
 
 function refused(refusal: Refusal, opIndex: number | undefined): Preview {

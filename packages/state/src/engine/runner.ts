@@ -5,6 +5,7 @@ import {
   type Epoch,
   type Height,
   isRejection,
+  must,
   type Nanos,
   type SignedItem,
   subtractNanos,
@@ -21,6 +22,7 @@ import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
 import { Refusal, refuse } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
+import { finishStaffTransaction, STAFF_CHECK } from "./staff.ts";
 import type { TimerRunner } from "./timers/timer-runner.ts";
 import type { Transaction } from "./transaction.ts";
 import { isWithdrawn, requiredVersion, versionAt } from "./versions.ts";
@@ -197,11 +199,10 @@ export class Runner {
     const { txid, ops } = transaction;
     const mark = overlay.mark();
     context.begin(txid, time, actor);
-    for (const [opIndex, op] of ops.entries()) {
-      const refusal = runOperation(this.deps, op, opIndex, actor);
-      if (refusal === undefined) continue;
+    const failed = runAll(this.deps, ops);
+    if (failed !== undefined) {
       overlay.revert(mark);
-      return refusedReceipt(transaction, time, refusal, opIndex);
+      return refusedReceipt(transaction, time, failed.refusal, failed.opIndex);
     }
     const newTimers = context.takeTimerChanges().set.length;
     const overQuota = this.deps.encodeOutput(() => meter.addResults(mark, context.events, newTimers));
@@ -217,8 +218,28 @@ export class Runner {
 
 type OperationDependencies = Pick<RunnerDependencies, "overlay" | "registry" | "context">;
 
-/** Checks and runs one operation. After a refusal, the caller must roll back its writes. */
-export function runOperation(
+interface Failure {
+  readonly refusal: Refusal;
+  /** Undefined if the refusal concerns the operations together. */
+  readonly opIndex: number | undefined;
+}
+
+/** Checks and runs a transaction's operations. After a refusal, the caller must roll back their writes. */
+export function runAll(deps: OperationDependencies, ops: readonly Named[]): Failure | undefined {
+  const { context, registry } = deps;
+  for (const [opIndex, op] of ops.entries()) {
+    const refusal = runOperation(deps, op, opIndex, must(context.actor, "the actor of a transaction"));
+    if (refusal !== undefined) return { refusal, opIndex };
+  }
+  const { actor, staffEffects } = context;
+  if (actor?.staffRole === undefined) return undefined;
+  const refusal = context.runHandler(STAFF_CHECK, () =>
+    finishStaffTransaction(context, registry, actor, ops, staffEffects),
+  );
+  return refusal && { refusal, opIndex: undefined };
+}
+
+function runOperation(
   deps: OperationDependencies,
   op: Named,
   opIndex: number,

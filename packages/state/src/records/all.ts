@@ -31,6 +31,7 @@ import { rewardsManifest } from "./rewards.ts";
 import { rfqsManifest } from "./rfqs.ts";
 import { sealsManifest } from "./seals.ts";
 import { serversManifest } from "./servers.ts";
+import { staffManifest } from "./staff.ts";
 import { unitsManifest } from "./units.ts";
 import { warrantiesManifest } from "./warranties.ts";
 
@@ -61,6 +62,8 @@ export * from "./rewards.ts";
 export * from "./rfqs.ts";
 export * from "./seals.ts";
 export * from "./servers.ts";
+export * from "./staff.ts";
+export * from "./staff-roles.ts";
 export * from "./units.ts";
 export * from "./warranties.ts";
 
@@ -68,6 +71,7 @@ const ALL = [
   engineManifest,
   identityManifest,
   serversManifest,
+  staffManifest,
   certificationManifest,
   materialsManifest,
   arbitrationManifest,

@@ -1,7 +1,9 @@
 /** Identity records. The engine also reads them to determine who is acting (L-7). */
 import {
+  Amount,
   binary,
   boolean,
+  Duration,
   digestSchema,
   type Id,
   idSchema,
@@ -18,6 +20,7 @@ import { keyspace, type StateView, withProjection } from "../store/keyspace.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
+import { STAFF_ROLES } from "./staff-roles.ts";
 
 export const acct = idSchema("acct");
 export const publicKey = binary(32);
@@ -47,14 +50,13 @@ export const roleSchema = choice(ROLES);
 const grantedRole = tuple({ role: roleSchema, by: optional(acct), until: optional(Nanos.schema) });
 export type GrantedRole = ValueOf<typeof grantedRole>;
 
-/** I-7: a registrar's pending replacement of a lost key. If the owner objects, `second` must confirm it. */
+/** I-7: a registrar's pending replacement of a lost key. An independent registrar, `second`, must confirm it. */
 const recovery = tuple({
   key: publicKey,
   registrar: acct,
   second: optional(acct),
-  /** When the key takes effect or, after an objection, the deadline for a second registrar to confirm. */
+  /** The deadline for a second registrar to confirm and, once it has, when the key takes effect. */
   due: Nanos.schema,
-  objected: boolean,
 });
 export type Recovery = ValueOf<typeof recovery>;
 
@@ -285,19 +287,48 @@ export const sessions = entity(
   },
 );
 
+/** I-21: spending is recorded in steps of this fraction of the period. */
+export const SPENDING_STEPS = 24;
+
+/** I-19: the terms on which a company appoints a staff member. */
+export const staffFields = {
+  role: choice(STAFF_ROLES),
+  /** The most that the member can spend or, as an approver, approve in any `period`. */
+  limit: optional(tuple({ currency: currencyCode, amount: Amount.schema })),
+  period: Duration.schema,
+} as const;
+const staffSchema = tuple({
+  ...staffFields,
+  /** Each amount counts against the limit through `until`. */
+  spent: list(tuple({ until: Nanos.schema, amount: Amount.schema }), 0, SPENDING_STEPS + 2),
+});
+export type Staff = ValueOf<typeof staffSchema>;
+
 /** Keyed by delegator (`from`) and delegate (`to`), so each pair has at most one delegation. */
 const delegationSchema = tuple({
   id: idSchema("dlgt"),
   /** False while the delegation is only offered. */
   accepted: boolean,
-  ...scopeFields,
+  ...sessionScopeFields,
+  /** For staff, the role and the limit replace the lists of the scope, which are empty. */
+  staff: optional(staffSchema),
 });
+export type Delegation = ValueOf<typeof delegationSchema>;
 export const delegations = keyspace(
   "delegations",
   24,
   tuple({ from: acct, to: acct }),
   delegationSchema,
   keyParties("The delegator and the delegate", ({ from, to }) => [from, to]),
+);
+
+/** I-24: the registrar that may see the kind and deadline of a participant's inbox items. */
+export const notifiers = keyspace(
+  "notifiers",
+  754,
+  acct,
+  acct,
+  keyParties("The participant", (id) => [id]),
 );
 
 /** A statement by one participant about another. It expires after `until`, though `status` stays VALID. */
@@ -365,6 +396,7 @@ export const identityManifest = {
     machineConditions,
     sessions,
     delegations,
+    notifiers,
     credentials,
   ],
   commands: {
@@ -372,6 +404,7 @@ export const identityManifest = {
     machine: "Manage factory machines and instruments",
     session: "Manage restricted keys for automated clients",
     delegation: "Let other participants act for you",
+    notification: "Let a registrar tell you by email that something waits",
     credential: "Issue and revoke credentials about participants",
   },
   refusals: {

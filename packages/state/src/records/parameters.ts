@@ -83,7 +83,6 @@ export const PARAMETERS = {
   suspensionTerm: duration(21, 30n * DAY, [DAY, 90n * DAY]),
   recoveryKeyDelay: duration(22, 72n * HOUR, [HOUR, 30n * DAY]),
   recoveryDelay: duration(23, 7n * DAY, [DAY, 30n * DAY]),
-  recoverySecondDelay: duration(24, 14n * DAY, [DAY, 60n * DAY]),
   recoveryCooldown: duration(25, 30n * DAY, [DAY, 180n * DAY]),
   sessionMax: duration(26, 90n * DAY, [HOUR, 365n * DAY]),
   calibrationMax: duration(27, 730n * DAY, [DAY, 1_460n * DAY]),
@@ -207,7 +206,6 @@ export const WAITING_PERIODS: readonly DurationName[] = [
   "suspensionTerm",
   "recoveryKeyDelay",
   "recoveryDelay",
-  "recoverySecondDelay",
   "recoveryCooldown",
   "applicationTerm",
   "redemptionTerm",
@@ -287,12 +285,6 @@ const CONSTRAINTS: readonly Constraint[] = [
   // Otherwise no order or RFQ could be placed.
   { name: "windowMax ≤ deadlineMax", holds: (get) => get("windowMax") <= get("deadlineMax") },
   { name: "revealMin ≤ deadlineMax", holds: (get) => get("revealMin") <= get("deadlineMax") },
-  // A key recovery that the owner objected to waits for `recoverySecondDelay`. That wait must not be the
-  // shorter one, because the owner needs time to fetch the offline recovery key.
-  {
-    name: "recoveryDelay ≤ recoverySecondDelay",
-    holds: (get) => get("recoveryDelay") <= get("recoverySecondDelay"),
-  },
 ];
 
 /** The name of the first violated constraint, if any. */

@@ -153,9 +153,6 @@ function participantViolations(scan: Scan, id: Id<"acct">, participant: Particip
     !hasTimer(scan, "participant.recoveryKeyActivates", participant.pendingRecoveryKey?.due, id) &&
       "pending recovery key has no timer",
     !hasTimer(scan, "participant.recoveryDue", participant.recovery?.due, id) && "recovery has no timer",
-    participant.recovery?.second !== undefined &&
-      !participant.recovery.objected &&
-      "recovery has a second registrar but no objection",
     usage.openObjects < open && `has ${open} open objects, but openObjects is ${usage.openObjects}`,
     usage.balances !== (counts.balances.get(name) ?? 0) && "balance count does not match its balances",
     usage.dependents < 0 && "dependent count is negative",

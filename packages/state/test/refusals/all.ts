@@ -23,6 +23,7 @@ import { REVIEWS } from "./reviews.ts";
 import { REWARDS } from "./rewards.ts";
 import { RFQS } from "./rfqs.ts";
 import { SEALS } from "./seals.ts";
+import { STAFF } from "./staff.ts";
 import { UNITS } from "./units.ts";
 import { WARRANTIES } from "./warranties.ts";
 
@@ -31,6 +32,7 @@ export const CASES: readonly Case[] = [
   ...ENGINE,
   ...PARTICIPANTS,
   ...EQUIPMENT_AND_RIGHTS,
+  ...STAFF,
   ...CERTIFICATION,
   ...MATERIALS,
   ...DESIGNS,

@@ -77,10 +77,9 @@ function second(ledger: Ledger, name = "Mia") {
   return { kind: "participant.recoverSecond", participant: ledger.id(name), key: keyOf("new") } as const;
 }
 
-/** Reg starts a recovery of Mia's account, and Mia objects. */
-function contested(ledger: Ledger): Ledger {
+/** Reg starts a recovery of Mia's account. */
+function recovering(ledger: Ledger): Ledger {
   sendOk(ledger, "Reg", recover(ledger));
-  sendOk(ledger, "Mia", OBJECT);
   return ledger;
 }
 
@@ -217,28 +216,24 @@ const KEYS = casesOf(setup, {
     WRONG_STATUS: (it) => code(it, "Reg", recover(it), recover(it, "Mia", "newer")),
     COOLDOWN: (it) => {
       sendOk(it, "Reg", recover(it));
-      it.wait(8n * DAY);
+      it.wait(31n * DAY);
       code(it, "Reg", recover(it, "Mia", "newer"));
     },
     ...keyRefusals((it, key) => code(it, "Reg", { ...recover(it), key })),
   },
   "participant.object": {
-    ok: (it) => contested(it),
+    ok: (it) => code(recovering(it), "Mia", OBJECT),
     WRONG_STATUS: (it) => code(it, "Mia", OBJECT),
-    NOT_PERMITTED: (it) => {
-      sendOk(contested(it), "Reg2", second(it));
-      code(it, "Mia", OBJECT);
-    },
   },
   "participant.recoverSecond": {
-    ok: (it) => code(contested(it), "Reg2", second(it)),
-    ROLE_MISSING: (it) => code(contested(it), "Cy", second(it)),
-    NOT_VERIFIED: (it) => [unverify(contested(it), "Reg2"), code(it, "Reg2", second(it))],
+    ok: (it) => code(recovering(it), "Reg2", second(it)),
+    ROLE_MISSING: (it) => code(recovering(it), "Cy", second(it)),
+    NOT_VERIFIED: (it) => [unverify(recovering(it), "Reg2"), code(it, "Reg2", second(it))],
     SAME_PARTY: (it) => code(it, "Reg", second(it, "Reg")),
     NOT_FOUND: (it) => code(it, "Reg2", { ...second(it), participant: UNKNOWN_ACCOUNT }),
     WRONG_STATUS: (it) => code(it, "Reg2", second(it)),
-    KEY_MISMATCH: (it) => code(contested(it), "Reg2", { ...second(it), key: keyOf("newer") }),
-    NOT_INDEPENDENT: (it) => code(contested(it), "Reg", second(it)),
+    KEY_MISMATCH: (it) => code(recovering(it), "Reg2", { ...second(it), key: keyOf("newer") }),
+    NOT_INDEPENDENT: (it) => code(recovering(it), "Reg", second(it)),
   },
 });
 
@@ -250,7 +245,7 @@ const TIMERS = casesOf(setup, {
   "participant.recoveryKeyActivates": {
     ok: (it) => [sendOk(it, "Mia", recoveryKey(it, it.id("Mia"), "recovery key")), it.wait(4n * DAY)],
   },
-  "participant.recoveryDue": { ok: (it) => [sendOk(it, "Reg", recover(it)), it.wait(8n * DAY)] },
+  "participant.recoveryDue": { ok: (it) => [sendOk(recovering(it), "Reg2", second(it)), it.wait(8n * DAY)] },
 });
 
 const DEFERRED_TIMERS = casesOf((options) => setup({ ...options, blockTimersMax: 0 }), {
@@ -262,7 +257,7 @@ const DEFERRED_TIMERS = casesOf((options) => setup({ ...options, blockTimersMax:
   },
   "participant.recoverSecond": {
     DEADLINE_PASSED: (it) => {
-      contested(it).sendAny({ by: "Reg2", ops: [second(it)], time: overdue(it) });
+      recovering(it).sendAny({ by: "Reg2", ops: [second(it)], time: overdue(it) });
     },
   },
 });

@@ -19,6 +19,7 @@ import {
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
+import { requestedOperations } from "../../src/engine/staff.ts";
 import { claimDigest } from "../../src/modules/designs/versions.ts";
 import { possessionDigest, profileSchema } from "../../src/modules/identity/key-registry.ts";
 import { consentDigest } from "../../src/modules/identity/participants.ts";
@@ -133,6 +134,10 @@ export class Names {
       case "claim": {
         const content = { contentDigest: digestOf(second), salt: digestOf(more[0] ?? "") };
         return claimDigest(this.ledger.chain, this.participant(first, fail), content);
+      }
+      case "transfer": {
+        const op = { kind: "pay.transfer", to: this.participant(first, fail), currency: "EUR" };
+        return encode(requestedOperations(this.ledger.registry), [{ ...op, amount: Number(second) }]);
       }
       case "doubleVote":
         return doubleVote(this.ledger, first);

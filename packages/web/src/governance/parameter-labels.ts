@@ -77,7 +77,6 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   rotationObjection: { group: "accounts", label: "Time in which a previous key can object" },
   recoveryKeyDelay: { group: "accounts", label: "Delay before a new recovery key is active" },
   recoveryDelay: { group: "accounts", label: "Delay before an account is recovered" },
-  recoverySecondDelay: { group: "accounts", label: "Delay of a recovery after an objection" },
   recoveryCooldown: { group: "accounts", label: "Wait between two recoveries" },
   proposalTerm: { group: "governance", label: "Longest voting period" },
   parametersDelay: { group: "governance", label: "Delay before a parameter changes" },

@@ -5,8 +5,12 @@ import { entry, type InboxContext, type InboxEntry } from "../inbox-rule.ts";
 
 /** For the participant's own record. */
 export function* accountEntries({ recovery, pendingRecoveryKey }: Participant): Iterable<InboxEntry> {
-  if (recovery !== undefined && !recovery.objected)
-    yield entry("participant.object", recovery.due, "A registrar's new key replaces yours.");
+  if (recovery !== undefined) {
+    const otherwise = recovery.second
+      ? "The new key replaces yours."
+      : "A second registrar can confirm the new key until then.";
+    yield entry("participant.object", recovery.due, otherwise);
+  }
   else if (pendingRecoveryKey !== undefined)
     yield entry("participant.object", pendingRecoveryKey.due, "The new recovery key takes effect.");
 }

@@ -49,6 +49,7 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "participant.recoverSecond",
   "session.revoke",
   "delegation.revoke",
+  "notification.set",
   "machine.rotate",
   "machine.suspend",
   "machine.retire",

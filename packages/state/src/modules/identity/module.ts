@@ -1,8 +1,10 @@
 import type { Module } from "../../engine/module.ts";
+import * as approvals from "./approvals.ts";
 import * as credentials from "./credentials.ts";
 import * as delegations from "./delegations.ts";
 import * as equipment from "./equipment.ts";
 import { reportCondition } from "./machine-conditions.ts";
+import { setNotifier } from "./notifications.ts";
 import * as keys from "./participant-keys.ts";
 import * as participants from "./participants.ts";
 import { setServer } from "./servers.ts";
@@ -43,6 +45,11 @@ export const identityModule = {
     "delegation.offer": delegations.offer,
     "delegation.accept": delegations.accept,
     "delegation.revoke": delegations.revoke,
+    "delegation.invite": delegations.invite,
+    "approval.request": approvals.request,
+    "approval.approve": approvals.approve,
+    "approval.reject": approvals.reject,
+    "notification.set": setNotifier,
     "credential.issue": credentials.issue,
     "credential.revoke": credentials.revoke,
   },

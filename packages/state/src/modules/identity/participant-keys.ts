@@ -145,11 +145,10 @@ export function dropPendingRecoveryKey(ctx: Context, id: Id<"acct">): void {
   updateParticipant(ctx, id, { pendingRecoveryKey: undefined });
 }
 
-// I-7: a registrar can give a participant a new key after the old one is lost or stolen.
+// I-7: two independent registrars can give a participant a new key after the old one is lost.
 //
-// The registrar may be dishonest, so the participant gets time to object. The objection may come from a
-// thief, so a second registrar can overrule it. Only the recovery key, which is kept offline, can stop the
-// recovery after that.
+// Both may be dishonest or deceived, so the delay starts only when the second has confirmed, and any key of
+// the participant can veto the recovery until the end.
 //
 // Recovery discards whatever a thief may have set up: a pending recovery key when it starts, and the previous
 // key, sessions and delegations when it completes.
@@ -187,12 +186,11 @@ export const recoveryDue = timer({
   number: 103,
   fields: { participant: acct },
   description:
-    "Complete a recovery that drew no objection or was confirmed by a second registrar, if its registrars still hold the role. Otherwise cancel it.",
+    "Complete a recovery that a second registrar has confirmed, if both registrars still hold the role. Otherwise cancel it.",
   events: [recovered, recoveryStopped, delegationRevoked],
   run(ctx, { participant: id }) {
-    const { key, registrar, objected: isObjected, second } = requireRecovery(ctx, id);
-    const registrarsValid = [registrar, second ?? registrar].every((it) => isRegistrar(ctx, it));
-    if ((isObjected && second === undefined) || !registrarsValid) {
+    const { key, registrar, second } = requireRecovery(ctx, id);
+    if (second === undefined || ![registrar, second].every((it) => isRegistrar(ctx, it))) {
       abandonRecovery(ctx, id);
       return;
     }
@@ -247,7 +245,7 @@ export const recover = operation({
   fields: { participant: acct, key: publicKey, proof: proofSchema },
   who: "A registrar other than the participant",
   description:
-    "Start recovering a participant's account with a new key. The key takes effect after a delay (the `recoveryDelay` parameter) unless the participant objects. Refused during another recovery, and for a period after it (`recoveryCooldown`).",
+    "Start recovering a participant's account with a new key. A second registrar must confirm it within the `recoveryCooldown` parameter. Refused during another recovery, and for a period after it (`recoveryCooldown`).",
   codes: ["SAME_PARTY", "COOLDOWN"],
   events: [recoveryStarted],
   by: ["key"],
@@ -263,10 +261,10 @@ export const recover = operation({
     // Register the key now so that it cannot be registered for anything else during the delay.
     const record = { kind: "participant", id } as const;
     claimKey(ctx, { algorithm: "ed25519", key, record, binding: id, proof });
-    const due = fromNow(ctx, "recoveryDelay");
-    // A recovery key set by a thief would survive the recovery and could overrule the second registrar.
+    const due = fromNow(ctx, "recoveryCooldown");
+    // A recovery key set by a thief would survive the recovery and could replace the new key.
     dropPendingRecoveryKey(ctx, id);
-    advanceRecovery(ctx, id, { key, registrar: ctx.acting, second: undefined, due, objected: false });
+    advanceRecovery(ctx, id, { key, registrar: ctx.acting, second: undefined, due });
     ctx.emit(recoveryStarted, { participant: id, key, by: ctx.acting, due });
   },
 });
@@ -277,7 +275,7 @@ export const raiseObjection = operation({
   fields: { to: choice(OBJECTION_TARGETS) },
   who: "The participant, with its current, previous or recovery key",
   description:
-    "Object to a pending recovery key or to a recovery of your account. The pending key is discarded. The recovery continues only if a second registrar confirms it, and then only your recovery key can stop it.",
+    "Object to a pending recovery key or to a recovery of your account. The pending key is discarded, or the recovery ends.",
   events: [objected, recoveryStopped],
   alwaysAllowed: true,
   by: ["key", "previous", "recovery"],
@@ -299,15 +297,8 @@ function objectToRecoveryKey(ctx: Context, id: Id<"acct">): void {
 function objectToRecovery(ctx: Context, id: Id<"acct">): void {
   const recovery = requireRecovery(ctx, id);
   check(ctx.now <= recovery.due, "DEADLINE_PASSED");
-  if (recovery.second !== undefined) {
-    check(ctx.via === "recovery", "NOT_PERMITTED");
-    ctx.emit(objected, { participant: id, to: "recovery" });
-    stopRecovery(ctx, id);
-    return;
-  }
-  check(!recovery.objected, "WRONG_STATUS", { reason: "the owner has already objected" });
-  advanceRecovery(ctx, id, { ...recovery, objected: true, due: fromNow(ctx, "recoveryCooldown") });
   ctx.emit(objected, { participant: id, to: "recovery" });
+  stopRecovery(ctx, id);
 }
 
 export const recoverSecond = operation({
@@ -316,7 +307,7 @@ export const recoverSecond = operation({
   fields: { participant: acct, key: publicKey },
   who: "A second registrar, independent of the first and other than the participant",
   description:
-    "Confirm a recovery that the participant objected to, naming the same key as the first registrar. You have a limited time after the objection (the `recoveryCooldown` parameter). The key takes effect after a further delay (`recoverySecondDelay`).",
+    "Confirm a recovery, naming the same key as the first registrar. The key takes effect after a delay (the `recoveryDelay` parameter) unless the participant objects.",
   codes: ["SAME_PARTY", "KEY_MISMATCH"],
   events: [recoverySeconded],
   by: ["key"],
@@ -324,14 +315,14 @@ export const recoverSecond = operation({
     requireRole(ctx, ctx.acting, "registrar");
     check(!equalBytes(id, ctx.acting), "SAME_PARTY");
     const recovery = requireRecovery(ctx, id);
-    check(recovery.objected && recovery.second === undefined, "WRONG_STATUS", {
-      reason: "the recovery needs no second registrar",
+    check(recovery.second === undefined, "WRONG_STATUS", {
+      reason: "the recovery is already confirmed",
     });
     check(ctx.now <= recovery.due, "DEADLINE_PASSED");
     // The second registrar vouches for this specific key, not for whichever recovery is in progress.
     check(equalBytes(recovery.key, key), "KEY_MISMATCH");
     requireIndependent(ctx, recovery.registrar, ctx.acting);
-    const due = fromNow(ctx, "recoverySecondDelay");
+    const due = fromNow(ctx, "recoveryDelay");
     advanceRecovery(ctx, id, { ...recovery, second: ctx.acting, due });
     ctx.emit(recoverySeconded, { participant: id, by: ctx.acting, due });
   },

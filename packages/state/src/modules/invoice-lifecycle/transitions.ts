@@ -31,6 +31,7 @@ type Debt = Pick<
  */
 export function issueInvoice(ctx: Context, debt: Debt, period: Duration): Id<"inv"> {
   const { debtor, creditor, origin, order, currency, amount } = debt;
+  ctx.countOutflow(debtor, currency, amount);
   const [invoice, receivable] = [ctx.newId("inv"), ctx.newId("rcv")];
   const dueAt = addNanos(ctx.now, period);
   const balance = { unpaid: amount, interest: ZERO, paid: ZERO, status: "OPEN" } as const;

@@ -199,7 +199,8 @@ function drawHold(ctx: Context, id: Id<"hold">, amount: Amount): Hold {
 /** Pays money from a hold into the payee's free balance. Does nothing if the amount is zero. */
 export function postHold(ctx: Context, id: Id<"hold">, to: Id<"acct">, amount: Amount): void {
   if (amount === 0) return;
-  const { currency } = drawHold(ctx, id, amount);
+  const { payer, currency } = drawHold(ctx, id, amount);
+  if (!equalBytes(payer, to)) ctx.countOutflow(payer, currency, amount);
   credit(ctx, to, currency, amount);
 }
 
@@ -221,7 +222,9 @@ export function moveHold(
   amount: Amount,
   into: Id<"hold"> | Pick<NewHold, "payer" | "owner">,
 ): Id<"hold"> {
-  const { currency } = drawHold(ctx, id, amount);
+  const { payer, currency } = drawHold(ctx, id, amount);
+  // I-21: the new hold has other terms, such as the maker whose bid a staff member chose.
+  ctx.countOutflow(payer, currency, amount);
   const isExisting = into instanceof Uint8Array;
   const to = isExisting ? into : ctx.newId("hold");
   const before = isExisting

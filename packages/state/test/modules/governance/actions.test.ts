@@ -111,9 +111,6 @@ describe("params.set", () => {
     expect(findParameterConflict(lookup({ windowMin: 31n * DAY }))).toBe("windowMin ≤ windowMax");
     expect(findParameterConflict(lookup({ deadlineMax: 30n * DAY - 1n }))).toBe("windowMax ≤ deadlineMax");
     expect(findParameterConflict(lookup({ revealMin: 731n * DAY }))).toBe("revealMin ≤ deadlineMax");
-    expect(findParameterConflict(lookup({ recoveryDelay: 15n * DAY }))).toBe(
-      "recoveryDelay ≤ recoverySecondDelay",
-    );
   });
 
   test("G-5 shortening the delay does not affect proposals that have already passed", () => {

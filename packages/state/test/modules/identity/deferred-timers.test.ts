@@ -39,7 +39,9 @@ test("L-11 I-7 a late objection or confirmation is refused even if the recovery 
   const mia = first.id("Mia");
   const recover = (ledger: Ledger) =>
     ({ kind: "participant.recover", participant: mia, ...newKey(ledger, mia, "new") }) as const;
+  const join = { kind: "participant.recoverSecond", participant: mia, key: keyOf("new") } as const;
   sendOk(first, "Reg", recover(first));
+  sendOk(first, "Reg2", join);
   const due = must(participantOf(first, mia).recovery, "a recovery").due;
   exhaustTimerBudget(first, due);
   expect(codeAt(first, "Mia", after(due), object)).toBe("DEADLINE_PASSED");
@@ -49,10 +51,8 @@ test("L-11 I-7 a late objection or confirmation is refused even if the recovery 
 
   const second = oneTimerLedger();
   sendOk(second, "Reg", recover(second));
-  sendOk(second, "Mia", object);
   const end = must(participantOf(second, mia).recovery, "a recovery").due;
   exhaustTimerBudget(second, end);
-  const join = { kind: "participant.recoverSecond", participant: mia, key: keyOf("new") } as const;
   expect(codeAt(second, "Reg2", after(end), join)).toBe("DEADLINE_PASSED");
   second.wait(SECOND);
   expect(participantOf(second, mia)).toMatchObject({ key: keyOf("Mia"), recovery: undefined });

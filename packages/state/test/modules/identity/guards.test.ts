@@ -49,11 +49,11 @@ test("L-8 a delegate belongs to the grantor's group only while the delegation is
   expect(areIndependent(ledger, "Mia", "Ivo")).toBe(true);
   const scope = { ops: [1], objects: undefined, limits: [], until: ledger.now };
   const id = toId("dlgt", new Uint8Array(20));
-  ledger.plant(delegations, pair, { id, accepted: true, ...scope });
+  ledger.plant(delegations, pair, { id, accepted: true, ...scope, staff: undefined });
   expect(areIndependent(ledger, "Mia", "Ivo")).toBe(false);
-  ledger.plant(delegations, pair, { id, accepted: false, ...scope });
+  ledger.plant(delegations, pair, { id, accepted: false, ...scope, staff: undefined });
   expect(areIndependent(ledger, "Mia", "Ivo")).toBe(true);
-  ledger.plant(delegations, pair, { id, accepted: true, ...scope });
+  ledger.plant(delegations, pair, { id, accepted: true, ...scope, staff: undefined });
   ledger.wait(1n);
   expect(areIndependent(ledger, "Mia", "Ivo")).toBe(true);
 });

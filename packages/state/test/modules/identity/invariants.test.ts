@@ -92,18 +92,8 @@ const PLANTED_FAULTS: readonly (readonly [expected: string, plant: (world: World
     (world) => {
       const due = later(world.ledger, 9n);
       const registrar = world.ledger.id("Reg");
-      const recovery = { key: keyOf("Mia"), registrar, second: undefined, due, objected: false };
+      const recovery = { key: keyOf("Mia"), registrar, second: undefined, due };
       change(world, { recovery });
-    },
-  ],
-  [
-    "recovery has a second registrar but no objection",
-    (world) => {
-      const due = later(world.ledger, 9n);
-      const [registrar, second] = [world.ledger.id("Reg"), world.ledger.id("Reg2")];
-      change(world, {
-        recovery: { key: keyOf("Mia"), registrar, second, due, objected: false },
-      });
     },
   ],
   ["has 2 open objects, but openObjects is 1", (world) => change(world, { openObjects: 1 })],

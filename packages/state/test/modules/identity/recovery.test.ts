@@ -9,6 +9,7 @@ import {
   roleWithdrawn,
 } from "../../../src/modules/identity/participants.ts";
 import { delegations } from "../../../src/records/identity.ts";
+import { plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";
@@ -29,7 +30,7 @@ import {
 } from "./world.ts";
 
 const registry = probeRegistry([], [recoveryStopped]);
-const [FIRST_STAGE, SECOND_STAGE, COOLDOWN] = [7n * DAY, 14n * DAY, 30n * DAY];
+const [DELAY, COOLDOWN] = [7n * DAY, 30n * DAY];
 const object = { kind: "participant.object", to: "recovery" } as const;
 
 function recover(ledger: Ledger, key = "new", name = "Mia") {
@@ -45,20 +46,27 @@ function currentKey(ledger: Ledger): Uint8Array {
   return participantOf(ledger, ledger.id("Mia")).key;
 }
 
-/** A ledger in which Mia has a recovery key and has objected to a recovery started by Reg. */
-function objectedLedger(): Ledger {
+/** A ledger in which Mia has a recovery key, and Reg has started a recovery. */
+function startedLedger(): Ledger {
   const ledger = new Ledger({ registry });
   sendOk(ledger, "Mia", recoveryKey(ledger, ledger.id("Mia"), "recovery key"));
   ledger.wait(72n * HOUR);
   sendOk(ledger, "Reg", recover(ledger));
-  sendOk(ledger, "Mia", object);
   return ledger;
 }
 
-test("I-7 without an objection the new key replaces the old one after 7 days", () => {
-  const ledger = fundedLedger({ Mia: 1_000 }, { registry });
-  const due = later(ledger, FIRST_STAGE + SECOND);
+function recoverWithBoth(ledger: Ledger): void {
   sendOk(ledger, "Reg", recover(ledger));
+  sendOk(ledger, "Reg2", second(ledger));
+}
+
+test.each(["VERIFIED", "ADMITTED"] as const)("I-7 a %s account gets the new key 7 days after the confirmation", (status) => {
+  const ledger = fundedLedger({ Mia: 1_000 }, { registry });
+  plantAccount(ledger, ledger.id("Mia"), { status });
+  sendOk(ledger, "Reg", recover(ledger));
+  ledger.wait(2n * DELAY);
+  const due = later(ledger, DELAY + SECOND);
+  sendOk(ledger, "Reg2", second(ledger));
   expectInvariants(ledger);
   const pay = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(1) } as const;
   expect(code(ledger, "new", pay)).toBe("UNKNOWN_SENDER");
@@ -76,8 +84,6 @@ test("I-7 only a registrar can start a recovery, for another participant, and on
   expect(code(ledger, "Reg2", second(ledger))).toBe("WRONG_STATUS");
   sendOk(ledger, "Reg", recover(ledger));
   expect(code(ledger, "Reg2", recover(ledger, "other"))).toBe("WRONG_STATUS");
-  // A second registrar cannot change the delay unless there was an objection.
-  expect(code(ledger, "Reg2", second(ledger))).toBe("WRONG_STATUS");
 });
 
 test("I-7 the key of a pending recovery cannot be registered for anything else", () => {
@@ -95,31 +101,34 @@ test("I-7 an objection is accepted through the due time and refused after it", (
     [1n, "UNKNOWN_SENDER"],
   ] as const) {
     const ledger = new Ledger({ registry });
-    const due = later(ledger, FIRST_STAGE + SECOND);
-    sendOk(ledger, "Reg", recover(ledger));
+    const due = later(ledger, DELAY + 2n * SECOND);
+    recoverWithBoth(ledger);
     expect(codeAt(ledger, "Mia", Nanos.of(due + after), object)).toBe(expected);
     expect(currentKey(ledger)).toEqual(keyOf(after === 0n ? "Mia" : "new"));
     expectInvariants(ledger);
   }
 });
 
-test("I-7 the current, previous or recovery key can object once in the first stage", () => {
+test("I-7 the current, previous or recovery key can veto a confirmed recovery", () => {
   for (const signer of ["Mia", "second", "recovery key"]) {
     const ledger = new Ledger({ registry });
     const mia = ledger.id("Mia");
     sendOk(ledger, "Mia", recoveryKey(ledger, mia, "recovery key"));
     ledger.wait(72n * HOUR);
     sendOk(ledger, "Mia", rotation(ledger, mia, "second"));
-    sendOk(ledger, "Reg", recover(ledger));
+    recoverWithBoth(ledger);
     sendOk(ledger, signer, object);
+    expect(lastEvents(ledger)).toEqual(["participant.objected", "participant.recoveryStopped"]);
     expect(code(ledger, "second", object)).toBe("WRONG_STATUS");
-    expect(participantOf(ledger, mia).recovery?.objected).toBe(true);
+    expect(code(ledger, "Reg2", { ...second(ledger), participant: mia })).toBe("WRONG_STATUS");
+    ledger.wait(COOLDOWN);
+    expect(participantOf(ledger, mia).key).toEqual(keyOf("second"));
     expectInvariants(ledger);
   }
 });
 
-test("I-7 a contested recovery lapses after 30 days without a second registrar, and a 30-day cooldown follows", () => {
-  const ledger = objectedLedger();
+test("I-7 a recovery lapses after 30 days without a second registrar, and a 30-day cooldown follows", () => {
+  const ledger = startedLedger();
   const due = later(ledger, COOLDOWN);
   expect(code(ledger, "Reg", recover(ledger, "other"))).toBe("WRONG_STATUS");
   const at = (after: bigint) => Nanos.of(due + after);
@@ -136,7 +145,7 @@ test("I-7 a contested recovery lapses after 30 days without a second registrar, 
 });
 
 test("I-7 the second registrar must be independent of the first and confirm the same key", () => {
-  const ledger = objectedLedger();
+  const ledger = startedLedger();
   expect(code(ledger, "Reg", second(ledger))).toBe("NOT_INDEPENDENT");
   expect(code(ledger, "Cy", second(ledger))).toBe("ROLE_MISSING");
   expect(code(ledger, "Reg2", second(ledger, "other"))).toBe("KEY_MISMATCH");
@@ -149,12 +158,11 @@ test("I-7 a registrar cannot confirm its own recovery", () => {
   const ledger = new Ledger({ registry });
   const reg2 = ledger.id("Reg2");
   sendOk(ledger, "Reg", recover(ledger, "new", "Reg2"));
-  sendOk(ledger, "Reg2", object);
   expect(code(ledger, "Reg2", { ...second(ledger), participant: reg2 })).toBe("SAME_PARTY");
 });
 
 test("I-7 a registrar that shares an affiliate with the first cannot confirm a recovery", () => {
-  const ledger = objectedLedger();
+  const ledger = startedLedger();
   sendOk(ledger, "Reg", registration(ledger, "Holding", "Reg"));
   const affiliateWith = (other: string) =>
     ({
@@ -168,30 +176,12 @@ test("I-7 a registrar that shares an affiliate with the first cannot confirm a r
   expect(code(ledger, "Reg2", second(ledger))).toBe("NOT_INDEPENDENT");
 });
 
-test("I-7 in the second stage only the recovery key can object, until the due time", () => {
-  const ledger = objectedLedger();
-  const mia = ledger.id("Mia");
-  sendOk(ledger, "Mia", rotation(ledger, mia, "thief"));
-  const due = later(ledger, SECOND_STAGE + SECOND);
-  sendOk(ledger, "Reg2", second(ledger));
-  expect([code(ledger, "thief", object), code(ledger, "Mia", object)]).toEqual([
-    "NOT_PERMITTED",
-    "NOT_PERMITTED",
-  ]);
-  expect(codeAt(ledger, "recovery key", due, object)).toBe("ok");
-  expect(lastEvents(ledger)).toEqual(["participant.objected", "participant.recoveryStopped"]);
-  expect(participantOf(ledger, mia).recovery).toBeUndefined();
-  ledger.wait(DAY);
-  expect(currentKey(ledger)).toEqual(keyOf("thief"));
-  expectInvariants(ledger);
-});
-
-test("I-7 the new key takes effect 14 days after confirmation despite rotations, and the recovery key is kept", () => {
-  const ledger = objectedLedger();
+test("I-7 the new key takes effect despite rotations, and the recovery key is kept", () => {
+  const ledger = startedLedger();
   const mia = ledger.id("Mia");
   sendOk(ledger, "Reg2", second(ledger));
   sendOk(ledger, "Mia", rotation(ledger, mia, "thief"));
-  ledger.wait(SECOND_STAGE);
+  ledger.wait(DELAY);
   expect(participantOf(ledger, mia)).toMatchObject({
     key: keyOf("new"),
     recoveryKey: keyOf("recovery key"),
@@ -217,9 +207,9 @@ test("I-7 a recovery removes sessions, delegations and the pending recovery key 
   const late = acceptance("Max");
   sendOk(ledger, "Moe", acceptance("Moe"));
   sendOk(ledger, "Mia", recoveryKey(ledger, mia, "thief's recovery key"));
-  sendOk(ledger, "Reg", recover(ledger));
+  recoverWithBoth(ledger);
   expect(code(ledger, "Mia", recoveryKey(ledger, mia, "thief's second recovery key"))).toBe("WRONG_STATUS");
-  ledger.wait(FIRST_STAGE);
+  ledger.wait(DELAY);
   expect(currentKey(ledger)).toEqual(keyOf("new"));
   const pay = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(1) } as const;
   expect(code(ledger, "gate", pay)).toBe("SESSION_OVER");
@@ -233,8 +223,8 @@ test("I-7 a recovery removes sessions, delegations and the pending recovery key 
 test("I-7 a completed recovery clears the previous key and its timer", () => {
   const ledger = new Ledger({ registry });
   const mia = ledger.id("Mia");
-  sendOk(ledger, "Reg", recover(ledger));
-  ledger.wait(FIRST_STAGE - DAY);
+  recoverWithBoth(ledger);
+  ledger.wait(DELAY - DAY);
   sendOk(ledger, "Mia", rotation(ledger, mia, "thief"));
   ledger.wait(DAY);
   for (const key of ["Mia", "thief"]) expect(code(ledger, key, object)).toBe("UNKNOWN_SENDER");
@@ -244,12 +234,12 @@ test("I-7 a completed recovery clears the previous key and its timer", () => {
 });
 
 test("I-7 no recovery can start within 30 days of a stopped or completed one", () => {
-  const stopped = objectedLedger();
+  const stopped = startedLedger();
   sendOk(stopped, "Reg2", second(stopped));
   sendOk(stopped, "recovery key", object);
   const succeeded = new Ledger({ registry });
-  sendOk(succeeded, "Reg", recover(succeeded));
-  succeeded.wait(FIRST_STAGE);
+  recoverWithBoth(succeeded);
+  succeeded.wait(DELAY);
   for (const ledger of [stopped, succeeded]) {
     const until = participantOf(ledger, ledger.id("Mia")).recoveryBarredUntil ?? expect.fail();
     expect(until > ledger.now).toBe(true);
@@ -262,10 +252,9 @@ test("I-7 no recovery can start within 30 days of a stopped or completed one", (
 test("I-7 governance can stop a recovery at every stage", () => {
   const stages = [
     (ledger: Ledger) => sendOk(ledger, "Reg", recover(ledger)),
-    (ledger: Ledger) => sendOk(ledger, "Mia", object),
     (ledger: Ledger) => sendOk(ledger, "Reg2", second(ledger)),
   ];
-  for (const stage of [1, 2, 3]) {
+  for (const stage of [1, 2]) {
     const ledger = new Ledger({ registry });
     const mia = ledger.id("Mia");
     for (const advance of stages.slice(0, stage)) advance(ledger);
@@ -280,15 +269,13 @@ test("I-7 governance can stop a recovery at every stage", () => {
 test("I-7 a recovery fails if one of its registrars is suspended or loses the role", () => {
   const events = [recoveryStopped, participantSuspended, roleWithdrawn];
   const endRole = (ctx: Context, id: Id<"acct">) => executeRoleWithdraw(ctx, id, "registrar");
-  for (const stage of [1, 2]) {
+  for (const name of ["Reg", "Reg2"]) {
     for (const disqualify of [confirmSuspension, endRole]) {
       const ledger = new Ledger({ registry: probeRegistry([], events) });
-      sendOk(ledger, "Reg", recover(ledger));
-      if (stage === 2) sendOk(ledger, "Mia", object);
-      if (stage === 2) sendOk(ledger, "Reg2", second(ledger));
-      const registrar = ledger.id(stage === 1 ? "Reg" : "Reg2");
+      recoverWithBoth(ledger);
+      const registrar = ledger.id(name);
       expect(probe(ledger, "Cert", (ctx) => disqualify(ctx, registrar))).toBe("ok");
-      ledger.wait(SECOND_STAGE);
+      ledger.wait(DELAY);
       expect(currentKey(ledger)).toEqual(keyOf("Mia"));
       expect(participantOf(ledger, ledger.id("Mia")).recovery).toBeUndefined();
       expectInvariants(ledger);
@@ -302,10 +289,12 @@ test("I-7 a suspended participant can object and can be recovered", () => {
   sendOk(ledger, "Reg", recover(ledger, "new", "Nia"));
   sendOk(ledger, "Reg", { kind: "participant.suspend", participant: ledger.id("Nia") });
   sendOk(ledger, "Nia", object);
-  const join = { ...second(ledger), participant: ledger.id("Nia") };
+  plantAccount(ledger, ledger.id("Nia"), { recoveryBarredUntil: undefined });
+  sendOk(ledger, "Reg", recover(ledger, "newer", "Nia"));
+  const join = { ...second(ledger, "newer"), participant: ledger.id("Nia") };
   sendOk(ledger, "Reg2", join);
-  ledger.wait(SECOND_STAGE);
-  expect(participantOf(ledger, ledger.id("Nia"))).toMatchObject({ key: keyOf("new"), status: "SUSPENDED" });
+  ledger.wait(DELAY);
+  expect(participantOf(ledger, ledger.id("Nia"))).toMatchObject({ key: keyOf("newer"), status: "SUSPENDED" });
   expectInvariants(ledger);
 });
 

@@ -283,7 +283,7 @@ export class Walk {
     }
     if (kind === "recoverSecond") {
       // Prefer a participant whose recovery needs confirmation.
-      const waiting = this.people.filter((id) => this.ledger.view.get(participants, id)?.recovery?.objected);
+      const waiting = this.people.filter((id) => this.ledger.view.get(participants, id)?.recovery);
       const chosen = waiting.length > 0 ? this.pick(waiting) : participant;
       const key = this.ledger.view.get(participants, chosen)?.recovery?.key ?? keyOf("nobody's");
       return { kind: "participant.recoverSecond", participant: chosen, key };

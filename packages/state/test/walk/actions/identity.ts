@@ -1,4 +1,4 @@
-import { DAY, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
+import { DAY, Duration, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { registry } from "../../../src/modules/all.ts";
 import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identity/key-registry.ts";
 import type { identityModule } from "../../../src/modules/identity/module.ts";
@@ -154,7 +154,7 @@ function startRecovery(world: World): WalkAction {
 function confirmRecovery(world: World): WalkAction | undefined {
   const participant = pickParticipant(
     world,
-    (it) => it.recovery?.objected === true && it.recovery.second === undefined,
+    (it) => it.recovery !== undefined && it.recovery.second === undefined,
   );
   const recovery = participant === undefined ? undefined : world.participant(participant).recovery;
   if (participant === undefined || recovery === undefined) return undefined;
@@ -233,6 +233,17 @@ function sessionRevoke(world: World): WalkAction | undefined {
 function delegationOffer(world: World): WalkAction {
   const from = grantor(world);
   return world.by(from, { kind: "delegation.offer", to: world.otherThan(from), ...scope(world) });
+}
+
+function inviteViewer(world: World): WalkAction {
+  const from = grantor(world);
+  const terms = { role: "viewer", limit: undefined, period: Duration.of(DAY) } as const;
+  const until = world.deadline(100n * DAY);
+  return world.by(from, { kind: "delegation.invite", to: world.otherThan(from), ...terms, until });
+}
+
+function decideUnknown(world: World, kind: "approval.approve" | "approval.reject"): WalkAction {
+  return world.by(world.anyParticipant(), { kind, approval: world.unknownId("aprq") });
 }
 
 function delegationAccept(world: World): WalkAction | undefined {
@@ -348,6 +359,23 @@ export const identityActions: ActionTable<keyof (typeof identityModule)["operati
   "delegation.offer": [1.5, delegationOffer],
   "delegation.accept": [2, delegationAccept],
   "delegation.revoke": [0.5, delegationRevoke],
+  "delegation.invite": [0.5, inviteViewer],
+  // The tests in modules/identity/staff.test.ts cover staff that act for a company.
+  "approval.request": [
+    0.1,
+    (world) =>
+      world.by(world.anyParticipant(), { kind: "approval.request", operations: Uint8Array.of(0x90), cost: undefined }),
+  ],
+  "approval.approve": [0.1, (world) => decideUnknown(world, "approval.approve")],
+  "approval.reject": [0.1, (world) => decideUnknown(world, "approval.reject")],
+  "notification.set": [
+    0.3,
+    (world) =>
+      world.by(world.anyParticipant(), {
+        kind: "notification.set",
+        registrar: world.chance(0.7) ? world.withRole("registrar") : undefined,
+      }),
+  ],
   "credential.issue": [1, credentialIssue],
   "participant.setServer": [0.5, setServer],
   "credential.revoke": [0.7, credentialRevoke],

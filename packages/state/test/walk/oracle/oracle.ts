@@ -127,7 +127,7 @@ const UNPREDICTABLE_CODES: ReadonlySet<string> = new Set([
 ]);
 
 /** The oracle applies the effects of these operations but does not check their refusals. */
-const TRUSTED_OPS: ReadonlySet<string> = new Set(["participant.close", "session.grant", "delegation.offer"]);
+const TRUSTED_OPS: ReadonlySet<string> = new Set(["participant.close", "session.grant", "delegation.offer", "delegation.invite"]);
 
 /** L-8: records the spending limits of a session or delegation. */
 function setLimits(ctx: OracleContext, scope: string, limits: Scope["limits"]): Effect {
@@ -379,6 +379,7 @@ export class Oracle {
     if (op.kind === "participant.close") return () => void ctx.model.closed.add(ctx.acting ?? "");
     if (op.kind === "session.grant") return setLimits(ctx, ctx.newId("sess"), op.limits);
     if (op.kind === "delegation.offer") return setLimits(ctx, `${ctx.acting} ${show(op.to)}`, op.limits);
+    if (op.kind === "delegation.invite") return setLimits(ctx, `${ctx.acting} ${show(op.to)}`, []);
     for (const effect of [
       paymentEffect(ctx, op),
       rewardEffect(ctx, op, this.state),

@@ -19,11 +19,13 @@ import { rewardSamples } from "./rewards.ts";
 import { rfqSamples } from "./rfqs.ts";
 import type { Samples } from "./sample.ts";
 import { sealSamples } from "./seals.ts";
+import { staffSamples } from "./staff.ts";
 import { unitSamples } from "./units.ts";
 
 /** Add a new module's samples here. */
 export const SAMPLES: readonly Samples[] = [
   identitySamples,
+  staffSamples,
   certificationSamples,
   materialsSamples,
   designSamples,

@@ -1,0 +1,139 @@
+/**
+ * I-21 to I-23: the checks and records that follow the last operation of a staff member's transaction. They run
+ * outside the handlers, so a handler that catches a refusal cannot mistake a limit for a failure of its own step.
+ */
+import {
+  Amount,
+  addNanos,
+  encode,
+  equalBytes,
+  type Id,
+  list,
+  must,
+  Nanos,
+  type Schema,
+} from "@touchmark/core";
+import { delegations, SPENDING_STEPS, type Staff } from "../records/identity.ts";
+import {
+  type ApprovalRequest,
+  type Outflow,
+  STAFF_ACTIONS_MAX,
+  STAFF_LOG_MAX,
+  type StaffAction,
+  spentBy,
+  staffActions,
+  staffLog,
+} from "../records/staff.ts";
+import { STAFF_RIGHTS } from "../records/staff-roles.ts";
+import type { Actor } from "./actor.ts";
+import type { Context, Operation } from "./module.ts";
+import { check, refuse } from "./refusal.ts";
+import type { Named, Registry } from "./registry.ts";
+import { OPS_MAX } from "./transaction.ts";
+
+export const STAFF_CHECK: Pick<Operation, "name" | "codes"> = {
+  name: "staff limit",
+  codes: ["APPROVAL_NEEDED", "APPROVAL_MISMATCH", "APPROVER_LIMIT"],
+};
+
+/** What a staff member's operations have done so far. */
+export type StaffEffect =
+  | ({ readonly kind: "outflow" } & Outflow)
+  | { readonly kind: "created"; readonly opIndex: number; readonly id: Uint8Array };
+
+/** The kinds of new record that get a list of actions. Other records get one when an operation names them. */
+export const TRACKED_ID_KINDS: readonly string[] = ["ordr", "rfq", "job"];
+
+/** The encoding of the operations in an approval request. The approval itself is one more operation. */
+export function requestedOperations(registry: Pick<Registry, "operationSchema">): Schema<readonly Named[]> {
+  return list(registry.operationSchema, 0, OPS_MAX - 1);
+}
+
+export function finishStaffTransaction(
+  ctx: Context,
+  registry: Registry,
+  { staffRole, approval, delegate }: Actor,
+  ops: readonly Named[],
+  effects: readonly StaffEffect[],
+): void {
+  const cost = totalOutflow(effects);
+  if (approval === undefined) {
+    const { requests } = STAFF_RIGHTS[must(staffRole, "the role of a staff member")];
+    const isAlone = !ops.some((op) => requests.includes(op.kind));
+    if (!isAlone || !chargeLimit(ctx, delegate, cost)) refuse("APPROVAL_NEEDED", { ...cost });
+  } else {
+    requireAsRequested(registry, approval, ops.slice(1), cost);
+    if (!chargeLimit(ctx, delegate, cost)) refuse("APPROVER_LIMIT", { ...cost });
+  }
+  const who = {
+    by: must(ctx.delegate, "the staff member"),
+    approvedBy: approval && (delegate ?? ctx.acting),
+    at: ctx.now,
+  };
+  for (const [opIndex, op] of ops.entries()) {
+    const { number: operation, objects } = registry.operation(op.kind);
+    const created = effects.flatMap((it) => (it.kind === "created" && it.opIndex === opIndex ? [it.id] : []));
+    for (const record of [...(objects?.(op) ?? []), ...created]) addAction(ctx, record, { ...who, operation });
+  }
+  const last = must(ops.at(-1), "an operation").kind;
+  // A request has its own record, and many of them must not push payments out of the log.
+  if (last.startsWith("approval.")) return;
+  const entry = { ...who, operation: registry.operation(last).number, cost, txid: ctx.cause };
+  ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));
+}
+
+function addAction(ctx: Context, record: Uint8Array, action: StaffAction): void {
+  const key = { company: ctx.acting, record };
+  ctx.put(staffActions, key, [...(ctx.get(staffActions, key) ?? []), action].slice(-STAFF_ACTIONS_MAX));
+}
+
+function totalOutflow(effects: readonly StaffEffect[]): Outflow | undefined {
+  const outflows = effects.filter((it) => it.kind === "outflow");
+  const currency = outflows[0]?.currency;
+  if (currency === undefined) return undefined;
+  check(
+    outflows.every((it) => it.currency === currency),
+    "NOT_PERMITTED",
+    { reason: "staff can spend only one currency per transaction" },
+  );
+  const amount = outflows.reduce((sum, it) => sum + it.amount, 0);
+  return Amount.is(amount) ? { currency, amount } : refuse("OVERFLOW");
+}
+
+function requireAsRequested(
+  registry: Registry,
+  request: ApprovalRequest,
+  ops: readonly Named[],
+  cost: Outflow | undefined,
+): void {
+  check(equalBytes(encode(requestedOperations(registry), ops), request.operations), "APPROVAL_MISMATCH");
+  if (cost === undefined) return;
+  const isCovered = cost.currency === request.cost?.currency && cost.amount <= request.cost.amount;
+  check(isCovered, "APPROVAL_MISMATCH", { ...cost });
+}
+
+/** Returns false if the limit is too low. The company's own key, which is no delegate, has no limit. */
+function chargeLimit(ctx: Context, member: Id<"acct"> | undefined, cost: Outflow | undefined): boolean {
+  if (member === undefined || cost === undefined) return true;
+  const pair = { from: ctx.acting, to: member };
+  const delegation = ctx.require(delegations, pair);
+  const staff = must(delegation.staff, "the limit of a staff member");
+  const { limit } = staff;
+  if (limit?.currency !== cost.currency || cost.amount > limit.amount - spentBy(staff, ctx.now)) return false;
+  ctx.put(delegations, pair, { ...delegation, staff: { ...staff, spent: withSpent(staff, ctx.now, cost) } });
+  return true;
+}
+
+/**
+ * An amount counts for at least one whole period, so the limit holds in every window of that length. Amounts
+ * from the same step of the period share an entry, which bounds the list.
+ */
+function withSpent({ spent, period }: Staff, now: Nanos, { amount }: Outflow): Staff["spent"] {
+  const step = period / BigInt(SPENDING_STEPS) + 1n;
+  const until = addNanos(Nanos.of(now - (now % step) + step), period);
+  const current = spent.filter((it) => now <= it.until);
+  const last = current.at(-1);
+  return last?.until === until
+    ? current.with(-1, { until, amount: Amount.of(last.amount + amount) })
+    : [...current, { until, amount }];
+}

@@ -1,0 +1,112 @@
+/**
+ * I-22: a step above a staff member's limit runs only in the transaction of a second person. That transaction
+ * starts with `approval.approve` and repeats the requested operations, so an approval cannot be stored, replayed
+ * or applied to other operations. `engine/staff.ts` compares them.
+ */
+
+import { addNanos, DAY, Duration, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { acct, delegations } from "../../records/identity.ts";
+import {
+  type ApprovalRequest,
+  approvalId,
+  approvalRequestFields,
+  approvalRequests,
+  staffOf,
+} from "../../records/staff.ts";
+import { named } from "../../store/visibility.ts";
+import { requireIndependent, requireNotClosed } from "./guards.ts";
+
+const APPROVAL_TERM = Duration.of(7n * DAY);
+
+const parties = { approval: approvalId, company: acct, requester: acct } as const;
+const readers = named("company", "requester");
+const requested = event("approval.requested", 2801, { ...parties, until: Nanos.schema }, readers);
+const approved = event("approval.approved", 2802, { ...parties, by: acct }, readers);
+const rejected = event("approval.rejected", 2803, { ...parties, by: acct }, readers);
+
+export const request = operation({
+  name: "approval.request",
+  number: 2801,
+  fields: approvalRequestFields,
+  who: "A staff member, acting for its company",
+  description:
+    "Ask the company's approvers to run the encoded `operations`, which may cost at most `cost`. The request expires after 7 days.",
+  events: [requested],
+  run(ctx, { operations, cost }) {
+    const { acting: company, delegate: requester } = ctx;
+    check(requester !== undefined, "NOT_PERMITTED");
+    const { id: delegation, staff } = ctx.require(delegations, { from: company, to: requester });
+    check(staff !== undefined, "NOT_PERMITTED");
+    const id = ctx.newId("aprq");
+    const until = addNanos(ctx.now, APPROVAL_TERM);
+    const record = { company, requester, delegation, operations, cost, until };
+    ctx.put(approvalRequests, id, { ...record, status: "PENDING", decision: undefined });
+    ctx.emit(requested, { approval: id, company, requester, until });
+  },
+});
+
+function requirePending(ctx: Context, id: Id<"aprq">): ApprovalRequest {
+  const record = ctx.require(approvalRequests, id);
+  requireActing(ctx, record.company);
+  check(record.status === "PENDING", "WRONG_STATUS", { reason: "the request is already decided" });
+  check(ctx.now <= record.until, "DEADLINE_PASSED");
+  return record;
+}
+
+/** A delegation without a role can list these operations, but makes nobody an approver. */
+function requireApprover(ctx: Context): void {
+  const { acting, delegate, now } = ctx;
+  const isApprover = delegate !== undefined && staffOf(ctx, acting, delegate, now)?.role === "approver";
+  check(isApprover || ctx.via === "key", "NOT_PERMITTED");
+}
+
+function decide(ctx: Context, id: Id<"aprq">, record: ApprovalRequest, status: "APPROVED" | "REJECTED"): void {
+  const { company, requester } = record;
+  const by = ctx.delegate ?? company;
+  ctx.put(approvalRequests, id, { ...record, status, decision: { by, txid: ctx.cause } });
+  ctx.emit(status === "APPROVED" ? approved : rejected, { approval: id, company, requester, by });
+}
+
+export const approve = operation({
+  name: "approval.approve",
+  number: 2802,
+  fields: { approval: approvalId },
+  who: "The company, or an approver that is independent of the requester, with its own key",
+  description:
+    "Approve a pending request. This must be the first operation of its transaction, followed by exactly the requested operations. They run with the requester's role, and their cost counts against the approver's limit.",
+  events: [approved],
+  by: ["key", "delegation"],
+  run(ctx, { approval: id }) {
+    const record = requirePending(ctx, id);
+    const { company, requester } = record;
+    check(ctx.opIndex === 0, "NOT_PERMITTED", { reason: "an approval must be the first operation" });
+    requireApprover(ctx);
+    const staff = staffOf(ctx, company, requester, ctx.now);
+    const delegation = ctx.get(delegations, { from: company, to: requester });
+    const isStaff = delegation !== undefined && equalBytes(delegation.id, record.delegation);
+    check(staff !== undefined && isStaff, "WRONG_STATUS", { reason: "the requester has left the staff" });
+    check(requireNotClosed(ctx, requester).status !== "SUSPENDED", "WRONG_STATUS", {
+      reason: "the requester is suspended",
+    });
+    if (ctx.delegate !== undefined) requireIndependent(ctx, requester, ctx.delegate);
+    decide(ctx, id, record, "APPROVED");
+    ctx.continueApproved(record, staff.role);
+  },
+});
+
+export const reject = operation({
+  name: "approval.reject",
+  number: 2803,
+  fields: { approval: approvalId },
+  who: "The company, an approver or the requester",
+  description: "Reject or withdraw a pending request.",
+  events: [rejected],
+  run(ctx, { approval: id }) {
+    const record = requirePending(ctx, id);
+    if (ctx.delegate === undefined || !equalBytes(ctx.delegate, record.requester)) requireApprover(ctx);
+    decide(ctx, id, record, "REJECTED");
+  },
+});

@@ -1,0 +1,138 @@
+/** I-20: what each staff role may send and read for its company. Everything that is not listed is denied. */
+
+/** Positions are part of the wire format. */
+export const STAFF_ROLES = ["buyer", "production", "finance", "approver", "viewer"] as const;
+export type StaffRole = (typeof STAFF_ROLES)[number];
+
+interface RoleRights {
+  /** The operations that the role may send within its limit. */
+  readonly sends: readonly string[];
+  /** The operations that always need an approval, because no limit can measure what they give away. */
+  readonly requests: readonly string[];
+  /** The private keyspaces in which the role reads what its company can read. */
+  readonly reads: readonly string[];
+  /** The same for events, by the first word of their names. */
+  readonly events: readonly string[];
+}
+
+type Area = Pick<RoleRights, "reads" | "events">;
+
+function verbs(byNoun: Readonly<Record<string, readonly string[]>>): readonly string[] {
+  return Object.entries(byNoun).flatMap(([noun, list]) => list.map((verb) => `${noun}.${verb}`));
+}
+
+function reading(...areas: readonly Area[]): Area {
+  return { reads: areas.flatMap((it) => it.reads), events: areas.flatMap((it) => it.events) };
+}
+
+const ORDERS: Area = {
+  reads: [
+    ...["accountUsage", "staffActions", "orders", "orderDocuments", "orderProposals", "orderOutcomes"],
+    ...["orderBonuses", "subOrders", "arbiterDraws"],
+  ],
+  events: ["order", "arbiter"],
+};
+
+/** The records of files, but not their contents, which need a key. */
+const GOODS: Area = {
+  reads: [
+    ...["rfqs", "bids", "units", "seals", "sealCases", "unitMaterials", "jobs", "licences", "claims"],
+    ...["warrantyClaims", "openWarrantyClaims", "remedyOffers", "coreDeposits"],
+    ...["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage"],
+  ],
+  events: ["rfq", "unit", "seal", "job", "licence", "warranty", "recall", "core", "design", "file"],
+};
+
+const WORKSHOP: Area = {
+  reads: ["lots", "machineConditions", "fileRequests", "firstRequests", "gtinAuthorizations"],
+  events: ["lot", "machine", "kit", "gtin", "service"],
+};
+
+/** A buyer must know whether the company can pay, but needs no list of its payments. */
+const FUNDS: Area = { reads: ["balances", "holds"], events: [] };
+
+const ACCOUNTS: Area = {
+  reads: ["invoices", "receivables", "advances", "contracts", "contractStatements", "staffLog"],
+  events: ["pay", "currency", "invoice", "receivable", "advance", "contract"],
+};
+
+const APPROVALS: Area = { reads: ["approvalRequests"], events: ["approval"] };
+
+const ASKING = verbs({ approval: ["request", "reject"] });
+const ORDER_CHANGES = verbs({ order: ["propose", "approve"] });
+
+export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
+  buyer: {
+    sends: [
+      ...ASKING,
+      ...verbs({
+        order: ["buy", "place", "withdraw", "confirm", "dispute", "note"],
+        offer: ["take"],
+        rfq: ["publish", "choose", "cancel"],
+        unit: ["accept", "note"],
+        design: ["registerPart"],
+        file: ["register", "attach"],
+        warranty: ["claim", "dispute"],
+      }),
+    ],
+    requests: [...ORDER_CHANGES, ...verbs({ file: ["grant"], warranty: ["close"] })],
+    ...reading(ORDERS, GOODS, FUNDS),
+  },
+  production: {
+    sends: [
+      ...ASKING,
+      ...verbs({
+        order: ["accept", "decline", "leave", "useLicence", "ship", "deliver", "note"],
+        rfq: ["bid", "commit", "reveal"],
+        licence: ["take"],
+        file: ["register", "request", "challenge"],
+        job: ["open", "produce", "inspect", "close", "abort"],
+        lot: ["register", "split", "merge", "accept"],
+        unit: ["install", "rework", "note"],
+        seal: ["bind", "prove"],
+        code: ["register"],
+        machine: ["update", "suspend"],
+        offer: ["withdraw"],
+        rateCard: ["withdraw"],
+      }),
+    ],
+    requests: [
+      ...ORDER_CHANGES,
+      ...verbs({
+        offer: ["publish"],
+        rateCard: ["set"],
+        lot: ["offer", "lose"],
+        unit: ["offer", "scrap"],
+        file: ["grant"],
+        warranty: ["answer"],
+      }),
+    ],
+    ...reading(ORDERS, GOODS, WORKSHOP),
+  },
+  finance: {
+    sends: [
+      ...ASKING,
+      ...verbs({
+        pay: ["transfer", "hold", "post"],
+        invoice: ["pay"],
+        receivable: ["accept", "rescind", "redeem", "claimRecourse"],
+        advance: ["fund", "cancel", "repay"],
+        contract: ["fund"],
+      }),
+    ],
+    requests: verbs({ pay: ["void"], receivable: ["offer", "waive"], advance: ["consent"] }),
+    ...reading(ORDERS, FUNDS, ACCOUNTS),
+  },
+  approver: {
+    sends: verbs({ approval: ["approve", "reject"] }),
+    requests: [],
+    ...reading(ORDERS, GOODS, WORKSHOP, FUNDS, ACCOUNTS, APPROVALS),
+  },
+  viewer: { sends: [], requests: [], ...reading(ORDERS, GOODS, WORKSHOP, FUNDS, ACCOUNTS) },
+};
+
+/** Whether the role may send the operation, alone or with an approval. */
+export function roleCovers(role: StaffRole, operation: string): boolean {
+  const { sends, requests } = STAFF_RIGHTS[role];
+  return sends.includes(operation) || requests.includes(operation);
+}

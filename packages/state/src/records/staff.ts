@@ -1,0 +1,144 @@
+/** Approval requests, and the records of who acted for a company. A staff member's role is in its delegation. */
+import {
+  Amount,
+  binary,
+  digestSchema,
+  ID_BYTES,
+  type Id,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { keyspace, type StateView } from "../store/keyspace.ts";
+import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
+import { choice, currencyCode } from "./fields.ts";
+import { acct, delegations, participants, type Staff } from "./identity.ts";
+import { entity, type Manifest } from "./manifest.ts";
+
+export const EMPLOYERS_MAX = 8;
+
+/** I-19: the companies whose staff invitation a participant has accepted. */
+export const employers = keyspace(
+  "employers",
+  750,
+  acct,
+  list(acct, 1, EMPLOYERS_MAX),
+  keyParties("The staff member", (id) => [id]),
+);
+
+/** I-19: the role and limit with which `member` can act and read for `company` at `now`, if any. */
+export function staffOf(
+  state: StateView,
+  company: Id<"acct">,
+  member: Id<"acct">,
+  now: Nanos,
+): Staff | undefined {
+  const delegation = state.get(delegations, { from: company, to: member });
+  if (delegation?.accepted !== true || now > delegation.until) return undefined;
+  return state.get(participants, company)?.status === "SUSPENDED" ? undefined : delegation.staff;
+}
+
+/** I-21: how much of the limit is in use at `now`. */
+export function spentBy({ spent }: Staff, now: Nanos): number {
+  return spent.reduce((sum, it) => (now <= it.until ? sum + it.amount : sum), 0);
+}
+
+export const APPROVAL_OPERATIONS_BYTES_MAX = 16 * 1_024;
+export const approvalId = idSchema("aprq");
+
+/** The money that a transaction takes out of a company's balance or escrow. */
+export const outflowSchema = tuple({ currency: currencyCode, amount: Amount.schema });
+export type Outflow = ValueOf<typeof outflowSchema>;
+
+export const approvalRequestFields = {
+  /** The encoded list of operations. */
+  operations: binary(1, APPROVAL_OPERATIONS_BYTES_MAX),
+  /** The most that the operations may cost. */
+  cost: optional(outflowSchema),
+} as const;
+
+const approvalRequestSchema = tuple({
+  company: acct,
+  requester: acct,
+  /** A request ends with this delegation, even if the requester is invited again. */
+  delegation: idSchema("dlgt"),
+  ...approvalRequestFields,
+  /** A request expires after this time, though its status stays PENDING. */
+  until: Nanos.schema,
+  status: choice(["PENDING", "APPROVED", "REJECTED"]),
+  /** Who approved or rejected the request, and in which transaction. */
+  decision: optional(tuple({ by: acct, txid: digestSchema })),
+});
+export type ApprovalRequest = ValueOf<typeof approvalRequestSchema>;
+
+export const approvalRequests = entity(
+  keyspace(
+    "approvalRequests",
+    751,
+    approvalId,
+    approvalRequestSchema,
+    recordParties("The company and the requester", (member, { company, requester }) =>
+      isAmong(member, [company, requester]),
+    ),
+  ),
+  { noun: "approval", path: "approvals", columns: ["company", "requester", "status"], linkIndex: 66 },
+);
+
+/** The state keeps this many actions per record and per company. The transactions have them all. */
+export const STAFF_ACTIONS_MAX = 16;
+export const STAFF_LOG_MAX = 32;
+
+const actionFields = {
+  by: acct,
+  approvedBy: optional(acct),
+  /** The wire number of the operation. */
+  operation: integer(1, 65_535),
+  at: Nanos.schema,
+} as const;
+const staffAction = tuple(actionFields);
+export type StaffAction = ValueOf<typeof staffAction>;
+
+/** I-23: the latest actions of a company's staff on one record, oldest first. */
+export const staffActions = keyspace(
+  "staffActions",
+  752,
+  tuple({ company: acct, record: binary(ID_BYTES) }),
+  list(staffAction, 1, STAFF_ACTIONS_MAX),
+  keyParties("The company", ({ company }) => [company]),
+);
+
+/** I-23: the latest transactions of a company's staff, oldest first, each under its last operation. */
+export const staffLog = keyspace(
+  "staffLog",
+  753,
+  acct,
+  list(tuple({ ...actionFields, cost: optional(outflowSchema), txid: digestSchema }), 1, STAFF_LOG_MAX),
+  keyParties("The company", (company) => [company]),
+);
+
+export const staffManifest = {
+  name: "staff",
+  keyspaces: [employers, approvalRequests, staffActions, staffLog],
+  commands: { approval: "Request and give approvals for a company's staff" },
+  refusals: {
+    APPROVAL_NEEDED: [
+      2800,
+      "This needs the approval of a second person",
+      "Request an approval from one of the company's approvers.",
+    ],
+    APPROVAL_MISMATCH: [
+      2801,
+      "The operations or their cost differ from the request",
+      "Reject the request, and ask for a new one.",
+    ],
+    APPROVER_LIMIT: [
+      2802,
+      "The cost exceeds what is left of the approver's limit",
+      "Ask another approver, or approve it with the company's own key.",
+    ],
+  },
+} as const satisfies Manifest;

@@ -1,0 +1,71 @@
+import { DAY, Duration, encode, type Id, type Nanos } from "@touchmark/core";
+import type { Receipt } from "../../../src/engine/receipt.ts";
+import type { Named } from "../../../src/engine/registry.ts";
+import { requestedOperations } from "../../../src/engine/staff.ts";
+import type { StaffRole } from "../../../src/records/staff-roles.ts";
+import { codeOf, type Ledger } from "../../support/ledger.ts";
+import { amount } from "../../support/money.ts";
+import { idIn } from "../certification/world.ts";
+import { later, sendOk } from "./world.ts";
+
+/** The staff of the company Cy. Limits are in minor units of EUR per day. */
+export class Company {
+  readonly ledger: Ledger;
+  readonly id: Id<"acct">;
+
+  constructor(ledger: Ledger) {
+    this.ledger = ledger;
+    this.id = ledger.id("Cy");
+  }
+
+  inviteOp(name: string, role: StaffRole, limit?: number) {
+    return {
+      kind: "delegation.invite",
+      to: this.ledger.id(name),
+      role,
+      limit: limit === undefined ? undefined : { currency: "EUR", amount: amount(limit) },
+      period: Duration.of(DAY),
+      until: later(this.ledger, 365n * DAY),
+    } as const;
+  }
+
+  hire(name: string, role: StaffRole, limit?: number): this {
+    const offered = this.ledger.send("Cy", this.inviteOp(name, role, limit));
+    const delegation = idIn(offered, "delegation.offered", "dlgt", "delegation");
+    sendOk(this.ledger, name, { kind: "delegation.accept", from: this.id, delegation });
+    return this;
+  }
+
+  remove(name: string): this {
+    sendOk(this.ledger, "Cy", { kind: "delegation.revoke", from: this.id, to: this.ledger.id(name) });
+    return this;
+  }
+
+  /** The company's own key sends directly, and every other key for the company. */
+  send(by: string, ops: readonly Named[], time?: Nanos): Receipt {
+    return this.ledger.sendAny({ by, for: by === "Cy" ? undefined : this.id, ops, ...(time && { time }) });
+  }
+
+  code(by: string, ...ops: readonly Named[]): string {
+    return codeOf(this.send(by, ops));
+  }
+
+  pay(value: number, to = "Max") {
+    return { kind: "pay.transfer", to: this.ledger.id(to), currency: "EUR", amount: amount(value) } as const;
+  }
+
+  requestOp(cost: number | undefined, ...ops: readonly Named[]) {
+    return {
+      kind: "approval.request",
+      operations: encode(requestedOperations(this.ledger.registry), ops),
+      cost: cost === undefined ? undefined : { currency: "EUR", amount: amount(cost) },
+    } as const;
+  }
+
+  /** Returns the operation that approves the request. */
+  request(by: string, cost: number | undefined, ...ops: readonly Named[]) {
+    const receipt = this.send(by, [this.requestOp(cost, ...ops)]);
+    const approval = idIn(receipt, "approval.requested", "aprq", "approval");
+    return { kind: "approval.approve", approval } as const;
+  }
+}

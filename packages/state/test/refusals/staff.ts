@@ -1,0 +1,45 @@
+import { DAY, Duration } from "@touchmark/core";
+import { Company } from "../modules/identity/staff-world.ts";
+import { code, later } from "../modules/identity/world.ts";
+import type { LedgerOptions } from "../support/ledger.ts";
+import { fundedLedger } from "../support/money.ts";
+import { ENVELOPE } from "../support/transition-table.ts";
+import { type Case, casesOf } from "./cases.ts";
+
+function setup(options: LedgerOptions): Company {
+  return new Company(fundedLedger({ Cy: 1_000 }, options))
+    .hire("Ada", "finance", 10)
+    .hire("Ben", "approver", 100);
+}
+
+function requested(cy: Company, value = 50) {
+  return cy.request("Ada", value, cy.pay(value));
+}
+
+export const STAFF: readonly Case[] = casesOf(setup, {
+  [ENVELOPE]: {
+    APPROVAL_NEEDED: (it) => it.code("Ada", it.pay(11)),
+    APPROVAL_MISMATCH: (it) => it.code("Ben", requested(it), it.pay(49)),
+    APPROVER_LIMIT: (it) => it.code("Ben", requested(it, 101), it.pay(101)),
+  },
+  "delegation.invite": {
+    ok: (it) => it.code("Cy", it.inviteOp("Moe", "viewer")),
+    SAME_PARTY: (it) => it.code("Cy", it.inviteOp("Cy", "viewer")),
+    DUPLICATE: (it) => it.code("Cy", it.inviteOp("Ada", "viewer")),
+    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Cy", { ...it.inviteOp("Moe", "viewer"), period: Duration.of(1n) }),
+    DEADLINE_PASSED: (it) => it.code("Cy", { ...it.inviteOp("Moe", "viewer"), until: later(it.ledger, -DAY) }),
+  },
+  "approval.request": {
+    ok: (it) => requested(it),
+    NOT_PERMITTED: (it) => it.code("Cy", it.requestOp(50, it.pay(50))),
+  },
+  "approval.approve": {
+    ok: (it) => it.code("Ben", requested(it), it.pay(50)),
+    NOT_YOURS: (it) => code(it.ledger, "Ben", requested(it), it.pay(50)),
+  },
+  "approval.reject": { ok: (it) => it.code("Ben", { ...requested(it), kind: "approval.reject" }) },
+  "notification.set": {
+    ok: ({ ledger }) => code(ledger, "Cy", { kind: "notification.set", registrar: ledger.id("Reg") }),
+    ROLE_MISSING: ({ ledger }) => code(ledger, "Cy", { kind: "notification.set", registrar: ledger.id("Ada") }),
+  },
+});
