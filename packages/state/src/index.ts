@@ -1,5 +1,4 @@
 export { resolveActor, resolveReader } from "./engine/actor.ts";
-export { requestedOperations } from "./engine/staff.ts";
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/channel-genesis.ts";
@@ -39,6 +38,7 @@ export { catchRefusal } from "./engine/refusal.ts";
 export { createRegistry, type Named, type Registry } from "./engine/registry.ts";
 export * from "./engine/salt.ts";
 export { type Share, split } from "./engine/split.ts";
+export { requestedOperations } from "./engine/staff.ts";
 export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "./engine/state-store.ts";
 export { type BusinessTime, pausedUpTo, pauses } from "./engine/timers/outages.ts";
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/timers/parked-timers.ts";

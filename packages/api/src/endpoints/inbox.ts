@@ -1,7 +1,7 @@
 /** What waits for a participant. The inbox has no proof, so every command checks its own records. */
 
 import { boolean, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
-import { choice, orders } from "@touchmark/state";
+import { choice, notifiers, orders } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import { INDEX_PROBLEMS, idText } from "../declaration/pages.ts";
 import { idParameter } from "../declaration/parameters.ts";
@@ -86,6 +86,8 @@ export const INBOX_ACTIONS = [
   "contest.appeal",
   "arbiter.reject",
   "file.answer",
+  "staff.accept",
+  "approval.decide",
 ] as const;
 export type InboxAction = (typeof INBOX_ACTIONS)[number];
 
@@ -111,8 +113,20 @@ export type Inbox = ValueOf<typeof inboxResponse>;
 export const getInbox = get("/v1/inbox", {
   visibility: visibilityOf(orders),
   description:
-    "Lists what waits for a participant, by deadline. In members mode, a participant can read only its own inbox.",
+    "Lists what waits for a participant, by deadline. In members mode, a participant can read only its own inbox. Staff can read the part of their company's inbox that concerns their role.",
   query: { participant: idParameter("acct") },
   response: jsonResponse("The participant's tasks.", inboxResponse),
+  problems: INDEX_PROBLEMS,
+});
+
+const inboxNotice = tuple({ action: choice(INBOX_ACTIONS), deadline: optional(Nanos.schema) });
+export type InboxNotice = ValueOf<typeof inboxNotice>;
+
+export const getInboxNotices = get("/v1/inbox/notices", {
+  visibility: visibilityOf(notifiers),
+  description:
+    "Lists the kind and deadline of each item in a participant's inbox, for the registrar that the participant has named with `notification.set`. The admission key of the registrar's server can call it.",
+  query: { participant: idParameter("acct"), registrar: idParameter("acct") },
+  response: jsonResponse("The items.", tuple({ items: list(inboxNotice, 0, INBOX_ITEMS_MAX) })),
   problems: INDEX_PROBLEMS,
 });

@@ -4,6 +4,7 @@ import { addDelegationCommands } from "./delegation.ts";
 import { addParticipantCommands } from "./participant.ts";
 import { addParticipantKeyCommands } from "./participant-keys.ts";
 import { addSessionCommands } from "./session.ts";
+import { addStaffCommands } from "./staff.ts";
 
 export const addCommands = commands(
   addParticipantCommands,
@@ -11,4 +12,5 @@ export const addCommands = commands(
   addAccountCommands,
   addSessionCommands,
   addDelegationCommands,
+  addStaffCommands,
 );

@@ -79,7 +79,8 @@ const setRecoveryKeyCommand = taskCommand(setRecoveryKey, {
 
 const requestRecoveryCommand = command("participant request-recovery <participant>", {
   summary: "Create a key and print a request to recover your account with it",
-  details: "Use this if you have neither your key nor a recovery key. Send the output to a registrar.",
+  details:
+    "Use this if you have neither your key nor a recovery key. Send the output to two independent registrars.",
   examples: ["participant request-recovery dana --key dana-new > recovery.json"],
   flags: [requiredOption("--key <name>", "Name of the new key"), PLAIN_KEYS_FLAG],
 }).onRead(async (cli, name: string, flags: NewKeyFlags & { readonly key: string }) => {
@@ -88,8 +89,8 @@ const requestRecoveryCommand = command("participant request-recovery <participan
   printKeyRequest(
     cli,
     await requestRecovery(cli.client, { participant, signer }),
-    `Send the request to a registrar, who runs: ${cli.session.commandLine("participant recover FILE")}`,
-    `The registrar will ask you to confirm the new key: ${bytesToHex(signer.publicKey)}`,
+    `Send the request to two independent registrars, who each run: ${cli.session.commandLine("participant recover FILE")}`,
+    `Each registrar will ask you to confirm the new key: ${bytesToHex(signer.publicKey)}`,
   );
 });
 

@@ -1,10 +1,11 @@
 /** N-173: decides which state entries and events a request may read. */
 
-import { Problem } from "@touchmark/api";
+import { getInboxNotices, Problem } from "@touchmark/api";
 import { decode, equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
 import {
   allows,
   decodeStored,
+  employers,
   KEYSPACE_DEFINITIONS,
   KEYSPACE_NUMBER_BYTES,
   type Keyspace,
@@ -12,10 +13,14 @@ import {
   type Member,
   machines,
   type Named,
+  notifiers,
   numberOfKey,
+  type RoleRights,
   registry,
+  STAFF_RIGHTS,
   type StateView,
   sessions,
+  staffOf,
   type Transaction,
   type Visibility,
 } from "@touchmark/state";
@@ -39,12 +44,17 @@ interface Present {
   now(): Nanos;
 }
 
+/** Whether a staff role covers the data in question. */
+export type RoleTest = (rights: RoleRights) => boolean;
+
 export class Viewer {
   /** True for the operator, and in public mode for every caller but the page of an unlisted origin. */
   readonly seesEverything: boolean;
   /** The signed-in participant, if any. */
   readonly participant: Id<"acct"> | undefined;
   private readonly machine: MachineReader | undefined;
+  /** The registrar whose server is signed in. */
+  private readonly serverOf: Id<"acct"> | undefined;
   private readonly isSignedIn: boolean;
   private readonly present: Present;
 
@@ -56,19 +66,21 @@ export class Viewer {
       caller.kind === "machine"
         ? { id: caller.machine, owner: caller.participant, state: present.state }
         : undefined;
-    this.isSignedIn = caller.kind === "member" || caller.kind === "limited" || caller.kind === "machine";
+    this.serverOf = caller.kind === "server" ? caller.participant : undefined;
+    this.isSignedIn = "participant" in caller;
     this.present = present;
   }
 
   /** With an undefined `value`: whether the viewer may learn that the entry is absent. */
   canSeeEntry<K, V>(space: Keyspace<K, V>, key: K, value: V | undefined): boolean {
     if (this.machine !== undefined && machineCanRead(this.machine, space, key, value)) return true;
-    return this.canSee(space.visibility, { key, value });
+    return this.canSee(space.visibility, { key, value }, (it) => it.reads.includes(space.name));
   }
 
   canSeeEvent(event: Named): boolean {
     if (this.machine !== undefined && machineCanReadEvent(this.machine, event)) return true;
-    return this.canSee(EVENT_VISIBILITY.get(event.kind) ?? "operator", event);
+    const isInRole = ({ events }: RoleRights) => events.some((it) => event.kind.startsWith(`${it}.`));
+    return this.canSee(EVENT_VISIBILITY.get(event.kind) ?? "operator", event, isInRole);
   }
 
   /** Whether the viewer may read every subject that has this visibility. */
@@ -99,13 +111,32 @@ export class Viewer {
     return id !== undefined && this.participant !== undefined && equalBytes(id, this.participant);
   }
 
-  /** Denies a request about a participant's private records, unless the viewer may read them all. */
-  requireSelf(id: Id<"acct">): void {
-    if (!this.seesEverything && !this.is(id)) throw this.denial();
+  /** I-20: what the viewer may do as a member of this company's staff. */
+  rightsIn(company: Id<"acct">): RoleRights | undefined {
+    const { participant, present } = this;
+    const staff = participant && staffOf(present.state, company, participant, present.now());
+    return staff && STAFF_RIGHTS[staff.role];
   }
 
-  /** N-557: whether the viewer is a machine that may call a route that otherwise needs a participant. */
-  isMachineOn(path: string): boolean {
+  /** Denies a request about a participant's private records, unless the viewer may read them all. */
+  requireSelf(id: Id<"acct">, isInRole?: RoleTest): void {
+    if (this.seesEverything || this.is(id)) return;
+    const rights = this.rightsIn(id);
+    if (rights === undefined || isInRole?.(rights) !== true) throw this.denial();
+  }
+
+  /** I-24: the grant applies in public mode too, so that ending it always ends the emails. */
+  requireNotifier(participant: Id<"acct">, registrar: Id<"acct">): void {
+    const granted = this.present.state.get(notifiers, participant);
+    const caller = this.seesEverything ? registrar : (this.serverOf ?? this.participant);
+    if (caller === undefined) throw this.denial();
+    if (granted === undefined || !equalBytes(granted, registrar) || !equalBytes(caller, registrar))
+      throw new Problem("ACCESS_DENIED");
+  }
+
+  /** N-557, I-24: whether the viewer is a machine or a server that may call a route that otherwise needs a participant. */
+  isDeviceOn(path: string): boolean {
+    if (this.serverOf !== undefined) return path === getInboxNotices.path;
     return this.machine !== undefined && MACHINE_ROUTES.has(path);
   }
 
@@ -123,10 +154,16 @@ export class Viewer {
       : new Problem("SIGN_IN_REQUIRED", "", ASK_FOR_TOKEN);
   }
 
-  private canSee<Subject>(visibility: Visibility<Subject>, subject: Subject): boolean {
+  private canSee<Subject>(visibility: Visibility<Subject>, subject: Subject, isInRole?: RoleTest): boolean {
     if (this.seesEverything || visibility === "public") return true;
     if (this.participant === undefined) return false;
     const member: Member = { id: this.participant, state: this.present.state, now: this.present.now() };
-    return allows(visibility, member, subject);
+    if (allows(visibility, member, subject)) return true;
+    // I-20: staff read what their company reads, in the keyspaces and events of their role.
+    return (member.state.get(employers, member.id) ?? []).some((company) => {
+      const rights = this.rightsIn(company);
+      const isCovered = rights !== undefined && isInRole?.(rights) === true;
+      return isCovered && allows(visibility, { ...member, id: company }, subject);
+    });
   }
 }

@@ -78,7 +78,8 @@ function sourceOf(
     return { links: { of, audiences }, mentions: undefined };
   }
   // N-557: not for public entities, whose private links would show a machine what its owner has ordered.
-  if (viewer.isMachineOf(of) || isPartyTo(chain, viewer, of, parsed.prefix))
+  const isInRole = viewer.rightsIn(toId("acct", of))?.reads.includes(entity.name) === true;
+  if (isInRole || viewer.isMachineOf(of) || isPartyTo(chain, viewer, of, parsed.prefix))
     return { links: everyLink, mentions: undefined };
   return { links: undefined, mentions: of };
 }

@@ -5,6 +5,7 @@ import { equalBytes, type Id, type IdKind, idToText, Nanos } from "@touchmark/co
 import {
   accreditations,
   advances,
+  approvalRequests,
   arbiterRoster,
   audits,
   bidderOf,
@@ -16,6 +17,7 @@ import {
   coreDeposits,
   designs,
   designVersions,
+  employers,
   fileRequests,
   files,
   hasRole,
@@ -36,6 +38,7 @@ import {
   rfqs,
   SINGLETON_KEY,
   seals,
+  staffOf,
   units,
   warrantyClaims,
 } from "@touchmark/state";
@@ -47,7 +50,7 @@ import { contestEntries, designEntries } from "./designs/inbox.ts";
 import { fileEntries, requestEntries } from "./files/inbox.ts";
 import { advanceEntries, invoiceEntries, receivableEntries } from "./finance/inbox.ts";
 import { proposalEntries } from "./governance/inbox.ts";
-import { accountEntries, applicantEntries, delegationEntries } from "./identity/inbox.ts";
+import { accountEntries, applicantEntries, approvalEntries, delegationEntries } from "./identity/inbox.ts";
 import { accountText } from "./ids.ts";
 import { type InboxContext, type InboxEntry, isMe } from "./inbox-rule.ts";
 import { holdEntries } from "./payments/inbox.ts";
@@ -165,6 +168,19 @@ async function addOwnRecords(inbox: Collector): Promise<void> {
   );
 }
 
+async function addApprovals(inbox: Collector): Promise<void> {
+  const { ctx } = inbox;
+  const approvesFor = (company: Id<"acct">) =>
+    staffOf(ctx, company, ctx.acting, ctx.now)?.role === "approver";
+  for (const party of [ctx.acting, ...(ctx.get(employers, ctx.acting) ?? []).filter(approvesFor)])
+    await inbox.apply(
+      "aprq",
+      approvalRequests,
+      { party, roles: ["company"], statuses: ["PENDING"] },
+      approvalEntries,
+    );
+}
+
 async function addChannels(inbox: Collector): Promise<void> {
   const { ctx } = inbox;
   const link = ctx.get(channelLink, SINGLETON_KEY);
@@ -224,6 +240,7 @@ export async function collectInbox(
   const inbox = new Collector(sql, bidderOf(state, participant, now));
   inbox.add("acct", participant, accountEntries(me));
   await addOwnRecords(inbox);
+  await addApprovals(inbox);
   await addChannels(inbox);
   const recalls = await recallEntries(sql, inbox.ctx);
   inbox.add("acct", participant, recalls.entries);

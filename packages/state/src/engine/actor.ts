@@ -175,7 +175,9 @@ function unregisteredActor(sender: Uint8Array): Actor {
   };
 }
 
-type Authority = Partial<Pick<Actor, "machine" | "delegate" | "session" | "staffRole">> & { readonly via: Via };
+type Authority = Partial<Pick<Actor, "machine" | "delegate" | "session" | "staffRole">> & {
+  readonly via: Via;
+};
 
 function actorFor(
   state: StateView,
@@ -338,7 +340,11 @@ function isAllowedVia(via: Via, operation: Operation): boolean {
   return (operation.by ?? DEFAULT_VIA).includes(via);
 }
 
-function isInScope(scope: Scope | undefined, operation: Operation, fields: { readonly kind: string }): boolean {
+function isInScope(
+  scope: Scope | undefined,
+  operation: Operation,
+  fields: { readonly kind: string },
+): boolean {
   if (scope === undefined || !scope.ops.includes(operation.number)) return false;
   if (scope.objects === undefined) return true;
   const touched = operation.objects?.(fields) ?? [];

@@ -98,7 +98,9 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   if (isRejection(actor)) return refused(new Refusal(actor.code, {}), undefined);
   context.begin(chainDigest(chain, "preview-transaction", u64ToBytes(time)), time, actor);
   const failed = runAll({ overlay, registry, context }, ops);
-  return failed === undefined ? { kind: "ok", events: context.events } : refused(failed.refusal, failed.opIndex);
+  return failed === undefined
+    ? { kind: "ok", events: context.events }
+    : refused(failed.refusal, failed.opIndex);
 }
 
 function refused(refusal: Refusal, opIndex: number | undefined): Preview {

@@ -73,7 +73,8 @@ export function finishStaffTransaction(
   for (const [opIndex, op] of ops.entries()) {
     const { number: operation, objects } = registry.operation(op.kind);
     const created = effects.flatMap((it) => (it.kind === "created" && it.opIndex === opIndex ? [it.id] : []));
-    for (const record of [...(objects?.(op) ?? []), ...created]) addAction(ctx, record, { ...who, operation });
+    for (const record of [...(objects?.(op) ?? []), ...created])
+      addAction(ctx, record, { ...who, operation });
   }
   const last = must(ops.at(-1), "an operation").kind;
   // A request has its own record, and many of them must not push payments out of the log.

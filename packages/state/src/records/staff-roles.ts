@@ -4,7 +4,7 @@
 export const STAFF_ROLES = ["buyer", "production", "finance", "approver", "viewer"] as const;
 export type StaffRole = (typeof STAFF_ROLES)[number];
 
-interface RoleRights {
+export interface RoleRights {
   /** The operations that the role may send within its limit. */
   readonly sends: readonly string[];
   /** The operations that always need an approval, because no limit can measure what they give away. */
@@ -28,9 +28,9 @@ function reading(...areas: readonly Area[]): Area {
 const ORDERS: Area = {
   reads: [
     ...["accountUsage", "staffActions", "orders", "orderDocuments", "orderProposals", "orderOutcomes"],
-    ...["orderBonuses", "subOrders", "arbiterDraws"],
+    ...["orderBonuses", "subOrders", "arbiterDraws", "orderReviews"],
   ],
-  events: ["order", "arbiter"],
+  events: ["order", "arbiter", "review"],
 };
 
 /** The records of files, but not their contents, which need a key. */
@@ -71,6 +71,7 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
         rfq: ["publish", "choose", "cancel"],
         unit: ["accept", "note"],
         design: ["registerPart"],
+        review: ["create"],
         file: ["register", "attach"],
         warranty: ["claim", "dispute"],
       }),
@@ -82,15 +83,16 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
     sends: [
       ...ASKING,
       ...verbs({
-        order: ["accept", "decline", "leave", "useLicence", "ship", "deliver", "note"],
+        order: ["accept", "decline", "leave", "leaveAfterCheck", "useLicence", "ship", "deliver", "note"],
         rfq: ["bid", "commit", "reveal"],
         licence: ["take"],
         file: ["register", "request", "challenge"],
-        job: ["open", "produce", "inspect", "close", "abort"],
+        job: ["declare", "open", "produce", "inspect", "close", "abort"],
         lot: ["register", "split", "merge", "accept"],
         unit: ["install", "rework", "note"],
         seal: ["bind", "prove"],
         code: ["register"],
+        review: ["reply"],
         machine: ["update", "suspend"],
         offer: ["withdraw"],
         rateCard: ["withdraw"],

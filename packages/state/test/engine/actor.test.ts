@@ -50,7 +50,11 @@ function plantSession(ledger: Ledger, grantor: string, scope: Scope, changes: ob
 
 function plantDelegation(ledger: Ledger, from: string, to: string, scope: Scope, accepted = true): void {
   const id = toId("dlgt", new Uint8Array(20).fill(6));
-  ledger.plant(delegations, { from: ledger.id(from), to: ledger.id(to) }, { id, accepted, ...scope, staff: undefined });
+  ledger.plant(
+    delegations,
+    { from: ledger.id(from), to: ledger.id(to) },
+    { id, accepted, ...scope, staff: undefined },
+  );
 }
 
 test("L-7 an unregistered key can only register", () => {

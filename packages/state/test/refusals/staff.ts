@@ -26,8 +26,10 @@ export const STAFF: readonly Case[] = casesOf(setup, {
     ok: (it) => it.code("Cy", it.inviteOp("Moe", "viewer")),
     SAME_PARTY: (it) => it.code("Cy", it.inviteOp("Cy", "viewer")),
     DUPLICATE: (it) => it.code("Cy", it.inviteOp("Ada", "viewer")),
-    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Cy", { ...it.inviteOp("Moe", "viewer"), period: Duration.of(1n) }),
-    DEADLINE_PASSED: (it) => it.code("Cy", { ...it.inviteOp("Moe", "viewer"), until: later(it.ledger, -DAY) }),
+    DEADLINE_OUT_OF_BOUNDS: (it) =>
+      it.code("Cy", { ...it.inviteOp("Moe", "viewer"), period: Duration.of(1n) }),
+    DEADLINE_PASSED: (it) =>
+      it.code("Cy", { ...it.inviteOp("Moe", "viewer"), until: later(it.ledger, -DAY) }),
   },
   "approval.request": {
     ok: (it) => requested(it),
@@ -40,6 +42,7 @@ export const STAFF: readonly Case[] = casesOf(setup, {
   "approval.reject": { ok: (it) => it.code("Ben", { ...requested(it), kind: "approval.reject" }) },
   "notification.set": {
     ok: ({ ledger }) => code(ledger, "Cy", { kind: "notification.set", registrar: ledger.id("Reg") }),
-    ROLE_MISSING: ({ ledger }) => code(ledger, "Cy", { kind: "notification.set", registrar: ledger.id("Ada") }),
+    ROLE_MISSING: ({ ledger }) =>
+      code(ledger, "Cy", { kind: "notification.set", registrar: ledger.id("Ada") }),
   },
 });

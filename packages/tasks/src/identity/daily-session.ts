@@ -45,6 +45,8 @@ const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
   contract: ["fund", "reportOutage", "restore"],
   recall: ["extend", "updateAssemblies"],
   code: ["use"],
+  approval: ["request", "reject"],
+  notification: ["set"],
   pay: ["transfer"],
   warranty: ["claim", "answer", "dispute"],
 };

@@ -1,8 +1,10 @@
+export * from "./approvals.ts";
 export * from "./credentials.ts";
 export * from "./daily-session.ts";
 export * from "./delegations.ts";
 export * from "./key-requests.ts";
 export * from "./ledger-storage.ts";
+export * from "./notifications.ts";
 export * from "./participant-keys.ts";
 export * from "./participants.ts";
 export * from "./profiles.ts";
@@ -10,3 +12,4 @@ export * from "./registration.ts";
 export { describeScope, operationNamed, type ScopeInput } from "./scopes.ts";
 export * from "./servers.ts";
 export * from "./sessions.ts";
+export * from "./staff.ts";

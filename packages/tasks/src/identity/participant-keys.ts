@@ -72,7 +72,7 @@ export const setRecoveryKey = task({
   },
 });
 
-/** Signs a request for a registrar with the key that is to replace a lost one. Nothing is sent. */
+/** Signs a request for two registrars with the key that is to replace a lost one. Nothing is sent. */
 export async function requestRecovery(
   client: TaskClient,
   { participant, signer }: { readonly participant: Id<"acct">; readonly signer: AsyncSigner },
@@ -87,7 +87,7 @@ export const recoverAccount = task({
   title: "Recover an account",
   summary: "Give an account a new key, as a registrar",
   details:
-    "The key takes effect after a delay. If the participant objects, a second registrar must confirm the same request.",
+    "A second, independent registrar must run this with the same request. The key takes effect a delay after that, unless the participant objects.",
   examples: ["recovery.json --as registrar"],
   input: { request: keyRequestField("recovery", "Recovery request", "The file that the participant sent") },
   execute: (client, { request }, run) =>
@@ -97,7 +97,7 @@ export const recoverAccount = task({
       const { recovery } = await client.require(participants, participant);
       const name = await participantName(client, participant);
       await client.confirm({
-        title: `Give the account of ${name} to a new key${recovery === undefined ? "" : ", despite an objection"}`,
+        title: `${recovery === undefined ? "Start" : "Confirm"} giving the account of ${name} to a new key`,
         lines: [{ label: "New key", value: bytesToHex(key) }],
         notes: [
           `Anyone can create such a request. Check with ${name} that this key is theirs.`,
@@ -113,9 +113,11 @@ export const recoverAccount = task({
       await client.require(participants, request.participant),
       idToText("acct", request.participant),
     ];
+    const [isConfirmed, due] = [recovery?.second !== undefined, recovery && timeToText(recovery.due)];
+    const stage = isConfirmed ? "is confirmed" : "needs a second, independent registrar";
     return {
-      message: `The recovery of ${await participantName(client, request.participant)} is in progress.`,
-      fields: { participant, takesEffect: recovery && timeToText(recovery.due) },
+      message: `The recovery of ${await participantName(client, request.participant)} ${stage}.`,
+      fields: { participant, ...(isConfirmed ? { takesEffect: due } : { confirmBy: due }) },
       next: [suggest("participant.show", participant)],
     };
   },

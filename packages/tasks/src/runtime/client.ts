@@ -62,6 +62,7 @@ import {
   versionSchedule,
   versions,
 } from "@touchmark/state";
+import { submitForCompany } from "./approvals.ts";
 import { Confirmations } from "./confirmations.ts";
 import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
 import { keyText } from "./ids.ts";
@@ -438,7 +439,10 @@ export class TaskClient {
     const id = await this.runId(name, input);
     if (idempotencyKey !== undefined)
       await this.checkKeyUse(idempotencyKey, id, await this.requestId(name, input));
-    const run = new Run(id, this.store.open(id), (step) => this.submitStep(step));
+    const submit = (step: StepRequest) => this.submitStep(step);
+    const run = new Run(id, this.store.open(id), (step) =>
+      this.options.for === undefined ? submit(step) : submitForCompany(this, step, submit),
+    );
     try {
       const result = await body(run);
       if (idempotencyKey === undefined) await this.store.remove(id);

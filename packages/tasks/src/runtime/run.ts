@@ -1,7 +1,7 @@
 /** One execution of a task, which can be resumed. */
 
 import type { Outbox } from "@touchmark/client";
-import { isSafeToSignAgain, TransactionError } from "@touchmark/client";
+import { InputError, isSafeToSignAgain, TransactionError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { assert, bytesToHex, portableHasher } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
@@ -33,6 +33,11 @@ export interface StepRequest extends StepOptions {
   /** Records that the step may take effect. It is called once the user can no longer cancel the step. */
   readonly beforeSigning: () => Promise<void>;
 }
+
+/** The error code of a step that waits for an approver. */
+export const APPROVAL_PENDING = "APPROVAL_PENDING";
+/** The error code of a step whose request was rejected or has expired. */
+export const APPROVAL_ENDED = "APPROVAL_ENDED";
 
 const NAME_DIGITS = 32;
 const STEPS_KEY = "steps";
@@ -121,6 +126,9 @@ export class Run {
       });
     } catch (error) {
       if (error instanceof TransactionError && isSafeToSignAgain(error.outcome)) this.effective.delete(key);
+      const code = error instanceof InputError ? error.code : undefined;
+      // Without further steps there is nothing to resume, and the same payment next month must be a new one.
+      if (code === APPROVAL_ENDED || (code === APPROVAL_PENDING && step === ONLY_STEP)) this.isEnded = true;
       throw error;
     }
   }

@@ -84,6 +84,8 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "channel.settle": ["Agree on the payout of a closed channel", "channel.show"],
   "channel.rule": ["Divide the pool of a closed channel", "channel.show"],
   "delegation.accept": ["Accept a delegation"],
+  "staff.accept": ["Accept an invitation to work for a company"],
+  "approval.decide": ["Approve or reject a staff member's request"],
   "participant.verify": ["Verify a participant that registered itself"],
   "participant.object": ["Object to a change of your keys, unless you asked for it"],
   "proposal.vote": ["Vote on a proposal", "governance.proposal.show"],

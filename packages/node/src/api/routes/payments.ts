@@ -9,7 +9,7 @@ import {
 } from "@touchmark/api";
 import { concatBytes, encode, type Id, idSchema } from "@touchmark/core";
 import { balances, currencies } from "@touchmark/state";
-import type { Viewer } from "../../access/viewer.ts";
+import type { RoleTest, Viewer } from "../../access/viewer.ts";
 import type { ChainReader } from "../../execution/chain-reader.ts";
 import type { Sql } from "../../indexer/database.ts";
 import { findEarnings, findHolds, findMovements } from "../../indexer/payments/statement.ts";
@@ -42,9 +42,12 @@ async function historicalBalances(chain: ChainReader, account: Id<"acct">, query
   return { items: found.flat(), next: currencyPage.next };
 }
 
+const readsBalances: RoleTest = (it) => it.reads.includes(balances.name);
+const readsPayments: RoleTest = (it) => it.events.includes("pay");
+
 /** These routes are as private as the balance itself. */
-function indexFor(service: Service, viewer: Viewer, account: Id<"acct">): Promise<Sql> {
-  viewer.requireSelf(account);
+function indexFor(service: Service, viewer: Viewer, account: Id<"acct">, isInRole: RoleTest): Promise<Sql> {
+  viewer.requireSelf(account, isInRole);
   return currentIndex(service);
 }
 
@@ -57,19 +60,19 @@ export const PAYMENT_ROUTES: readonly Route[] = [
   }),
   route(listBalances, async ({ chain }, { path: { id }, query, viewer }) => {
     // An empty list would look like a balance of zero.
-    viewer.requireSelf(id);
+    viewer.requireSelf(id, readsBalances);
     const read = query.height === undefined ? latestBalances : historicalBalances;
     const { items, next } = await read(chain, id, query);
     return { account: id, items, next };
   }),
   route(listHolds, async (service, { path: { id }, viewer }) =>
-    findHolds(await indexFor(service, viewer, id), id),
+    findHolds(await indexFor(service, viewer, id, readsBalances), id),
   ),
   route(listMovements, async (service, { path: { id }, query, viewer }) => {
-    const sql = await indexFor(service, viewer, id);
+    const sql = await indexFor(service, viewer, id, readsPayments);
     return await findMovements(sql, service.chain, id, query);
   }),
   route(getEarnings, async (service, { path: { id }, viewer }) =>
-    findEarnings(await indexFor(service, viewer, id), service.chain, id),
+    findEarnings(await indexFor(service, viewer, id, readsPayments), service.chain, id),
   ),
 ];

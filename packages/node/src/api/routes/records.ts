@@ -1,6 +1,8 @@
 import {
   type Endpoint,
   getInbox,
+  getInboxNotices,
+  type InboxItem,
   type JsonResponse,
   type PAGE_QUERY,
   Problem,
@@ -54,7 +56,17 @@ export const RECORD_ROUTES: readonly Route[] = [
     return await findNames(await currentIndex(service), service.chain.view, viewer, query);
   }),
   route(getInbox, async (service, { query: { participant }, viewer }) => {
-    viewer.requireSelf(participant);
-    return await collectInbox(await currentIndex(service), presentOf(service), participant);
+    viewer.requireSelf(participant, () => true);
+    const inbox = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    const rights = viewer.seesEverything ? undefined : viewer.rightsIn(participant);
+    if (rights === undefined) return inbox;
+    const isInRole = ({ record }: InboxItem) =>
+      rights.reads.includes(indexedEntities().get(record.slice(0, record.indexOf("1")))?.name ?? "");
+    return { ...inbox, items: inbox.items.filter(isInRole) };
+  }),
+  route(getInboxNotices, async (service, { query: { participant, registrar }, viewer }) => {
+    viewer.requireNotifier(participant, registrar);
+    const { items } = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    return { items: items.map(({ action, deadline }) => ({ action, deadline })) };
   }),
 ];

@@ -1,6 +1,6 @@
 /** Inbox rules for participants and delegations. */
-import type { Id } from "@touchmark/core";
-import { delegations, isIndependent, type Participant } from "@touchmark/state";
+import { equalBytes, type Id } from "@touchmark/core";
+import { type ApprovalRequest, delegations, isIndependent, type Participant } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry } from "../inbox-rule.ts";
 
 /** For the participant's own record. */
@@ -10,15 +10,26 @@ export function* accountEntries({ recovery, pendingRecoveryKey }: Participant): 
       ? "The new key replaces yours."
       : "A second registrar can confirm the new key until then.";
     yield entry("participant.object", recovery.due, otherwise);
-  }
-  else if (pendingRecoveryKey !== undefined)
+  } else if (pendingRecoveryKey !== undefined)
     yield entry("participant.object", pendingRecoveryKey.due, "The new recovery key takes effect.");
 }
 
 export function* delegationEntries(ctx: InboxContext, from: Id<"acct">): Iterable<InboxEntry> {
   const delegation = ctx.get(delegations, { from, to: ctx.acting });
   if (delegation?.accepted === false)
-    yield entry("delegation.accept", delegation.until, "The offer expires.");
+    yield entry(
+      delegation.staff === undefined ? "delegation.accept" : "staff.accept",
+      delegation.until,
+      "The offer expires.",
+    );
+}
+
+/** For the company and its approvers. */
+export function* approvalEntries(ctx: InboxContext, request: ApprovalRequest): Iterable<InboxEntry> {
+  const { company: from, requester: to, status, until } = request;
+  const delegation = ctx.get(delegations, { from, to });
+  if (status === "PENDING" && delegation !== undefined && equalBytes(delegation.id, request.delegation))
+    yield entry("approval.decide", until, "The request expires.");
 }
 
 /** For a registrar. */

@@ -63,7 +63,12 @@ function requireApprover(ctx: Context): void {
   check(isApprover || ctx.via === "key", "NOT_PERMITTED");
 }
 
-function decide(ctx: Context, id: Id<"aprq">, record: ApprovalRequest, status: "APPROVED" | "REJECTED"): void {
+function decide(
+  ctx: Context,
+  id: Id<"aprq">,
+  record: ApprovalRequest,
+  status: "APPROVED" | "REJECTED",
+): void {
   const { company, requester } = record;
   const by = ctx.delegate ?? company;
   ctx.put(approvalRequests, id, { ...record, status, decision: { by, txid: ctx.cause } });

@@ -10,7 +10,15 @@ import { addNanos, DAY, Duration, equalBytes, HOUR, type Id, idSchema, Nanos } f
 import { requireActing, withoutId } from "../../engine/checks.ts";
 import { type Context, type EventDefinition, event, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { AFFILIATES_MAX, acct, type Delegation, delegations, participants, scopeFields, staffFields } from "../../records/identity.ts";
+import {
+  AFFILIATES_MAX,
+  acct,
+  type Delegation,
+  delegations,
+  participants,
+  scopeFields,
+  staffFields,
+} from "../../records/identity.ts";
 import { EMPLOYERS_MAX, employers } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
 import { requireNotClosed, requireValidScope, updateParticipant } from "./guards.ts";
@@ -134,7 +142,8 @@ export const accept = operation({
   number: 151,
   fields: { from: acct, delegation: idSchema("dlgt") },
   who: "The delegate",
-  description: "Accept a delegation that was offered to you and has not expired. You can be on the staff of 8 companies.",
+  description:
+    "Accept a delegation that was offered to you and has not expired. You can be on the staff of 8 companies.",
   events: [delegationAccepted],
   by: ["key"],
   run(ctx, { from, delegation: id }) {

@@ -60,21 +60,24 @@ function recoverWithBoth(ledger: Ledger): void {
   sendOk(ledger, "Reg2", second(ledger));
 }
 
-test.each(["VERIFIED", "ADMITTED"] as const)("I-7 a %s account gets the new key 7 days after the confirmation", (status) => {
-  const ledger = fundedLedger({ Mia: 1_000 }, { registry });
-  plantAccount(ledger, ledger.id("Mia"), { status });
-  sendOk(ledger, "Reg", recover(ledger));
-  ledger.wait(2n * DELAY);
-  const due = later(ledger, DELAY + SECOND);
-  sendOk(ledger, "Reg2", second(ledger));
-  expectInvariants(ledger);
-  const pay = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(1) } as const;
-  expect(code(ledger, "new", pay)).toBe("UNKNOWN_SENDER");
-  expect(codeAt(ledger, "Mia", due, pay)).toBe("ok");
-  expect(codeAt(ledger, "Mia", Nanos.of(due + 1n), pay)).toBe("UNKNOWN_SENDER");
-  expect(code(ledger, "new", pay)).toBe("ok");
-  expectInvariants(ledger);
-});
+test.each(["VERIFIED", "ADMITTED"] as const)(
+  "I-7 a %s account gets the new key 7 days after the confirmation",
+  (status) => {
+    const ledger = fundedLedger({ Mia: 1_000 }, { registry });
+    plantAccount(ledger, ledger.id("Mia"), { status });
+    sendOk(ledger, "Reg", recover(ledger));
+    ledger.wait(2n * DELAY);
+    const due = later(ledger, DELAY + SECOND);
+    sendOk(ledger, "Reg2", second(ledger));
+    expectInvariants(ledger);
+    const pay = { kind: "pay.transfer", to: ledger.id("Cy"), currency: "EUR", amount: amount(1) } as const;
+    expect(code(ledger, "new", pay)).toBe("UNKNOWN_SENDER");
+    expect(codeAt(ledger, "Mia", due, pay)).toBe("ok");
+    expect(codeAt(ledger, "Mia", Nanos.of(due + 1n), pay)).toBe("UNKNOWN_SENDER");
+    expect(code(ledger, "new", pay)).toBe("ok");
+    expectInvariants(ledger);
+  },
+);
 
 test("I-7 only a registrar can start a recovery, for another participant, and only one at a time", () => {
   const ledger = new Ledger({ registry });

@@ -18,10 +18,17 @@ import { code, expectInvariants, later, sendOk, sessionGrant } from "./world.ts"
 
 /** Ada pays up to 100 a day, and Ben approves up to 1,000. */
 function company(): Company {
-  return new Company(fundedLedger({ Cy: 100_000 })).hire("Ada", "finance", 100).hire("Ben", "approver", 1_000);
+  return new Company(fundedLedger({ Cy: 100_000 }))
+    .hire("Ada", "finance", 100)
+    .hire("Ben", "approver", 1_000);
 }
 
-function grantSession({ ledger }: Company, name: string, left: number, ...allowed: readonly string[]): string {
+function grantSession(
+  { ledger }: Company,
+  name: string,
+  left: number,
+  ...allowed: readonly string[]
+): string {
   const [key, ops] = [`session of ${name}`, allowed.map((it) => registry.operation(it).number)];
   const limits = [{ currency: "EUR", left }];
   sendOk(ledger, name, { ...sessionGrant(ledger, ledger.id(name), key), ops, limits });
@@ -95,21 +102,24 @@ describe("the limit", () => {
     expect(free(cy.ledger, "Cy")).toBe(99_900);
   });
 
-  test.each([1n, 7n, 23n])("I-21 no window of one period holds more than the limit, paying every %i h", (hours) => {
-    const cy = company();
-    const paid: Nanos[] = [];
-    for (let i = 0; i < 80; i++) {
-      const time = later(cy.ledger, hours * HOUR - SECOND);
-      const value = hours === 1n ? 4 : 55;
-      const count = (period: bigint) => paid.filter((it) => time - it <= period).length;
-      const isPaid = codeOf(cy.send("Ada", [cy.pay(value)], time)) === "ok";
-      // The ledger may count a payment for one step longer than the period, but no more.
-      if (isPaid) expect((count(DAY) + 1) * value).toBeLessThanOrEqual(100);
-      else expect((count(DAY + DAY / BigInt(SPENDING_STEPS) + 1n) + 1) * value).toBeGreaterThan(100);
-      if (isPaid) paid.push(time);
-    }
-    expect(paid.length).toBeGreaterThan(10);
-  });
+  test.each([1n, 7n, 23n])(
+    "I-21 no window of one period holds more than the limit, paying every %i h",
+    (hours) => {
+      const cy = company();
+      const paid: Nanos[] = [];
+      for (let i = 0; i < 80; i++) {
+        const time = later(cy.ledger, hours * HOUR - SECOND);
+        const value = hours === 1n ? 4 : 55;
+        const count = (period: bigint) => paid.filter((it) => time - it <= period).length;
+        const isPaid = codeOf(cy.send("Ada", [cy.pay(value)], time)) === "ok";
+        // The ledger may count a payment for one step longer than the period, but no more.
+        if (isPaid) expect((count(DAY) + 1) * value).toBeLessThanOrEqual(100);
+        else expect((count(DAY + DAY / BigInt(SPENDING_STEPS) + 1n) + 1) * value).toBeGreaterThan(100);
+        if (isPaid) paid.push(time);
+      }
+      expect(paid.length).toBeGreaterThan(10);
+    },
+  );
 
   test("I-21 without a limit in the currency, every payment needs an approval", () => {
     const cy = new Company(fundedLedger({ Cy: 100 })).hire("Ada", "finance").hire("Ben", "finance", 100);
@@ -196,7 +206,12 @@ describe("approvals", () => {
     expect(codeOf(ledger.sendAny({ by: "Ada", ops }))).toBe("NOT_YOURS");
     expect(codeOf(ledger.sendAny({ by: "Moe", for: ledger.id("Ada"), ops }))).toBe("NOT_YOURS");
     expect(cy.hire("Moe", "approver", 1_000).code("Moe", ...ops)).toBe("NOT_INDEPENDENT");
-    expect(cy.remove("Ada").hire("Ada", "approver", 1_000).code("Ada", ...ops)).toBe("WRONG_STATUS");
+    expect(
+      cy
+        .remove("Ada")
+        .hire("Ada", "approver", 1_000)
+        .code("Ada", ...ops),
+    ).toBe("WRONG_STATUS");
   });
 
   test("I-22 no session, and no delegation without a role, can approve", () => {

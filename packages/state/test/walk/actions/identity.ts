@@ -364,7 +364,11 @@ export const identityActions: ActionTable<keyof (typeof identityModule)["operati
   "approval.request": [
     0.1,
     (world) =>
-      world.by(world.anyParticipant(), { kind: "approval.request", operations: Uint8Array.of(0x90), cost: undefined }),
+      world.by(world.anyParticipant(), {
+        kind: "approval.request",
+        operations: Uint8Array.of(0x90),
+        cost: undefined,
+      }),
   ],
   "approval.approve": [0.1, (world) => decideUnknown(world, "approval.approve")],
   "approval.reject": [0.1, (world) => decideUnknown(world, "approval.reject")],

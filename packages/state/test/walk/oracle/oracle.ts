@@ -127,7 +127,12 @@ const UNPREDICTABLE_CODES: ReadonlySet<string> = new Set([
 ]);
 
 /** The oracle applies the effects of these operations but does not check their refusals. */
-const TRUSTED_OPS: ReadonlySet<string> = new Set(["participant.close", "session.grant", "delegation.offer", "delegation.invite"]);
+const TRUSTED_OPS: ReadonlySet<string> = new Set([
+  "participant.close",
+  "session.grant",
+  "delegation.offer",
+  "delegation.invite",
+]);
 
 /** L-8: records the spending limits of a session or delegation. */
 function setLimits(ctx: OracleContext, scope: string, limits: Scope["limits"]): Effect {

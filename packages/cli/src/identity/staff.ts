@@ -1,0 +1,58 @@
+import { timeToText } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { spentBy } from "@touchmark/state";
+import { participantName } from "@touchmark/tasks";
+import {
+  describeApproval,
+  limitText,
+  listEmployers,
+  listStaff,
+  pendingApprovals,
+} from "@touchmark/tasks/identity";
+import { command, commands } from "../session/command.ts";
+
+const listStaffCommand = command("participant staff list", {
+  summary: "List your staff, and the companies that you work for",
+  examples: ["participant staff list --as cy"],
+}).onRead(async (cli) => {
+  const { client } = cli;
+  const rows = [...(await listStaff(client)), ...(await listEmployers(client))].map(
+    async ({ company, member, staff, accepted, until }) => ({
+      company: await participantName(client, company),
+      member: await participantName(client, member),
+      role: staff.role,
+      limit: await limitText(client, staff),
+      used: staff.limit && (await client.money(spentBy(staff, client.now()), staff.limit.currency)),
+      status: accepted ? "ACTIVE" : "INVITED",
+      expires: timeToText(until),
+    }),
+  );
+  cli.out.list(
+    ["company", "member", "role", "limit", "used", "status", "expires"],
+    await Promise.all(rows),
+    "No staff.",
+  );
+});
+
+const listApprovalsCommand = command("participant approval list", {
+  summary: "List the undecided requests of your company and of those that you work for",
+  examples: ["participant approval list --as ada"],
+}).onRead(async (cli) => {
+  const { client } = cli;
+  const companies = [await client.me(), ...(await listEmployers(client)).map((it) => it.company)];
+  const pending = (await Promise.all(companies.map((it) => pendingApprovals(client, it)))).flat();
+  const rows = pending.map(async ({ id, record }) => ({
+    id: idToText("aprq", id),
+    requester: await participantName(client, record.requester),
+    request: (await describeApproval(client, record)).title,
+    cost: record.cost && (await client.money(record.cost.amount, record.cost.currency)),
+    expires: timeToText(record.until),
+  }));
+  cli.out.list(
+    ["id", "requester", "request", "cost", "expires"],
+    await Promise.all(rows),
+    "No request is waiting.",
+  );
+});
+
+export const addStaffCommands = commands(listStaffCommand, listApprovalsCommand);

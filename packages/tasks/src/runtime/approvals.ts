@@ -1,0 +1,97 @@
+/** I-22: turns a staff member's step that needs a second person into an approval request. */
+
+import { InputError, op, TransactionError } from "@touchmark/client";
+import { Amount, encode, type Id, idToText, toTxid } from "@touchmark/core";
+import {
+  type ApprovalRequest,
+  approvalRequests,
+  isCurrencyCode,
+  type Op,
+  type Outflow,
+  registry,
+  requestedOperations,
+} from "@touchmark/state";
+import type { TaskClient } from "./client.ts";
+import { shortId } from "./ids.ts";
+import { StepReceipt } from "./receipt.ts";
+import { APPROVAL_ENDED, APPROVAL_PENDING, type BuildStep, type StepRequest } from "./run.ts";
+import { moneyLine } from "./summary.ts";
+
+type Submit = (step: StepRequest) => Promise<StepReceipt>;
+
+/** Thrown instead of signing a request again, because the step may no longer need one. */
+class RequestFailed extends Error {}
+
+/** A step whose request has been approved returns the receipt of the approver's transaction, so the task goes on. */
+export async function submitForCompany(
+  client: TaskClient,
+  step: StepRequest,
+  submit: Submit,
+): Promise<StepReceipt> {
+  const asking = { ...step, key: `${step.key}-approval` };
+  if ((await step.outbox.get(asking.key)) !== undefined) {
+    const build = () => Promise.reject(new RequestFailed());
+    const earlier = await submit({ ...asking, build }).catch((error: unknown) =>
+      error instanceof RequestFailed ? undefined : Promise.reject(error),
+    );
+    if (earlier !== undefined) return await outcomeOf(client, earlier);
+  }
+  let built: Awaited<ReturnType<BuildStep>> = [];
+  const build = async () => {
+    built = await step.build();
+    return built;
+  };
+  try {
+    return await submit({ ...step, build });
+  } catch (error) {
+    if (!(error instanceof TransactionError && error.code === "APPROVAL_NEEDED")) throw error;
+    const cost = costIn(error);
+    return await outcomeOf(client, await submit({ ...asking, build: () => askFor(client, built, cost) }));
+  }
+}
+
+/** A node can misreport the cost, but the user sees it, and the ledger lets the operations spend no more. */
+function costIn({ details: { currency = "", amount } }: TransactionError): Outflow | undefined {
+  const value = Number(amount);
+  return isCurrencyCode(currency) && Amount.is(value) ? { currency, amount: value } : undefined;
+}
+
+async function askFor(
+  client: TaskClient,
+  built: Awaited<ReturnType<BuildStep>>,
+  cost: Outflow | undefined,
+): Promise<Op> {
+  await client.confirm({
+    title: "Ask for approval",
+    lines:
+      cost === undefined ? [] : [await moneyLine(client, "The company pays", cost.amount, cost.currency)],
+    notes: [
+      `${cost === undefined ? "Your role cannot do this alone" : "This is more than you can do alone"}. It takes effect when an approver agrees.`,
+    ],
+  });
+  const ops = [typeof built === "function" ? await built() : built].flat();
+  return op("approval.request", { operations: encode(requestedOperations(registry), ops), cost });
+}
+
+async function outcomeOf(client: TaskClient, requested: StepReceipt): Promise<StepReceipt> {
+  const id = requested.id("aprq", "approval.requested", "approval");
+  const request = await client.require(approvalRequests, id);
+  if (request.status === "APPROVED" && request.decision !== undefined)
+    return await StepReceipt.read(client.api, client.light, toTxid(request.decision.txid));
+  throw notApproved(client, id, request);
+}
+
+function notApproved(client: TaskClient, id: Id<"aprq">, { status, until }: ApprovalRequest): InputError {
+  const name = `the request ${shortId("aprq", id)}`;
+  if (status === "PENDING" && client.now() <= until)
+    return new InputError(
+      `${name} waits for an approver`,
+      "It takes effect when it is approved.",
+      APPROVAL_PENDING,
+      {
+        fix: { task: "participant.approval.approve", record: idToText("aprq", id), by: "An approver" },
+      },
+    );
+  const outcome = status === "REJECTED" ? "was rejected" : "has expired";
+  return new InputError(`${name} ${outcome}`, "Start again to make a new request.", APPROVAL_ENDED);
+}
