@@ -13,6 +13,8 @@ import {
   eventDigest,
   eventSalt,
   type Keyspace,
+  type Participant,
+  participants,
   publicSeals,
   publicUnits,
   recycledContent,
@@ -22,30 +24,41 @@ import {
   unitWarranties,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { idIn, plantRole, quantity, REASON } from "../../packages/state/test/modules/certification/world.ts";
+import {
+  idIn,
+  plantParticipant,
+  plantRole,
+  quantity,
+  REASON,
+} from "../../packages/state/test/modules/certification/world.ts";
 import { eventsOfUnit } from "../../packages/state/test/support/threads.ts";
 import { PassportFixture } from "../support/passport-fixture.ts";
 
 const fixture = new PassportFixture();
 
-/** What a node in members mode shows to a visitor. `fixture.read` throws for an entry that is not public. */
-const source: PassportSource = {
-  chain: fixture.ledger.chain,
-  read: fixture.read,
-  file: () => Promise.resolve(undefined),
-  async thread(id) {
-    const { chain, blocks } = fixture.ledger;
-    const { value: unit, height } = await fixture.read(publicUnits, id);
-    if (unit === undefined) throw new ClientError("UNPROVEN", "node");
-    const items = eventsOfUnit(blocks, id).map(({ event, ...link }) => {
-      const bytes = encode(threadEventSchema, event);
-      const salt = eventSalt(chain, link.cause, bytes);
-      const disclosed = isPublicEvent(event.kind) ? { salt, event } : undefined;
-      return { ...link, kind: event.kind, digest: eventDigest(chain, salt, bytes), disclosed };
-    });
-    return { unit, height, items };
-  },
-};
+/** `fixture.read` throws for an entry that is not public. */
+function sourceDisclosing(isDisclosed: (kind: string) => boolean): PassportSource {
+  return {
+    chain: fixture.ledger.chain,
+    read: fixture.read,
+    file: () => Promise.resolve(undefined),
+    async thread(id) {
+      const { chain, blocks } = fixture.ledger;
+      const { value: unit, height } = await fixture.read(publicUnits, id);
+      if (unit === undefined) throw new ClientError("UNPROVEN", "node");
+      const items = eventsOfUnit(blocks, id).map(({ event, ...link }) => {
+        const bytes = encode(threadEventSchema, event);
+        const salt = eventSalt(chain, link.cause, bytes);
+        const disclosed = isDisclosed(event.kind) ? { salt, event } : undefined;
+        return { ...link, kind: event.kind, digest: eventDigest(chain, salt, bytes), disclosed };
+      });
+      return { unit, height, items };
+    },
+  };
+}
+
+/** What a node in members mode shows to a visitor. */
+const source = sourceDisclosing(isPublicEvent);
 
 async function productOf(unit: Id<"unit">) {
   return must((await readPassport(source, { unit })).product, "a product");
@@ -79,6 +92,27 @@ test("a passport has every inspection with its tolerances, its parts, and no pri
   expect((await productOf(screw)).assembly).toMatchObject({ id: unit });
   expect(timeline[0]).toMatchObject({ kind: "unit.made", fields: { maker: "Mia" } });
   expect(timeline.at(-1)).toMatchObject({ kind: "unit.accepted", fields: undefined });
+});
+
+test("a passport does not name a private person, even if the node discloses every event", async () => {
+  const unit = fixture.liveUnit();
+  fixture.sell(unit, "Mia", "Cy");
+  const handoverWith = async (buyer: Partial<Participant>) => {
+    plantParticipant(fixture.ledger, "Cy", () => buyer);
+    const { product } = await readPassport(
+      sourceDisclosing(() => true),
+      { unit },
+    );
+    return product?.timeline.at(-1)?.fields;
+  };
+  const { memberSince } = must((await fixture.read(participants, fixture.ledger.id("Cy"))).value, "Cy");
+  for (const buyer of [
+    { status: "ADMITTED", memberSince: undefined },
+    { status: "SUSPENDED", suspendedFrom: "ADMITTED" },
+    { status: "CLOSED", suspendedFrom: undefined },
+  ] as const)
+    expect(await handoverWith(buyer)).toMatchObject({ from: "Mia", to: "a private customer" });
+  expect(await handoverWith({ status: "VERIFIED", memberSince })).toMatchObject({ to: "Cy" });
 });
 
 test("a passport proves the label, the warranty and the recycled content, or shows no product", async () => {

@@ -111,7 +111,7 @@ test("anyone can verify a unit and its digital thread without a key, and sees no
     expect({ command, code, out }).toEqual({
       command,
       code: EXIT.ok,
-      out: expect.stringMatching(/^GENUINE/),
+      out: expect.stringMatching(/^RECORDS VERIFIED/),
     });
     expect(out).not.toMatch(/owner|Cy /);
   }
@@ -195,7 +195,7 @@ test("another chip does not pass for a genuine seal, whatever the node says abou
     ];
     const { code, out } = await proxy.under(attack, (interrupted) => user.runIn({ interrupted }, ...argv), 2);
     expect(code, attack.name).not.toBe(EXIT.ok);
-    expect(out, attack.name).not.toContain("GENUINE");
+    expect(out, attack.name).not.toMatch(/GENUINE|RECORDS VERIFIED/);
   }
 });
 

@@ -79,7 +79,7 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
   await run("unit seal activate --order Hub --as ivo");
   await run("order ship Hub --as mia");
   await run("order receive Hub --as cy");
-  expect(await run("unit verify HUB-2")).toMatch(/^GENUINE.*design +Hub\nmaker +mia\n/s);
+  expect(await run("unit verify HUB-2")).toMatch(/^RECORDS VERIFIED.*design +Hub\nmaker +mia\n/s);
   expect(await run("unit show HUB-2 --as cy")).toMatch(/^owner +cy$/m);
 });
 

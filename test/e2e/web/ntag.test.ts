@@ -63,7 +63,7 @@ test("the inspector activates a tag with a tap, and the next tap is fresh once, 
   await phone.getByRole("link", { name: "Activate the seal" }).click();
   await button(phone, "Activate the seal").click();
   await button(phone, "Sign").click();
-  expect(await resultOf(phone)).toBe("Genuine record");
+  expect(await resultOf(phone)).toBe("Records verified, item not checked");
 
   let body = "";
   await phone.route("**/ntag/attestations", async (route) => {

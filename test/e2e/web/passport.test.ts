@@ -64,11 +64,11 @@ async function loadAltered(
 
 test("a visitor sees the verified product on an accessible page of at most 150 KB, and prints its label", async () => {
   const page = await openTab(gear.path);
-  expect(await resultOf(page)).toBe("Genuine record");
+  expect(await resultOf(page)).toBe("Records verified, item not checked");
   const text = await page.locator("main").innerText();
   for (const expected of [
     title,
-    "The item itself was not checked",
+    "Only a check of its chip shows",
     "ada",
     "MK4",
     "20 g",
@@ -76,6 +76,8 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
     "Seal activated",
   ])
     expect(text).toContain(expected);
+  expect(text.indexOf(title)).toBeLessThan(text.indexOf("Records verified"));
+  expect(await page.locator(":is(.product, .result) .tone-success").count()).toBe(0);
   await page.getByRole("img", { name: "Within the tolerance of 18 g to 22 g" }).waitFor();
 
   const loaded: string[] = await page.evaluate(
@@ -94,7 +96,7 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
   await button(page, "Print certificate").click();
   await page.emulateMedia({ media: "print" });
   expect((await page.locator("body").innerText()).trim()).toMatch(
-    /^Product certificate.*Genuine record.*20 g/s,
+    /^Product certificate.*Records verified, item not checked.*20 g/s,
   );
 });
 
@@ -128,6 +130,8 @@ test("a cloned seal gets a warning, which a replayed proof cannot turn into genu
   await checkSeal(ivo, { seal, chip: copy });
   const page = await openTab(path);
   expect(await page.getByRole("alert").innerText()).toMatch(/^Suspected clone\s+Do not buy/);
+  await settled(page);
+  expect(await page.locator("main").innerText()).toMatch(/^Suspected clone/);
   await loadAltered(page, path, `**${sealProof}*`, () => before);
   expect(await resultOf(page)).toBe("Not verified");
 });
@@ -137,7 +141,7 @@ test("the static passport verifies against a node, rejects stale state, and open
   await devnet.run(`unit passport-page --out ${html}`);
   expect(gzipSync(readFileSync(html)).length).toBeLessThanOrEqual(PAGE_BYTES_MAX);
   const page = await openBrowser(devnet.url, `${pathToFileURL(html)}#${gear.unit}`);
-  expect(await resultOf(page)).toBe("Genuine record");
+  expect(await resultOf(page)).toBe("Records verified, item not checked");
   await page.getByText("validators are built into this page").first().waitFor();
   const proof = await savedText(button(page, "Download proof"));
   // The node disclosed who activated the seal, which is private.
@@ -152,7 +156,7 @@ test("the static passport verifies against a node, rejects stale state, and open
 
   await page.context().setOffline(true);
   await page.getByLabel("Proof file").setInputFiles(upload("proof.json", proof));
-  await page.getByRole("heading", { name: "Genuine record when saved" }).waitFor();
+  await page.getByRole("heading", { name: "Records verified when saved, item not checked" }).waitFor();
   await page.getByText("This proof dates from 10 days ago").waitFor();
 
   const [other] = (await makeStock(devnet.actors, design)).units;

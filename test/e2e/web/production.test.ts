@@ -81,7 +81,7 @@ test("an order is made, sealed, inspected, delivered and paid, and only the buye
   await button(tab, "Sign").click();
   expect(await tab.locator(".result h1").innerText()).toBe("Genuine item");
   await tab.reload();
-  expect(await tab.locator(".result h1").innerText()).toBe("Genuine record");
+  expect(await tab.locator(".result h1").innerText()).toBe("Records verified, item not checked");
 });
 
 test("the browser accepts only a machine's own key file and a chip's current file", async () => {

@@ -1,8 +1,17 @@
 /** Prints the authenticity result, which comes first wherever a unit or seal is shown. */
 import { ApiError, ClientError } from "@touchmark/client";
-import { type Authenticity, FAULT_TEXT, isTap, unitGtin } from "@touchmark/client/light";
+import {
+  type Authenticity,
+  FAULT_TEXT,
+  isOnlyUnsealed,
+  isPrivatePerson,
+  isTap,
+  PRIVATE_CUSTOMER,
+  unitGtin,
+} from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
+import { participants } from "@touchmark/state";
 import { participantName, readUnitUsage, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import type { Session } from "../session/session.ts";
@@ -30,13 +39,25 @@ export function authenticityJson(authenticity: Authenticity): Row {
   };
 }
 
-function headline({ result, isPresent, challenge }: Authenticity): string {
+/** A participant as a passport names it. */
+export async function passportName(client: TaskClient, id: Id<"acct">): Promise<string> {
+  const record = await client.get(participants, id);
+  return record !== undefined && isPrivatePerson(record)
+    ? PRIVATE_CUSTOMER
+    : await participantName(client, id);
+}
+
+/** Only a passed chip check is reported as genuine. */
+function headline(authenticity: Authenticity): string {
+  const { result, isPresent, challenge } = authenticity;
+  if (isOnlyUnsealed(authenticity))
+    return "UNVERIFIED: the records are verified, but the item has no seal to check";
   if (result === "unverified" && challenge?.kind === "replayed") return "REPLAYED";
   if (result !== "genuine") return result.toUpperCase();
   if (isTap(challenge)) return "GENUINE: the record is sound, and the tap is fresh";
   return isPresent
     ? "GENUINE: the record is sound, and its chip answered a new challenge"
-    : "GENUINE: the record is sound. Only a chip challenge shows that an item is this unit";
+    : "RECORDS VERIFIED, item not checked: only a chip challenge shows that an item is genuine";
 }
 
 /** The result and its reasons, followed by an empty line. */

@@ -18,9 +18,8 @@ import {
   publicUnits,
 } from "@touchmark/state";
 import { TaskClient, versionTitle } from "@touchmark/tasks";
-import { RecordFormatter } from "../session/record-formatter.ts";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
-import { authenticityJson, authenticityLines } from "./authenticity-output.ts";
+import { authenticityJson, authenticityLines, passportName } from "./authenticity-output.ts";
 
 interface Branch {
   readonly text: string;
@@ -62,13 +61,11 @@ export class ThreadFormatter {
   private readonly api: Api;
   private readonly client: TaskClient;
   private readonly light: LightClient;
-  private readonly names: RecordFormatter;
 
   constructor(api: Api, trusted: TrustPoint) {
     this.api = api;
     this.client = new TaskClient({ apis: [api], trusted });
     this.light = this.client.light;
-    this.names = new RecordFormatter(this.client);
   }
 
   async json(unit: Id<"unit">): Promise<Readonly<Record<string, unknown>>> {
@@ -124,7 +121,8 @@ export class ThreadFormatter {
     const { value: design } = await this.light.read(designVersions, version);
     const machine = jobRecord?.machine && (await this.light.read(publicMachines, jobRecord.machine)).value;
     const authors: string[] = [];
-    for (const it of design?.confirmedAuthors ?? []) authors.push(await this.names.nameOf(it));
+    for (const it of design?.status === "UNLISTED" ? [] : (design?.confirmedAuthors ?? []))
+      authors.push(await passportName(this.client, it));
     const byAuthors = authors.length === 0 ? "" : ` by ${authors.join(", ")}`;
     const parents: Branch[] = [];
     for (const it of design?.parents ?? [])
@@ -135,7 +133,7 @@ export class ThreadFormatter {
     const declaration = isDeclared ? ", by its own declaration, without machine or material records" : "";
     const equipment = machine === undefined ? declaration : ` on ${machine.model} (${machine.serial})`;
     return [
-      { text: `made by ${await this.names.nameOf(maker)}${equipment}` },
+      { text: `made by ${await passportName(this.client, maker)}${equipment}` },
       { text: `design ${await this.designOf(version)}${byAuthors}`, branches: parents },
       ...materials,
     ];
@@ -143,7 +141,8 @@ export class ThreadFormatter {
 
   private async material(id: Id<"lot">): Promise<Branch> {
     const { value: lot } = await this.light.read(publicLots, id);
-    const supplier = lot?.supplier === undefined ? "" : ` from ${await this.names.nameOf(lot.supplier)}`;
+    const supplier =
+      lot?.supplier === undefined ? "" : ` from ${await passportName(this.client, lot.supplier)}`;
     const branches = (lot?.parents ?? []).map((it) => ({ text: `from ${shortId("lot", it)}` }));
     return { text: `material ${lot?.class ?? ""} ${shortId("lot", id)}${supplier}`, branches };
   }
@@ -171,7 +170,7 @@ export class ThreadFormatter {
     const text = textOf(value);
     if (text === "" || /^[0-9a-f]{32,}$/.test(text)) return "";
     const account = idFromText("acct", text);
-    if (!isRejection(account)) return `${name} ${await this.names.nameOf(account)}`;
+    if (!isRejection(account)) return `${name} ${await passportName(this.client, account)}`;
     return `${name} ${(await this.labelOf(text)) ?? formatTime(text).replace(LONG_ID, "$1")}`;
   }
 

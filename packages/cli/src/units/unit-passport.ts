@@ -4,7 +4,7 @@ import { type AuthenticitySubject, parseSubject, verifyAuthenticity } from "@tou
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
 import { type PublicUnit, publicUnits, type Unit, units } from "@touchmark/state";
-import { participantName, readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
+import { readUnitUsage, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
 import { describeFailure } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
 import {
@@ -19,7 +19,13 @@ import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { isDenial } from "../session/record-formatter.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
-import { authenticityJson, authenticityLines, gtinText, printAuthenticity } from "./authenticity-output.ts";
+import {
+  authenticityJson,
+  authenticityLines,
+  gtinText,
+  passportName,
+  printAuthenticity,
+} from "./authenticity-output.ts";
 import { ThreadFormatter } from "./thread-formatter.ts";
 
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
@@ -39,7 +45,7 @@ async function unitFields(
   id: Id<"unit">,
   unit: PublicUnit & Partial<Unit>,
 ): Promise<Row> {
-  const nameOf = (account: Id<"acct"> | undefined) => account && participantName(client, account);
+  const nameOf = (account: Id<"acct"> | undefined) => account && passportName(client, account);
   const serialOf = async (other: Id<"unit">) => (await client.get(publicUnits, other))?.serial;
   const parts: string[] = [];
   for (const { unit: part, slot } of unit.children) parts.push(`${slot}: ${await serialOf(part)}`);
@@ -106,9 +112,9 @@ const showCommand = command("unit show <unit>", {
 });
 
 const verifyCommand = command("unit verify <unit>", {
-  summary: "Check whether a unit is genuine",
+  summary: "Verify a unit's records",
   details:
-    "Checks its seals, flags, parts and material against a genesis (see --trust). Takes a serial number, a unit id or a seal id, and needs no key. Exits with code 11 unless the result is genuine. For a channel's unit, pass the id or the .json proof file of its disclosure.",
+    "Checks its seals, flags, parts and material against a genesis (see --trust). Takes a serial number, a unit id or a seal id, and needs no key. It does not check the item itself, as `unit seal scan` does. Exits with code 11 unless the records are sound and the unit has an active seal. For a channel's unit, pass the id or the .json proof file of its disclosure.",
   examples: ["unit verify WHEEL-HUB-1", "unit verify WHEEL-HUB-1 --maker mia --trust genesis.json"],
   flags: [makerOption()],
 }).onSession(async (session, text: string, flags: UnitFlags) => {

@@ -461,3 +461,8 @@ class AuthenticityCheck {
     throw new CheckStopped();
   }
 }
+
+/** Whether the records are sound, and the only reason against the unit is that it never had a seal. */
+export function isOnlyUnsealed({ reasons }: Pick<Authenticity, "reasons">): boolean {
+  return reasons.length > 0 && reasons.every((it) => it.code === "NO_SEAL");
+}

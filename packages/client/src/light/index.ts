@@ -9,6 +9,7 @@ export {
   type AuthenticityResult,
   type AuthenticitySubject,
   type ChipChallenge,
+  isOnlyUnsealed,
   isTap,
   type ProvenReader,
   parseSubject,
@@ -86,7 +87,7 @@ export {
   statusOfCode,
   type Validity,
 } from "./outcomes.ts";
-export { provenName } from "./participant-names.ts";
+export { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 export {
   findPassportUnit,
   type NodeFailure,

@@ -1,5 +1,5 @@
 import { equalBytes, type Hasher, type Id } from "@touchmark/core";
-import { type Keyspace, nameKey, participantNames, participants } from "@touchmark/state";
+import { type Keyspace, nameKey, type Participant, participantNames, participants } from "@touchmark/state";
 import { shortId } from "../text/short-id.ts";
 
 /** Words of printable ASCII characters, with single spaces between them. */
@@ -16,4 +16,12 @@ export async function provenName(
   const holders = await get(participantNames, nameKey(chain, record.name));
   const isUnique = holders?.count === 1 && equalBytes(holders.first, id);
   return isUnique && PLAIN_NAME.test(record.name) ? record.name : `${record.name} (${shortId("acct", id)})`;
+}
+
+/** A passport has this in place of a private person's name, handle and id. */
+export const PRIVATE_CUSTOMER = "a private customer";
+
+/** Whether the participant was admitted as a customer, and never verified. */
+export function isPrivatePerson({ status, suspendedFrom, memberSince }: Participant): boolean {
+  return status === "CLOSED" ? memberSince === undefined : (suspendedFrom ?? status) === "ADMITTED";
 }

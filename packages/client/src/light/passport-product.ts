@@ -66,7 +66,7 @@ import { formatTotals } from "../text/measurements.ts";
 import type { ProvenThread } from "./digital-thread.ts";
 import { unitGtin } from "./gtins.ts";
 import { type LaterLife, readLaterLife } from "./later-life.ts";
-import { provenName } from "./participant-names.ts";
+import { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
 import type { PassportSource } from "./passport-source.ts";
 import type { UnitRecall } from "./recalls.ts";
 import { type MeterPoint, meterHistory, readUsage, type Usage } from "./usage.ts";
@@ -75,6 +75,7 @@ export interface PassportParty {
   readonly id: Id<"acct">;
   /** Followed by a short id unless the ledger proves that no other participant has this name (I-14). */
   readonly name: string;
+  /** Empty for a private person. */
   readonly country: string;
   readonly isSuspended: boolean;
 }
@@ -316,7 +317,9 @@ class ProductReader {
       this.require(designVersions, id),
       this.catalogue(id),
     ]);
-    const designers = await Promise.all(record.confirmedAuthors.map((it) => this.party(it)));
+    // The author of an unlisted part is its buyer.
+    const authors = record.status === "UNLISTED" ? [] : record.confirmedAuthors;
+    const designers = await Promise.all(authors.map((it) => this.party(it)));
     const [first] = metadata?.images ?? [];
     const attached = first && files.find((it) => it.role === "image" && equalBytes(it.digest, first.digest));
     const image = first && attached && { ...attached, ...first };
@@ -510,13 +513,14 @@ class ProductReader {
 
   private async party(id: Id<"acct">): Promise<PassportParty> {
     const { source } = this;
-    const { country, status } = await this.require(participants, id);
+    const record = await this.require(participants, id);
+    if (isPrivatePerson(record)) return { id, name: PRIVATE_CUSTOMER, country: "", isSuspended: false };
     const name = await provenName(
       source.chain,
       async (space, key) => (await source.read(space, key)).value,
       id,
     );
-    return { id, name, country, isSuspended: status === "SUSPENDED" };
+    return { id, name, country: record.country, isSuspended: record.status === "SUSPENDED" };
   }
 
   private limit<T>(list: keyof typeof LIMITS, items: readonly T[]): readonly T[] {

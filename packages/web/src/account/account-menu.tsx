@@ -1,5 +1,5 @@
 /** The right-hand end of the header: the devnet switcher, and the account menu or the links to sign in. */
-import { CircleUser, LogOut, Settings, Store } from "lucide-preact";
+import { CircleUser, LogOut, Settings, Store, Wallet } from "lucide-preact";
 import { useId, useRef } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { currentChain, isInChannel } from "../network/chains.ts";
@@ -79,14 +79,19 @@ function Menu({ me, connection }: { readonly me: Me; readonly connection: Connec
           <strong>
             <bdi>{me.name}</bdi>
           </strong>
-          <p class="muted small">{me.roles.map(humanize).join(", ") || "Buyer"}</p>
+          <p class="muted small">{me.roles.map(humanize).join(", ") || "Customer"}</p>
         </div>
         <a href="/account" onClick={hide}>
           <Settings size={16} /> Account and security
         </a>
-        <a href={`/participants/${me.idText}`} onClick={hide}>
-          <Store size={16} /> Public profile
+        <a href="/balances" onClick={hide}>
+          <Wallet size={16} /> Money
         </a>
+        {me.isVerified && (
+          <a href={`/participants/${me.idText}`} onClick={hide}>
+            <Store size={16} /> Public profile
+          </a>
+        )}
         <button type="button" onClick={leave}>
           <LogOut size={16} /> Sign out
         </button>

@@ -16,6 +16,8 @@ export interface Me {
   readonly idText: string;
   readonly name: string;
   readonly roles: readonly Role[];
+  /** False for a customer whose identity no registrar has checked. */
+  readonly isVerified: boolean;
 }
 
 /** The choice for the next page load: a devnet participant's name, or a stored key. */
@@ -30,7 +32,13 @@ const me = computed((): Me | undefined => {
   const { id, record, key, client } = connection.value;
   const name = key.kind === "devnet" ? key.name : nameOfHolder(connection.value);
   const roles = record.roles.filter(({ until }) => until === undefined || client.now() <= until);
-  return { id, idText: idToText("acct", id), name, roles: roles.map((it) => it.role) };
+  return {
+    id,
+    idText: idToText("acct", id),
+    name,
+    roles: roles.map((it) => it.role),
+    isVerified: record.status === "VERIFIED",
+  };
 });
 
 /** Restores the participant of the previous visit. Call it before rendering. */

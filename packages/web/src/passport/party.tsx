@@ -5,7 +5,7 @@ import { Badge } from "../ui/badge.tsx";
 export function Party({ party: { name, country, isSuspended } }: { readonly party: PassportParty }) {
   return (
     <span>
-      <bdi>{name}</bdi> <span class="muted">({country})</span>
+      <bdi>{name}</bdi> {country !== "" && <span class="muted">({country})</span>}
       {isSuspended && (
         <>
           {" "}

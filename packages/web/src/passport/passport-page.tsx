@@ -11,7 +11,7 @@ import { Condition } from "./later-life.tsx";
 import { Materials } from "./materials.tsx";
 import { Origin, Parts, ProductCard, Seals } from "./product.tsx";
 import { Recalls, ScratchCode } from "./recalls.tsx";
-import { Checking, Result, UnreadableResult } from "./result.tsx";
+import { Checking, Result, UnreadableResult, WARNINGS } from "./result.tsx";
 import type { Site } from "./site.ts";
 import { TapNote } from "./tap-note.tsx";
 import { Timeline } from "./timeline.tsx";
@@ -19,7 +19,7 @@ import { Trust } from "./trust.tsx";
 import { Usage, UsageWarning } from "./usage.tsx";
 import { type PassportRequest, usePassport } from "./use-passport.ts";
 
-/** The result, followed by the product only if all of it is proven. */
+/** The product, only if all of it is proven, and the result. A proven problem comes before the product. */
 export function PassportPage({ site, request }: { readonly site: Site; readonly request: PassportRequest }) {
   const state = usePassport(site.trusted, request);
   const passport = state.status === "done" ? state.passport : undefined;
@@ -31,9 +31,19 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
   const seal = product?.seals.find(({ record }) => record.status === "ACTIVE");
   const checkHref =
     site.kind === "node" && seal !== undefined ? `/units/check/${idToText("seal", seal.id)}` : undefined;
+  const isAlarm = authenticity !== undefined && Object.hasOwn(WARNINGS, authenticity.result);
+  const heading =
+    state.status === "loading" ? (
+      <Card>
+        <Loading lines={6} />
+      </Card>
+    ) : (
+      passport && product && <ProductCard site={site} passport={passport} product={product} />
+    );
   return (
     <div class="stack passport-page">
       {passport && product && <CertificateHeading site={site} passport={passport} product={product} />}
+      {!isAlarm && heading}
       <div aria-live="polite">
         {state.status === "failed" && <UnreadableResult error={state.error} />}
         {state.status === "loading" && authenticity === undefined && <Checking />}
@@ -50,12 +60,7 @@ export function PassportPage({ site, request }: { readonly site: Site; readonly 
           </Result>
         )}
       </div>
-      {state.status === "loading" && (
-        <Card>
-          <p class="muted">The product's details and certificates have not been verified yet.</p>
-          <Loading lines={6} />
-        </Card>
-      )}
+      {isAlarm && heading}
       {passport && product && <ProductSections site={site} passport={passport} product={product} />}
       {passport && <Trust site={site} passport={passport} />}
     </div>
@@ -68,7 +73,6 @@ function ProductSections(props: ProductProps) {
     <>
       <UsageWarning product={product} />
       <Recalls product={product} />
-      <ProductCard {...props} />
       {product.truncated.length > 0 && (
         <Notice tone="warning" title="This unit has more records than one page can verify">
           Some {product.truncated.join(" and ")} are not shown.

@@ -9,7 +9,7 @@ import { useEffect, useState } from "preact/hooks";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
-import { Details } from "../ui/details.tsx";
+import { Details, lines } from "../ui/details.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import type { ProductProps } from "./documents.tsx";
@@ -39,7 +39,8 @@ function qualityOf({ unit, design }: Product): readonly [string, Tone] {
 }
 
 const SEAL_TONES: Readonly<Record<string, Tone>> = {
-  ACTIVE: "success",
+  // Green is kept for a passed chip check.
+  ACTIVE: "neutral",
   SUSPECT: "danger",
   TAMPERED: "danger",
 };
@@ -80,7 +81,8 @@ function Picture({ product, source }: { readonly product: Product; readonly sour
 }
 
 export function ProductCard({ site: { Model }, passport: { source, authenticity }, product }: ProductProps) {
-  const { id, unit, gtin, design, maker, madeAt } = product;
+  const { unit, design, maker } = product;
+  const isCustom = design.record.status === "UNLISTED";
   const isBlocked = authenticity.reasons.some((it) => it.code === "LOT_BLOCKED");
   const isCompromised = authenticity.result === "suspected clone" || authenticity.result === "tampered";
   return (
@@ -94,22 +96,19 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
             {product.isUnderContract && <Badge tone="warning">Rented out, not for sale</Badge>}
             {isBlocked && <Badge tone="danger">Blocked material</Badge>}
             {[STATUSES[unit.status], qualityOf(product)].map(([text, tone]) => (
-              <Badge tone={tone}>{text}</Badge>
+              <Badge tone={tone === "success" ? "neutral" : tone}>{text}</Badge>
             ))}
             <ConditionBadges product={product} />
           </div>
-          {design.metadata === undefined && <p class="muted small">The design's title is not available.</p>}
+          {design.metadata === undefined && !isCustom && (
+            <p class="muted small">The design's title is not available.</p>
+          )}
         </div>
         <Details
           items={[
-            ["Serial number", <strong>{unit.serial}</strong>],
-            ["GTIN", gtin?.gtin],
-            ["GS1 serial number", gtin?.serial === unit.serial ? undefined : gtin?.serial],
             ["Made by", <Party party={maker} />],
-            ["Designed by", <Parties parties={design.designers} />],
-            ["Made on", madeAt === undefined ? undefined : <Time value={madeAt} />],
-            ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
-            ["Unit id", <Copyable text={idToText("unit", id)} shown={shortId("unit", id)} />],
+            ["Designed by", !isCustom && <Parties parties={design.designers} />],
+            ["Serial number", unit.serial],
           ]}
         />
         {Model && <Model product={product} source={source} />}
@@ -118,21 +117,27 @@ export function ProductCard({ site: { Model }, passport: { source, authenticity 
   );
 }
 
-export function Origin({ product: { design, lineage, machine } }: { readonly product: Product }) {
+export function Origin({ product }: { readonly product: Product }) {
+  const { id, unit, gtin, madeAt, design, lineage, machine } = product;
   const { metadata, record } = design;
   return (
     <Card title="Design and production">
       {metadata?.description && <p class="prose small">{metadata.description}</p>}
       <Details
         items={[
+          ["Made on", madeAt === undefined ? undefined : <Time value={madeAt} />],
+          ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
+          ["GTIN", gtin?.gtin],
+          ["GS1 serial number", gtin?.serial === unit.serial ? undefined : gtin?.serial],
           [
             "Design",
-            <>
-              Version {record.seq} <code class="muted">{shortId("vers", design.id)}</code>{" "}
-              <Dispute record={record} />
-            </>,
+            record.status !== "UNLISTED" && (
+              <>
+                Version {record.seq} <Dispute record={record} />
+              </>
+            ),
           ],
-          ["Licence", record.termsCode],
+          ["Licence", record.status !== "UNLISTED" && record.termsCode],
           [
             "Machine",
             machine === undefined ? (
@@ -158,6 +163,16 @@ export function Origin({ product: { design, lineage, machine } }: { readonly pro
           ],
         ]}
       />
+      <details class="small">
+        <summary>Details</summary>
+        <Details
+          items={[
+            ["Unit id", <Copyable text={idToText("unit", id)} shown={shortId("unit", id)} />],
+            ["Design id", <code>{shortId("vers", design.id)}</code>],
+            ["Seal id", lines(product.seals.map((it) => <code>{shortId("seal", it.id)}</code>))],
+          ]}
+        />
+      </details>
     </Card>
   );
 }
@@ -171,7 +186,7 @@ export function Seals({ product: { seals } }: { readonly product: Product }) {
   return (
     <Card title="Seals">
       {seals.length === 0 && <p class="muted small">This unit has no seal.</p>}
-      {seals.map(({ id, record: { slot, status, profile }, issuer }) => (
+      {seals.map(({ record: { slot, status, profile }, issuer }) => (
         <div class="stack-tight entry">
           <div class="row-between">
             <strong>{humanize(slot ?? "")} seal</strong>
@@ -180,7 +195,7 @@ export function Seals({ product: { seals } }: { readonly product: Product }) {
             </Badge>
           </div>
           <p class="muted small">
-            Issued by <Party party={issuer} />. {CHIPS[profile]} <code>{shortId("seal", id)}</code>
+            Issued by <Party party={issuer} />. {CHIPS[profile]}
           </p>
         </div>
       ))}

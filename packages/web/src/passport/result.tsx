@@ -1,6 +1,6 @@
-/** The authenticity result at the top of the passport. */
+/** The passport's authenticity result. It is green only if the item's chip passed a check. */
 import { ClientError, InputError } from "@touchmark/client";
-import { type Authenticity, isTap, type NodeFailure } from "@touchmark/client/light";
+import { type Authenticity, isOnlyUnsealed, isTap, type NodeFailure } from "@touchmark/client/light";
 import { shortIdText } from "@touchmark/client/text";
 import {
   History,
@@ -103,7 +103,7 @@ function TechnicalDetails({ text }: { readonly text: string }) {
 export function Checking() {
   return (
     <div class="result">
-      <div class="result-banner result-neutral" aria-busy="true">
+      <div class="result-banner result-checking" aria-busy="true">
         <Spinner />
         <p>Verifying this product's records in your browser…</p>
       </div>
@@ -137,7 +137,7 @@ interface ResultProps {
 
 export function Result(props: ResultProps) {
   const { authenticity, isFromFile } = props;
-  const { result, time } = authenticity;
+  const { time } = authenticity;
   return (
     <section class="result" aria-label="Authenticity">
       <Verdict {...props} />
@@ -154,30 +154,22 @@ export function Result(props: ResultProps) {
           then. Use a node to see its present state.
         </Note>
       )}
-      {result === "genuine" && !isTap(authenticity.challenge) && <Presence {...props} />}
+      {authenticity.isPresent && !isTap(authenticity.challenge) && (
+        <Note icon={Nfc} title="The chip answered your challenge">
+          The item that you just scanned carries this unit's seal. A link to this page shows only the record.
+        </Note>
+      )}
       {props.children}
       <Scope authenticity={authenticity} />
     </section>
   );
 }
 
-function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
-  const { result, isPresent } = authenticity;
-  if (result === "genuine") {
-    const title = isFromFile ? "Genuine record when saved" : "Genuine record";
-    return (
-      <Banner tone="success" icon={ShieldCheck} title={isPresent ? "Genuine item" : title}>
-        <p>
-          Your browser found no cloned or opened seal, no theft report, no recall and no blocked material.
-        </p>
-        {authenticity.unitRecord?.quality === "FAIL" && (
-          <p>
-            <strong>This unit failed its inspection.</strong>
-          </p>
-        )}
-      </Banner>
-    );
-  }
+function Verdict(props: ResultProps) {
+  const { authenticity, failure } = props;
+  const { result } = authenticity;
+  if (result === "genuine" || (failure === undefined && isOnlyUnsealed(authenticity)))
+    return <SoundRecords {...props} />;
   const unverified = authenticity.challenge?.kind === "replayed" ? REPLAYED : NOT_VERIFIED;
   const [title, advice] = result === "unverified" ? unverified : WARNINGS[result];
   const reasons = authenticity.reasons.filter((it) => it.code !== "NOT_PROVEN");
@@ -198,24 +190,46 @@ function Verdict({ authenticity, failure, isFromFile }: ResultProps) {
   );
 }
 
-/** Says whether a chip answered, or only a code was read. */
-function Presence({ authenticity, checkHref, isFromFile }: ResultProps) {
+function SoundRecords({ authenticity, checkHref, isFromFile }: ResultProps) {
+  const findings = (
+    <>
+      <p class="small">
+        The records show no cloned or opened seal, theft report, recall or blocked material.
+      </p>
+      {authenticity.unitRecord?.quality === "FAIL" && (
+        <p>
+          <strong>This unit failed its inspection.</strong>
+        </p>
+      )}
+    </>
+  );
   if (authenticity.isPresent)
     return (
-      <Note icon={Nfc} title="The chip answered your challenge">
-        The item that you just scanned carries this unit's seal. A link to this page shows only the record.
-      </Note>
+      <Banner tone="success" icon={ShieldCheck} title="Genuine item">
+        {findings}
+      </Banner>
     );
-  const action = checkHref && (
-    <ButtonLink href={checkHref} icon={Nfc}>
-      Check the chip
-    </ButtonLink>
-  );
   return (
-    <Note icon={QrCode} title="The item itself was not checked" action={action}>
-      {isFromFile ? "A proof file" : "A QR code or link"} shows only the record, and anyone can copy it for a
-      fake. Only a chip challenge shows that the real item is present.
-    </Note>
+    <Banner
+      tone="neutral"
+      icon={QrCode}
+      title={`Records verified${isFromFile ? " when saved" : ""}, item not checked`}
+    >
+      <p>
+        Anyone can copy {isFromFile ? "a proof file" : "a QR code or link"} for a fake.{" "}
+        {isOnlyUnsealed(authenticity)
+          ? "This product has no chip, so this page cannot show that your item is genuine."
+          : "Only a check of its chip shows that your item is genuine."}
+      </p>
+      {findings}
+      {checkHref && (
+        <div class="screen-only">
+          <ButtonLink href={checkHref} icon={Nfc}>
+            Check the chip
+          </ButtonLink>
+        </div>
+      )}
+    </Banner>
   );
 }
 

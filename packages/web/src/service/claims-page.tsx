@@ -51,7 +51,7 @@ function Claims({ me }: { readonly me: Me }) {
           <EmptyCard
             icon={ShieldCheck}
             title="No warranty claims"
-            actions={<ButtonLink href="/units">My products</ButtonLink>}
+            actions={<ButtonLink href="/units">Products</ButtonLink>}
           >
             Make a claim from a product that you own. Claims under your own warranties also appear here.
           </EmptyCard>

@@ -45,7 +45,7 @@ function Licences({ me }: { readonly me: Me }) {
   return (
     <Card
       title="Active licences"
-      description="Licences that you granted or hold. Remanufacture a unit from My products."
+      description="Licences that you granted or hold. Remanufacture a unit from Products."
       actions={<Grant />}
     >
       <Loaded load={load}>

@@ -6,6 +6,7 @@ import type { Progress, Summary } from "@touchmark/tasks";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { useMe } from "../account/account.ts";
 import { type ActionStep, closeAction, reportInterruptedAction, shownAction } from "../account/action.tsx";
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
 import { chainText, savedChannels } from "../network/chains.ts";
@@ -48,24 +49,23 @@ function Focused({ children }: { readonly children: ComponentChildren }) {
   );
 }
 
-function Operations({
-  label,
-  ops,
-  isOpen,
-}: {
+interface SignedDetailsProps {
   readonly label: string;
   readonly ops: readonly Op[];
   readonly isOpen: boolean;
-}) {
+  readonly children?: ComponentChildren;
+}
+
+/** The ledger's view of a task. */
+function SignedDetails({ label, ops, isOpen, children }: SignedDetailsProps) {
   if (ops.length === 0) return null;
   return (
-    <Disclosure
-      class="signed-operations"
-      startsOpen={isOpen}
-      summary={`${label} (${countOf(ops.length, "operation")})`}
-    >
+    <Disclosure class="signed-operations" startsOpen={isOpen} summary="Details">
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard user must be able to scroll a long list */}
       <section class="stack" aria-label={label} tabIndex={0}>
+        <p class="muted small">
+          {label}: {countOf(ops.length, "operation")}. {children}
+        </p>
         {ops.map((op) => (
           <OperationView op={op} />
         ))}
@@ -95,6 +95,7 @@ function ReviewStep({
   actor,
 }: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string }) {
   const { summaries, ops, signedBy, passphrase } = review;
+  const isVerified = useMe()?.isVerified ?? false;
   const [text, setText] = useState("");
   const sign = async () => {
     await passphrase?.unlock(text);
@@ -110,7 +111,9 @@ function ReviewStep({
       {summaries.map((summary) => (
         <SummaryView summary={summary} />
       ))}
-      <Operations label="What you sign now" ops={ops} isOpen={summaries.length === 0} />
+      <SignedDetails label="What you sign now" ops={ops} isOpen={summaries.length === 0 && isVerified}>
+        You sign with {SIGNERS[signedBy]}.
+      </SignedDetails>
       {passphrase && (
         <TextField
           label="Passphrase"
@@ -131,9 +134,8 @@ function ReviewStep({
             <bdi>{actor}</bdi>
           </strong>
           {chain.channel !== undefined && ` in ${chainText(chain)}`}
-          {chain.channel === undefined && savedChannels().length > 0 && " on the main chain"}, with{" "}
-          {SIGNERS[signedBy]}. Any further steps of this task follow without asking, unless they move money or
-          need your passphrase.
+          {chain.channel === undefined && savedChannels().length > 0 && " on the main chain"}. You are asked
+          again only if a later step moves money or needs your key.
         </span>
       </p>
     </Form>
@@ -186,11 +188,11 @@ export function ActionDialog() {
               step.error.outcome.kind === "failed" && (
                 <p class="muted small">
                   {step.error.outcome.txid === undefined
-                    ? "The last transaction was not signed, and moved no money."
-                    : "The last transaction had no effect, and moved no money."}
+                    ? "The last step was not signed, and moved no money."
+                    : "The last step had no effect, and moved no money."}
                 </p>
               )}
-            <Operations label="Signed so far" ops={signed} isOpen={false} />
+            <SignedDetails label="Signed so far" ops={signed} isOpen={false} />
             <div class="dialog-actions">
               {step.kind === "failed" && <FixButton error={step.error} />}
               {step.kind === "working" ? (

@@ -7,10 +7,11 @@ import { isConnected } from "../network/updates.ts";
 import { Notice } from "../ui/notice.tsx";
 import { ThemeButton } from "../ui/theme.tsx";
 import { Toasts } from "../ui/toasts.tsx";
+import { InboxLink } from "../views/inbox-link.tsx";
 import { ActionDialog } from "./action-dialog.tsx";
 import { ChainSwitcher } from "./chain-switcher.tsx";
 import { ChannelLocation } from "./channel-location.tsx";
-import { Navigation } from "./navigation.tsx";
+import { AccountTabs, Footer, Navigation, useTraits } from "./navigation.tsx";
 import { Pages } from "./pages.tsx";
 import "./shell.css";
 
@@ -18,7 +19,7 @@ import "./shell.css";
 const APP_PATHS = /^\/(?!p\/|v1\/)/;
 
 function Shell() {
-  const { path } = useLocation();
+  const [{ path }, traits] = [useLocation(), useTraits()];
   const [isMenuOpen, setMenuOpen] = useState(false);
   const main = useRef<HTMLElement>(null);
   const previousPath = useRef(path);
@@ -50,21 +51,26 @@ function Shell() {
         <ChainSwitcher />
         <span class="top-bar-space" />
         <ThemeButton />
+        {traits.includes("participant") && <InboxLink />}
         <AccountMenu />
       </header>
-      <Navigation isOpen={isMenuOpen} />
-      <main ref={main} tabIndex={-1} inert={isMenuOpen}>
-        <div class="content stack">
-          {!isConnected.value && (
-            <Notice tone="warning" title="The node is not answering">
-              This page may be out of date. It updates when the node is back.
-            </Notice>
-          )}
-          <div>
-            <Pages />
+      <Navigation isOpen={isMenuOpen} traits={traits} />
+      <div class="page-area" inert={isMenuOpen}>
+        <AccountTabs traits={traits} />
+        <main ref={main} tabIndex={-1}>
+          <div class="content stack">
+            {!isConnected.value && (
+              <Notice tone="warning" title="The server is not answering">
+                This page may be out of date. It updates when the server is back.
+              </Notice>
+            )}
+            <div>
+              <Pages />
+            </div>
           </div>
-        </div>
-      </main>
+        </main>
+        <Footer traits={traits} />
+      </div>
       <ActionDialog />
       <Toasts />
     </div>

@@ -1,121 +1,100 @@
-import type { Role } from "@touchmark/state";
-import {
-  Blocks,
-  Box,
-  Boxes,
-  ClipboardList,
-  Factory,
-  Files,
-  Gauge,
-  Gift,
-  Inbox,
-  KeyRound,
-  Landmark,
-  ListChecks,
-  Lock,
-  type LucideIcon,
-  MessageSquareQuote,
-  Package,
-  PencilRuler,
-  ReceiptText,
-  ScanLine,
-  ShieldCheck,
-  Tag,
-  TrendingUp,
-  TriangleAlert,
-  UserCheck,
-  Wallet,
-  Wrench,
-} from "lucide-preact";
-import type { ComponentType } from "preact";
+/** The sidebar has the pages that the viewer needs, and the footer has all the others. */
+import { useEffect } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
-import { InboxCount } from "../views/inbox-count.tsx";
+import { useRead } from "../account/reads.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
+import { Disclosure } from "../ui/disclosure.tsx";
+import { Tabs } from "../ui/tabs.tsx";
+import {
+  ACCOUNT_PAGES,
+  currentOf,
+  type Destination,
+  GROUPS,
+  isShownTo,
+  readTraits,
+  type Trait,
+  traitsOf,
+} from "./destinations.ts";
 
-interface Item {
-  readonly href: string;
-  readonly label: string;
-  readonly icon: LucideIcon;
-  /** Another path under which the item is the current one. */
-  readonly alsoAt?: string;
-  /** Shows the item to visitors too. */
-  readonly isPublic?: boolean;
-  /** Shows the item only to participants with one of these roles. */
-  readonly roles?: readonly Role[];
-  readonly badge?: ComponentType;
+const DESTINATIONS = Object.values(GROUPS).flat();
+/** The footer shows these openly, and the rest under "More". */
+const FOOTER_PATHS = ["/upload", "/p/", "/makers", "/recalls", "/governance", "/explorer"];
+
+interface TraitProps {
+  readonly traits: readonly Trait[];
 }
 
-/** A visitor sees only the public items, and no empty group. */
-const GROUPS: Readonly<Record<string, readonly Item[]>> = {
-  Marketplace: [
-    { href: "/", alsoAt: "/designs", label: "Designs", icon: Box, isPublic: true },
-    { href: "/makers", alsoAt: "/participants", label: "Makers", icon: Factory, isPublic: true },
-    { href: "/rfqs", label: "Requests for quotes", icon: MessageSquareQuote, isPublic: true },
-    { href: "/rewards", label: "Rewards", icon: Gift, isPublic: true },
-  ],
-  Workspace: [
-    { href: "/inbox", label: "Inbox", icon: Inbox, badge: InboxCount },
-    { href: "/orders", label: "Orders", icon: ClipboardList },
-    { href: "/my/designs", alsoAt: "/publish", label: "My designs", icon: PencilRuler, roles: ["designer"] },
-    // An inspector needs the workshop too, and has no role.
-    { href: "/workshop", label: "Workshop", icon: Wrench },
-    { href: "/assemblies", label: "Assemblies", icon: Boxes, roles: ["maker"] },
-    { href: "/labels", label: "Codes and markets", icon: Tag },
-    { href: "/registrar", label: "Applications", icon: UserCheck, roles: ["registrar"] },
-    { href: "/files", label: "Files", icon: Files },
-    { href: "/tasks", label: "All tasks", icon: ListChecks },
-  ],
-  Products: [
-    { href: "/units", label: "My products", icon: Package },
-    { href: "/maintenance", label: "Maintenance", icon: Gauge },
-    { href: "/contracts", label: "Contracts", icon: KeyRound },
-    { href: "/warranties", label: "Warranties", icon: ShieldCheck },
-    { href: "/recalls", label: "Recalls", icon: TriangleAlert, isPublic: true },
-    { href: "/p/", label: "Check a product", icon: ScanLine, isPublic: true },
-  ],
-  Money: [
-    { href: "/balances", label: "Balances", icon: Wallet },
-    { href: "/invoices", label: "Invoices", icon: ReceiptText },
-    { href: "/earnings", label: "Earnings", icon: TrendingUp },
-  ],
-  Network: [
-    { href: "/channels", label: "Channels", icon: Lock },
-    { href: "/governance", label: "Governance", icon: Landmark, isPublic: true },
-    { href: "/explorer", label: "Explorer", icon: Blocks, isPublic: true },
-  ],
-};
+/** Reads again on each new page, which is far less often than on each new block. */
+export function useTraits(): readonly Trait[] {
+  const [me, { path }] = [useMe(), useLocation()];
+  const load = useRead((client) => readTraits(client, me), [me?.idText, me?.isVerified]);
+  useEffect(() => {
+    if (load.status !== "loading") load.reload();
+  }, [path]);
+  return [...traitsOf(me), ...(valueOfLoad(load) ?? [])];
+}
 
-function Group({ title, items }: { readonly title: string; readonly items: readonly Item[] }) {
-  const { path } = useLocation();
-  const isAt = (prefix: string | undefined) => path === prefix || path.startsWith(`${prefix}/`);
-  if (items.length === 0) return null;
+export function Navigation({ isOpen, traits }: TraitProps & { readonly isOpen: boolean }) {
+  const current = currentOf(DESTINATIONS, useLocation().path);
+  const groups = Object.entries(GROUPS)
+    .map(([title, items]) => ({ title, items: items.filter((it) => isShownTo(traits, it)) }))
+    .filter((it) => it.items.length > 0);
   return (
-    <div>
-      <p>{title}</p>
-      <ul aria-label={title}>
-        {items.map(({ href, alsoAt, label, icon: Icon, badge: Count }) => (
-          <li key={href}>
-            <a href={href} aria-current={isAt(href) || isAt(alsoAt) ? "page" : undefined}>
-              <Icon size={17} />
-              {label}
-              {Count && <Count />}
-            </a>
-          </li>
-        ))}
-      </ul>
+    <nav id="navigation" class={isOpen ? "sidebar is-open" : "sidebar"} aria-label="Main">
+      {groups.map(({ title, items }) => (
+        <div key={title}>
+          {title !== "" && <p>{title}</p>}
+          <ul aria-label={title || undefined}>
+            {items.map((it) => (
+              <li key={it.href}>
+                <a href={it.href} aria-current={it === current ? "page" : undefined}>
+                  <it.icon size={17} />
+                  {it.label}
+                </a>
+              </li>
+            ))}
+          </ul>
+        </div>
+      ))}
+    </nav>
+  );
+}
+
+/** Shown above each of the pages under Account. */
+export function AccountTabs({ traits }: TraitProps) {
+  const pages = ACCOUNT_PAGES.filter((it) => isShownTo(traits, it));
+  const current = currentOf(pages, useLocation().path);
+  if (current === undefined) return null;
+  return (
+    <div class="content account-tabs">
+      <Tabs label="Account" tabs={pages.map((it) => ({ ...it, isCurrent: it === current }))} />
     </div>
   );
 }
 
-export function Navigation({ isOpen }: { readonly isOpen: boolean }) {
-  const me = useMe();
-  const isShown = ({ isPublic = false, roles }: Item) =>
-    me === undefined ? isPublic : (roles?.some((it) => me.roles.includes(it)) ?? true);
+function Links({ items }: { readonly items: readonly Pick<Destination, "href" | "label">[] }) {
   return (
-    <nav id="navigation" class={isOpen ? "sidebar is-open" : "sidebar"} aria-label="Main">
-      {Object.entries(GROUPS).map(([title, items]) => (
-        <Group key={title} title={title} items={items.filter(isShown)} />
+    <ul>
+      {items.map(({ href, label }) => (
+        <li key={href}>
+          <a href={href}>{label}</a>
+        </li>
       ))}
-    </nav>
+    </ul>
+  );
+}
+
+export function Footer({ traits }: TraitProps) {
+  const isSignedIn = traits.includes("participant");
+  const others = DESTINATIONS.filter((it) => !isShownTo(traits, it) && (isSignedIn || it.isPublic));
+  const open = others.filter((it) => FOOTER_PATHS.includes(it.href));
+  return (
+    <footer class="content footer">
+      <Links items={[...open, { href: "/privacy", label: "Privacy" }]} />
+      <Disclosure summary="More">
+        <Links items={others.filter((it) => !open.includes(it))} />
+      </Disclosure>
+    </footer>
   );
 }

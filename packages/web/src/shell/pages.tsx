@@ -27,7 +27,7 @@ function NotFoundPage() {
       <Empty
         icon={Compass}
         title="There is no page at this address"
-        actions={<ButtonLink href="/">Browse designs</ButtonLink>}
+        actions={<ButtonLink href="/">Go to the shop</ButtonLink>}
       >
         Check that you copied the whole link.
       </Empty>

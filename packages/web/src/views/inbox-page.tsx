@@ -119,7 +119,7 @@ function InboxList() {
           <Card>
             {items.length === 0 ? (
               <Empty icon={CircleCheck} title="Nothing waits for you">
-                Orders, bids and votes that need your attention appear here.
+                Orders and other things that need your attention appear here.
               </Empty>
             ) : (
               <>
@@ -140,10 +140,7 @@ function InboxList() {
 
 export function InboxPage() {
   return (
-    <Page
-      title="Inbox"
-      description="What waits for you according to this node, with the nearest deadline first."
-    >
+    <Page title="Inbox" description="What waits for you, with the nearest deadline first.">
       <SignedIn to="see your inbox">{() => <InboxList />}</SignedIn>
     </Page>
   );

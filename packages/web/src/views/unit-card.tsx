@@ -27,9 +27,9 @@ interface UnitProps {
 }
 
 const RIGHTS = {
-  both: "Ownership and custody",
-  ownership: "Ownership only",
-  custody: "Custody only",
+  both: "To own and to hold",
+  ownership: "To own, while someone else holds it",
+  custody: "To hold, without owning it",
 } as const;
 
 /** The list is not verified, so each card proves its unit before it offers an action on it. */
@@ -49,8 +49,6 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
   const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
   const check = useAuthenticity(id, record.seq);
   const authenticity = valueOfLoad(check);
-  const sealBadges =
-    seals.length === 0 ? <Badge>No seal</Badge> : seals.map((it) => <SealBadge status={it.record.status} />);
   return (
     <>
       <div class="with-picture">
@@ -71,8 +69,8 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           ["Maker", <ParticipantLink id={maker} />],
           ["Owner", owner && !isMe(me, owner) && <ParticipantLink id={owner} />],
           ["Held by", custodian && !isMe(me, custodian) && <ParticipantLink id={custodian} />],
-          ["Inspection", <QualityBadge status={quality} />],
-          ["Seal", sealBadges],
+          ["Inspection", quality !== "NONE" && <QualityBadge status={quality} />],
+          ["Seal", seals.length > 0 && seals.map((it) => <SealBadge status={it.record.status} />)],
           [
             "Contract",
             record.contract && <a href={`/contracts/${idToText("ctrt", record.contract)}`}>Open</a>,

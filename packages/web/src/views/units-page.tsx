@@ -19,7 +19,10 @@ type Row = Found<"unit", Unit>;
 
 export function UnitsPage() {
   return (
-    <Page title="My products" description="The units that you own or hold. Each one has a passport.">
+    <Page
+      title="Products"
+      description="The products that you own or hold. Each one has a passport with its history."
+    >
       <SignedIn to="see your products">{(me) => <Units me={me} />}</SignedIn>
     </Page>
   );
@@ -71,9 +74,9 @@ function Units({ me }: { readonly me: Me }) {
             <EmptyCard
               icon={Package}
               title="No products yet"
-              actions={<ButtonLink href="/">Browse designs</ButtonLink>}
+              actions={<ButtonLink href="/">Go to the shop</ButtonLink>}
             >
-              The units that you order appear here when you receive them.
+              The products that you order appear here when you receive them.
             </EmptyCard>
           );
         return (

@@ -1,0 +1,32 @@
+import type { Page } from "playwright-core";
+import { expect, test } from "vitest";
+import { actAs, visit } from "./support/browser.ts";
+
+const CUSTOMER = ["Shop", "Orders", "Products", "Account"];
+
+function menuOf(page: Page): Promise<readonly string[]> {
+  return page.getByRole("navigation", { name: "Main" }).getByRole("link").allInnerTexts();
+}
+
+test("the menu has the pages of a participant's roles and records, and the footer has the others", async () => {
+  const page = await visit("/unknown");
+  await page.getByRole("heading", { name: "Page not found" }).waitFor();
+  expect(await menuOf(page)).toEqual(["Shop", "Upload for a price", "Check a product"]);
+
+  const expectMenu = async (name: string, matcher: unknown) => {
+    await actAs(page, name);
+    await expect.poll(() => menuOf(page), { timeout: 30_000 }).toEqual(matcher);
+  };
+  await expectMenu("mia", expect.arrayContaining([...CUSTOMER, "Rate card", "Workshop"]));
+  // The inspector has no role, but owns an instrument.
+  await expectMenu("ivo", expect.arrayContaining(["Workshop"]));
+  await expectMenu("operator-0", expect.arrayContaining(["Governance"]));
+  // Other tests give this customer contracts and invoices, which add their pages.
+  await expectMenu("cy", expect.not.arrayContaining(["Rate card", "Governance", "All tasks"]));
+  expect((await menuOf(page)).slice(0, CUSTOMER.length)).toEqual(CUSTOMER);
+
+  const footer = page.getByRole("contentinfo");
+  await footer.getByText("More").click();
+  await footer.getByRole("link", { name: "All tasks" }).click();
+  await page.getByRole("heading", { name: "All tasks" }).waitFor();
+});
