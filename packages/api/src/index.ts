@@ -29,6 +29,7 @@ export * from "./endpoints/governance.ts";
 export * from "./endpoints/identity.ts";
 export * from "./endpoints/inbox.ts";
 export * from "./endpoints/light.ts";
+export * from "./endpoints/messages.ts";
 export * from "./endpoints/meta.ts";
 export * from "./endpoints/node.ts";
 export * from "./endpoints/payments.ts";

@@ -30,7 +30,7 @@ import { Indexer } from "../src/indexer/indexer.ts";
 import { verifyTransaction } from "../src/verify/verify-transaction.ts";
 import { openExecutor } from "./api/executor.ts";
 import type { OnFinished } from "./execution/threads.ts";
-import { testFileSettings } from "./files/settings.ts";
+import { testFileSettings, testMessageSettings } from "./files/settings.ts";
 
 export interface ValidatorPlan {
   readonly signer: Signer;
@@ -128,6 +128,7 @@ export class InProcessChain {
       link: this.linkOf(signer.publicKey),
       index: this.index,
       files: testFileSettings({}, join(this.plan.directory, `files-${port}`)),
+      messages: testMessageSettings(join(this.plan.directory, `files-${port}`)),
       encryptionKeys,
       finalHeight: Height.of(0),
       hasher: nativeHasher,

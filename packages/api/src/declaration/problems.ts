@@ -179,6 +179,33 @@ const API_PROBLEMS = {
     "The node cannot store the file",
     "Use another node. Operators: see the node's log.",
   ],
+  MESSAGE_SIGNATURE: [
+    403,
+    "The signature is not that of the author's current message key",
+    "If you have replaced your key, sign in again with the new one.",
+  ],
+  MESSAGE_TIME: [
+    400,
+    "The signed time is more than 10 minutes from the node's clock",
+    "Set your clock, and try again.",
+  ],
+  MESSAGE_DENIED: [
+    403,
+    "You are not a party to this conversation, or it has ended",
+    "Check the recipient and the subject. An enquiry must go to a maker.",
+  ],
+  MESSAGE_BLOCKED: [403, "The recipient has blocked your messages", "Only the recipient can unblock you."],
+  MESSAGE_OUTDATED: [409, "The mailbox has a later version of this entry", "Read it, and try again."],
+  MESSAGE_QUOTA: [
+    403,
+    "The message exceeds a quota of the sender, the conversation or the mailbox",
+    "Room becomes free as earlier messages expire. Share long texts as files.",
+  ],
+  MAILBOX_UNAVAILABLE: [
+    503,
+    "The node cannot reach or write to the mailboxes",
+    "Retry later, or use another node.",
+  ],
   RANGE_INVALID: [
     416,
     "The range starts after the end of the file",

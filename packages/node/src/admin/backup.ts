@@ -1,6 +1,15 @@
 /** `touchmark-node backup` and `restore`. A checkpoint is a WAL record from which consensus can restart. */
 
-import { copyFileSync, cpSync, existsSync, mkdirSync, renameSync, rmSync, statfsSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  renameSync,
+  rmSync,
+  statfsSync,
+  statSync,
+} from "node:fs";
 import { dirname, resolve } from "node:path";
 import { createDirectory } from "@touchmark/client/native";
 import { startingPoint } from "@touchmark/consensus";
@@ -9,6 +18,7 @@ import { readOverrides } from "../config/config.ts";
 import { type CreatedHome, createHome, type HomePaths, homePaths, readGenesis } from "../config/home.ts";
 import { writeSecretFile } from "../config/secret-file.ts";
 import { DirectoryStore, storeDirectoryOf } from "../files/directory-store.ts";
+import { copyMessages } from "../messages/message-store.ts";
 import { syncDirectoryOf, syncTree } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { checkAllFiles } from "../storage/level-files/check-files.ts";
@@ -73,8 +83,9 @@ export async function createBackup(
   try {
     mkdirSync(dirname(copy.config), { mode: 0o700 });
     mkdirSync(copy.data, { mode: 0o700 });
-    const required =
-      directorySize(paths.chain) + directorySize(paths.wal) + directorySize(storeOf(paths)) + HEADROOM_BYTES;
+    const messageBytes = statSync(paths.messages, { throwIfNoEntry: false })?.size ?? 0;
+    const directories = [paths.chain, paths.wal, storeOf(paths)];
+    const required = directories.reduce((sum, it) => sum + directorySize(it), messageBytes + HEADROOM_BYTES);
     const free = freeBytesAt(tempPath);
     if (free < required)
       throw new NodeError("BACKUP_NO_SPACE", {
@@ -90,6 +101,7 @@ export async function createBackup(
     const { checkpoint } = startingPoint({ records, stateHeight: height });
     await createCheckpointWal(copy.wal, chain, checkpoint);
     await copyFiles(paths, copy);
+    if (existsSync(paths.messages)) copyMessages(paths.messages, copy.messages);
     copyFileSync(paths.config, copy.config);
     copyFileSync(paths.genesis, copy.genesis);
     copyModulesAndForks(paths, copy);

@@ -16,6 +16,9 @@ import { API_ORIGIN, connectToNode } from "./node-link.ts";
 import { PEER_REQUESTS } from "./peer-requests.ts";
 import { ApiServer } from "./server.ts";
 
+// Node 22 prints a warning that node:sqlite is experimental, which would corrupt the JSON log.
+process.removeAllListeners("warning");
+
 const {
   path,
   api,

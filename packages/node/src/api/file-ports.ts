@@ -1,10 +1,10 @@
-/** Connects the file service to the chain database and to the consensus thread. */
+/** Connects the file and message services to the chain database and to the consensus thread. */
 import { concatBytes, digestSchema, encode, must } from "@touchmark/core";
 import { files, SINGLETON_KEY, storedFiles, validatorSet } from "@touchmark/state";
 import type { ChainReader } from "../execution/chain-reader.ts";
 import type { FileLedger, FileNetwork } from "../files/ports.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
-import type { NodeLink } from "./node-link.ts";
+import type { ApiRequestName, NodeLink } from "./node-link.ts";
 import { entryPage } from "./state-queries.ts";
 
 /** W-3: A key of `storedFiles` is the array [digest, size]. This byte is the header of a two-element array. */
@@ -38,10 +38,10 @@ export function fileLedgerOf(chain: ChainReader, finality: FinalityTracker): Fil
   };
 }
 
-export function fileNetworkOf(link: NodeLink): FileNetwork {
+export function networkOf(link: NodeLink, name: ApiRequestName): FileNetwork {
   return {
     peers: async () => (await link.peers()).peers.map((it) => it.key),
-    request: (to, body) => link.requestPeer(to, "file", body),
+    request: (to, body) => link.requestPeer(to, name, body),
     async status() {
       const { isValidator, finalHeight, networkHeight } = await link.status();
       return { isValidator, isCaughtUp: networkHeight !== undefined && finalHeight >= networkHeight };

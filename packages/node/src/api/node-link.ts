@@ -65,7 +65,7 @@ export interface NodeLink {
 }
 
 /** The peer requests that the API thread sends and serves. Their handlers are in peer-requests.ts. */
-export const API_REQUESTS = ["file", "share", "history"] as const;
+export const API_REQUESTS = ["file", "share", "history", "message"] as const;
 export type ApiRequestName = (typeof API_REQUESTS)[number];
 /** Below the timeout for calls to the consensus thread. */
 export const PEER_REQUEST_MS = 4_500;

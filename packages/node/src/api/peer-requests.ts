@@ -16,6 +16,7 @@ type PeerRequestHandler = (
 export const PEER_REQUESTS: Readonly<Record<ApiRequestName, PeerRequestHandler>> = {
   share: ({ shares }, _, body) => shares.serve(body),
   file: ({ files }, _, body) => files.servePeer(body),
+  message: ({ messages }, from, body) => messages.servePeer(from, body),
   history: ({ chain }, _, body) =>
     serveHistory(chain, body).catch((error: unknown) => {
       if (isDamage(error)) reportDamage(error);

@@ -10,11 +10,12 @@ import type { ChainReader } from "../execution/chain-reader.ts";
 import { FileService } from "../files/file-service.ts";
 import type { FileSettings } from "../files/file-settings.ts";
 import type { Index } from "../indexer/indexer.ts";
+import { MessageService, type MessageSettings } from "../messages/message-service.ts";
 import { isDamage, reportDamage } from "../storage/damage-reports.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { ChannelMetrics } from "./channel-metrics.ts";
 import { EventFeed } from "./event-feed.ts";
-import { fileLedgerOf, fileNetworkOf } from "./file-ports.ts";
+import { fileLedgerOf, networkOf } from "./file-ports.ts";
 import { FinalityTracker } from "./finality-tracker.ts";
 import { addRawBodyParser, bodyLimitOf, checkBodyHeaders, decodeBody } from "./http/body.ts";
 import { CSV_TYPE } from "./http/csv.ts";
@@ -42,6 +43,7 @@ export interface ApiSettings extends HttpSettings, RateSettings {
   /** N-191: The keys with which this node acts as a custodian. */
   readonly encryptionKeys?: readonly EncryptionKeyPair[];
   readonly files: FileSettings;
+  readonly messages: MessageSettings;
   /** Undefined serves no web app. */
   readonly web?: WebSettings | undefined;
   readonly limits?: ApiLimits;
@@ -103,17 +105,28 @@ export class ApiServer {
     this.finality = new FinalityTracker(chain, finalHeight);
     const feed = new EventFeed({ chain, finality: this.finality, limits, onFailure });
     const salts = { ...options.ledger, hasher };
+    const ledger = fileLedgerOf(chain, this.finality);
+    const log: NodeLink["log"] = (level, message, fields) => link.log(level, message, fields);
     const files = new FileService({
       settings: options.files,
-      ledger: fileLedgerOf(chain, this.finality),
-      network: fileNetworkOf(link),
+      ledger,
+      network: networkOf(link, "file"),
       metrics: this.metrics,
-      log: (level, message, fields) => link.log(level, message, fields),
+      log,
+    });
+    const messages = new MessageService({
+      settings: options.messages,
+      chain: { chainId: salts.chainId, hasher, state: chain.view },
+      ledger,
+      network: networkOf(link, "message"),
+      now: wallClock,
+      log,
     });
     const { encryptionKeys = [] } = options;
     this.service = new Service({
       encryptionKeys,
       files,
+      messages,
       access,
       chain,
       link,
@@ -168,7 +181,7 @@ export class ApiServer {
   async close(): Promise<void> {
     this.service.feed.close();
     await this.http.close();
-    await this.service.files.close();
+    await Promise.all([this.service.files.close(), this.service.messages.close()]);
   }
 
   private addRoutes(): void {

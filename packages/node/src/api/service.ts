@@ -17,6 +17,7 @@ import type { ShareRelay } from "../custody/share-relay.ts";
 import type { ChainReader, FoundTransaction } from "../execution/chain-reader.ts";
 import type { FileService } from "../files/file-service.ts";
 import type { Index } from "../indexer/indexer.ts";
+import type { MessageService } from "../messages/message-service.ts";
 import { createShareRelay } from "./custody.ts";
 import type { EventFeed } from "./event-feed.ts";
 import type { FinalityTracker } from "./finality-tracker.ts";
@@ -33,6 +34,7 @@ export interface ServiceOptions {
   readonly feed: EventFeed;
   readonly index: Index | undefined;
   readonly files: FileService;
+  readonly messages: MessageService;
   readonly hasher: Hasher;
   readonly salts: SaltSource;
   readonly limits: ApiLimits;
@@ -62,6 +64,7 @@ export class Service {
   /** Undefined if the index is disabled. Routes use it through `currentIndex`. */
   readonly index: Index | undefined;
   readonly files: FileService;
+  readonly messages: MessageService;
   readonly downloadSlots: DownloadSlots;
   readonly limits: ApiLimits;
   readonly salts: SaltSource;
@@ -76,6 +79,7 @@ export class Service {
     finality,
     feed,
     files,
+    messages,
     index,
     hasher,
     salts,
@@ -90,6 +94,7 @@ export class Service {
     this.feed = feed;
     this.index = index;
     this.files = files;
+    this.messages = messages;
     this.downloadSlots = new DownloadSlots(limits);
     this.hasher = hasher;
     this.salts = salts;

@@ -33,6 +33,7 @@ import { interruptedImport } from "../execution/state-import.ts";
 import { fileSettingsOf } from "../files/file-settings.ts";
 import { MEMBER_REQUESTS, Membership, type MembershipOptions } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
+import { messageSettingsOf } from "../messages/message-service.ts";
 import { listenAddress } from "../p2p/addresses.ts";
 import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import { PeerManager } from "../p2p/peer-manager.ts";
@@ -454,6 +455,7 @@ export class TouchmarkNode {
       ledger: { chainId: genesis.chainId, secret },
       encryptionKeys,
       files: fileSettingsOf({ paths, config, genesis }, process.env),
+      messages: messageSettingsOf({ paths, config }),
       web: webSettingsOf({ config, genesis, paths }),
       readsPerSecond: config["api.reads-per-second"],
       transactionsPerSecond: config["api.transactions-per-second"],

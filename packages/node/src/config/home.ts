@@ -72,6 +72,8 @@ export interface HomePaths {
   readonly recovery: string;
   readonly data: string;
   readonly files: string;
+  /** MS-5: The SQLite database of the mailboxes. */
+  readonly messages: string;
   readonly chain: string;
   readonly wal: string;
   /** N-425: The transactions that a follower has acknowledged and that may not be in a block yet. */
@@ -101,6 +103,7 @@ export function homePaths(home: string): HomePaths {
     recovery: at("recovery"),
     data: at("data"),
     files: at("data", "files"),
+    messages: at("data", "messages.sqlite"),
     chain: at("data", "chain"),
     index: at("data", "index.sqlite"),
     wal: at("data", "wal"),

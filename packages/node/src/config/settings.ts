@@ -235,7 +235,7 @@ export const SETTINGS = {
     defaultValue: 512,
     min: 0,
     max: 100_000_000,
-    description: "Stop accepting files when the disk has less free space than this",
+    description: "Stop accepting files and messages when the disk has less free space than this",
   },
   "files.scrub-hours": {
     kind: "integer",
@@ -243,6 +243,13 @@ export const SETTINGS = {
     min: 0,
     max: 8_760,
     description: "Verify every stored file at this interval. 0 disables scrubbing",
+  },
+  "messages.retention-days": {
+    kind: "integer",
+    defaultValue: 180,
+    min: 1,
+    max: 36_500,
+    description: "Delete messages this many days after their order has ended, or after an enquiry was sent",
   },
   "index.enabled": {
     kind: "switch",

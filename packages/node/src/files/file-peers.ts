@@ -2,16 +2,13 @@ import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PeerKey } from "@touchmark/consensus";
 import { bytesToHex, encode, equalBytes, must, type ValueOf } from "@touchmark/core";
-import pLimit, { type LimitFunction } from "p-limit";
 import { countBuffer } from "./buffer-collection.ts";
 import { type ByteRange, CHUNK_BYTES, type Chunks, type Content } from "./content.ts";
 import { fileRequest } from "./file-protocol.ts";
+import { PeerQueues } from "./peer-queues.ts";
 import type { FileLedger, FileNetwork } from "./ports.ts";
 import type { Throttle } from "./throttle.ts";
 
-/** N-185: a connection allows 16 requests, and most must stay free for fetching transactions. */
-export const REQUESTS_PER_PEER = 3;
-const QUEUED_PER_PEER = 64;
 /** Once enough peers have reported a copy, slower peers get this long to be counted too. */
 const GRACE_MS = 250;
 const CHUNK_ATTEMPTS = 3;
@@ -38,11 +35,11 @@ interface HolderQuery {
 /** N-184: asks peers for files. Replication and API clients each have one, so neither can starve the other. */
 export class FilePeers {
   private readonly options: FilePeersOptions;
-  /** Only peers with a request in progress have an entry. */
-  private readonly queues = new Map<string, { readonly limit: LimitFunction; size: number }>();
+  private readonly queues: PeerQueues;
 
   constructor(options: FilePeersOptions) {
     this.options = options;
+    this.queues = new PeerQueues(options.network);
   }
 
   /** The peers that report a copy, in random order, so that no faulty peer is always chosen. */
@@ -113,16 +110,7 @@ export class FilePeers {
     return files.map((_, at) => response?.[at] === 1);
   }
 
-  private async send(peer: PeerKey, request: ValueOf<typeof fileRequest>): Promise<Uint8Array | undefined> {
-    const name = bytesToHex(peer);
-    const queue = this.queues.get(name) ?? { limit: pLimit(REQUESTS_PER_PEER), size: 0 };
-    if (queue.size >= QUEUED_PER_PEER) return undefined;
-    this.queues.set(name, queue);
-    queue.size++;
-    try {
-      return await queue.limit(() => this.options.network.request(peer, encode(fileRequest, request)));
-    } finally {
-      if (--queue.size === 0) this.queues.delete(name);
-    }
+  private send(peer: PeerKey, request: ValueOf<typeof fileRequest>): Promise<Uint8Array | undefined> {
+    return this.queues.request(peer, encode(fileRequest, request));
   }
 }

@@ -3,10 +3,11 @@ import { bytesToHex } from "@touchmark/core";
 import pLimit from "p-limit";
 import type { BlockList } from "./block-list.ts";
 import { type Content, nameOf, SMALL_FILE_BYTES } from "./content.ts";
-import { type FilePeers, PeerFailed, REQUESTS_PER_PEER } from "./file-peers.ts";
+import { type FilePeers, PeerFailed } from "./file-peers.ts";
 import type { FileTelemetry } from "./file-telemetry.ts";
 import type { LocalCopies } from "./local-copies.ts";
 import type { PartialFiles } from "./partial-files.ts";
+import { REQUESTS_PER_PEER } from "./peer-queues.ts";
 
 const QUEUE_MAX = 1_024;
 const FETCHES_PER_QUEUE = 2;

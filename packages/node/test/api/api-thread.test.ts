@@ -7,7 +7,7 @@ import { API_LIMITS } from "../../src/api/limits.ts";
 import type { NodeLink } from "../../src/api/node-link.ts";
 import { finalityOf } from "../execution/test-chain.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
-import { testFileSettings } from "../files/settings.ts";
+import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { openExecutor } from "./executor.ts";
 import { FeedClient } from "./feed-client.ts";
 import { call, GENESIS, hexTxid, payment, post, problem, TestLoop } from "./node.ts";
@@ -52,6 +52,7 @@ async function start(overrides: Partial<NodeLink> = {}): Promise<Started> {
     access: "public" as const,
     ledger: ledgerOf(loop),
     files: testFileSettings(),
+    messages: testMessageSettings(),
     api: LOCAL,
     metrics: LOCAL,
     limits: { ...API_LIMITS, linkMs: 2_000 },
@@ -134,6 +135,7 @@ test("N-70 start fails with a specific code when the port is in use or the datab
     metrics: LOCAL,
     host: hostOf(loop),
     files: testFileSettings(),
+    messages: testMessageSettings(),
     onInternalError: () => undefined,
     onFailure: () => undefined,
   };

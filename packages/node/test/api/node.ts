@@ -39,7 +39,7 @@ import {
   validatorName,
 } from "../execution/test-chain.ts";
 import { type OnFinished, temporaryDirectory } from "../execution/threads.ts";
-import { testFileSettings } from "../files/settings.ts";
+import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { lazyIndex } from "../indexer/lazy-index.ts";
 import { openExecutor } from "./executor.ts";
 
@@ -236,6 +236,7 @@ export async function startNode({
     access: "public",
     ledger: builder.start.chain,
     files: testFileSettings({}, temporaryDirectory(onFinished)),
+    messages: testMessageSettings(temporaryDirectory(onFinished)),
     listen: LOCAL,
     chain,
     link: nodeLink,

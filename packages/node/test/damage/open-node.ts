@@ -11,7 +11,7 @@ import { serveHistory } from "../../src/execution/history-protocol.ts";
 import { Wal } from "../../src/storage/wal/wal.ts";
 import { call, GENESIS, hexTxid, post, TestLoop, type TestResponse } from "../api/node.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
-import { testFileSettings } from "../files/settings.ts";
+import { testFileSettings, testMessageSettings } from "../files/settings.ts";
 import { type CertifiedChain, copyHome } from "./certified-chain.ts";
 
 export interface OpenNode {
@@ -42,7 +42,13 @@ export async function openNode(home: string): Promise<OpenNode> {
     const link = new TestLoop(executor);
     link.submitOverride = () => ({ status: "rejected", code: "OUTSIDE_WINDOW" });
     const server = await ApiServer.start({
-      ...{ access: "public", ledger: executor.start.chain, files: testFileSettings(), hasher: nativeHasher },
+      ...{
+        access: "public",
+        ledger: executor.start.chain,
+        files: testFileSettings(),
+        messages: testMessageSettings(),
+        hasher: nativeHasher,
+      },
       ...{
         listen: { host: "127.0.0.1", port: 0 },
         chain,

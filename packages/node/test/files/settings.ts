@@ -1,5 +1,7 @@
 import { join } from "node:path";
+import { DAY, Duration } from "@touchmark/core";
 import type { FileSettings } from "../../src/files/file-settings.ts";
+import type { MessageSettings } from "../../src/messages/message-service.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 
 export function testFileSettings(
@@ -15,4 +17,8 @@ export function testFileSettings(
     scrubIntervalMs: 0,
     ...overrides,
   };
+}
+
+export function testMessageSettings(directory = temporaryDirectory()): MessageSettings {
+  return { path: join(directory, "messages.sqlite"), retention: Duration.of(180n * DAY), freeBytesMin: 0 };
 }

@@ -19,6 +19,7 @@ import { kitsManifest } from "./kits.ts";
 import { licencesManifest } from "./licences.ts";
 import { type Entity, isLinked, type Manifest } from "./manifest.ts";
 import { materialsManifest } from "./materials.ts";
+import { messagesManifest } from "./messages.ts";
 import { metersManifest } from "./meters.ts";
 import { ordersManifest } from "./orders.ts";
 import { paymentsManifest } from "./payments.ts";
@@ -50,6 +51,7 @@ export * from "./identity.ts";
 export * from "./kits.ts";
 export * from "./licences.ts";
 export * from "./materials.ts";
+export * from "./messages.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";
 export * from "./payments.ts";
@@ -99,6 +101,7 @@ const ALL = [
   reputationManifest,
   rewardsManifest,
   channelsManifest,
+  messagesManifest,
 ] as const;
 
 type CodesOf<M> = M extends Manifest ? keyof M["refusals"] : never;

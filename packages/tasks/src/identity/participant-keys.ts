@@ -6,6 +6,7 @@ import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { renewMessageKey } from "../messages/keys.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -44,7 +45,8 @@ export const rotateKey = task({
         lines: [],
         notes: ["The old key can no longer sign transactions, and all sessions end."],
       });
-      return op("participant.rotate", { key, proof: await client.proofs.participantKey(signer, me) });
+      const proof = await client.proofs.participantKey(signer, me);
+      return [op("participant.rotate", { key, proof }), ...(await renewMessageKey(client, signer))];
     });
     client.warn(OLD_KEY_OPENS_FILES);
   },

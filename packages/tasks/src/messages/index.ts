@@ -1,1 +1,16 @@
-export {};
+export * from "./blocks.ts";
+export { MESSAGE_TEXT_BYTES_MAX, type MessageBody } from "./content.ts";
+export * from "./conversations.ts";
+export * from "./evidence.ts";
+export {
+  activeMessageKey,
+  ensureMessageKey,
+  findKeyring,
+  messageSecretOf,
+  requireMessageKey,
+  setUpMessages,
+  unlockMessageSecret,
+} from "./keys.ts";
+export * from "./order-details.ts";
+export { listSecrets, loadSecret, saveSecret } from "./secrets.ts";
+export * from "./staff.ts";

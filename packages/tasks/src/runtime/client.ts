@@ -122,6 +122,8 @@ export interface TaskClientOptions {
   readonly key?: AsyncSigner | LockedKey | undefined;
   /** Unlocks a local key by its public key: a machine's, or a replaced one that still opens copies of file keys. */
   readonly localKey?: ((publicKey: Uint8Array) => Promise<AsyncSigner | undefined>) | undefined;
+  /** MS-2: the message secret that a browser keeps with its session. The default derives it from `key`. */
+  readonly messageSecret?: (() => Promise<Uint8Array | undefined>) | undefined;
   /** The seal chips that the host can scan. The default is none. */
   readonly chips?: (() => Promise<readonly SealChip[]>) | undefined;
   /** The same user's client in a channel or, without an id, on the main chain. Undefined if the host has no node of that chain. */

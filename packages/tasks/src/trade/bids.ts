@@ -33,6 +33,7 @@ import {
   standards,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { keepSecret, keptSecret } from "../messages/secrets.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { viewerHasRole } from "../records/checks.ts";
 import { type Found, preferring, resolve } from "../records/names.ts";
@@ -147,7 +148,7 @@ export const createBid = task({
       const sealed = { ...quote, salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)) };
       const commitment = client.proofs.bid({ rfq: id, bidder: await client.me(), ...sealed });
       // A commitment whose salt is lost forfeits the deposit, so the salt is durable before anything is signed.
-      await client.keepSecret(secretName(commitment), () => encode(sealedBidSchema(), sealed));
+      await keepSecret(client, secretName(commitment), encode(sealedBidSchema(), sealed));
       return op("rfq.commit", { rfq: id, commitment, ...resources, maxDuesPerUnit });
     });
     const [sealed] = receipt.ids("bid", "rfq.committed", "bid");
@@ -366,11 +367,11 @@ async function reveal(
       "An open bid needs no reveal.",
       "NOT_FOUND",
     );
-  const secret = await client.secret(secretName(bid.record.commitment));
+  const secret = await keptSecret(client, secretName(bid.record.commitment));
   const sealed = secret && decode(sealedBidSchema(), secret);
   if (sealed === undefined || isRejection(sealed))
     throw new InputError(
-      "the price and salt of your sealed bid are not stored here",
+      "the price and salt of your sealed bid are neither stored here nor in your mailbox",
       "Reveal it from the browser or the home directory that you bid with.",
       "NOT_FOUND",
     );

@@ -4,9 +4,9 @@ import { type EncryptionKeyPair, identityToText, recipientToText } from "./encry
 /** Loaded on first use, so that commands and pages that encrypt nothing do not pay for it. */
 const loadAge = () => import("age-encryption");
 
-async function encrypterFor(publicKey: Uint8Array) {
+async function encrypterFor(...publicKeys: readonly Uint8Array[]) {
   const encrypter = new (await loadAge()).Encrypter();
-  encrypter.addRecipient(recipientToText(publicKey));
+  for (const key of publicKeys) encrypter.addRecipient(recipientToText(key));
   return encrypter;
 }
 
@@ -16,8 +16,12 @@ async function decrypterFor(key: EncryptionKeyPair) {
   return decrypter;
 }
 
-export async function encryptBytes(plaintext: Uint8Array, publicKey: Uint8Array): Promise<Uint8Array> {
-  return await (await encrypterFor(publicKey)).encrypt(plaintext);
+/** Each of the keys can decrypt the result. */
+export async function encryptBytes(
+  plaintext: Uint8Array,
+  ...publicKeys: readonly Uint8Array[]
+): Promise<Uint8Array> {
+  return await (await encrypterFor(...publicKeys)).encrypt(plaintext);
 }
 
 /** Undefined if the bytes are not an intact `age` file for this key. */

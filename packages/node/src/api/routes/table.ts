@@ -13,6 +13,7 @@ import { DESIGN_ROUTES } from "./designs.ts";
 import { FILE_ROUTES } from "./files.ts";
 import { GOVERNANCE_ROUTES } from "./governance.ts";
 import { IDENTITY_ROUTES } from "./identity.ts";
+import { MESSAGE_ROUTES } from "./messages.ts";
 import { NODE_ROUTES } from "./node.ts";
 import { PAYMENT_ROUTES } from "./payments.ts";
 import { PRODUCTION_ROUTES } from "./production.ts";
@@ -36,6 +37,7 @@ export const ROUTES: readonly Route[] = [
   ...GOVERNANCE_ROUTES,
   ...RECORD_ROUTES,
   ...FILE_ROUTES,
+  ...MESSAGE_ROUTES,
   ...DESIGN_ROUTES,
   ...TRADE_ROUTES,
   ...UNIT_ROUTES,

@@ -4,6 +4,7 @@ import * as credentials from "./credentials.ts";
 import * as delegations from "./delegations.ts";
 import * as equipment from "./equipment.ts";
 import { reportCondition } from "./machine-conditions.ts";
+import { setMessageKey } from "./message-keys.ts";
 import { setNotifier } from "./notifications.ts";
 import * as keys from "./participant-keys.ts";
 import * as participants from "./participants.ts";
@@ -24,6 +25,7 @@ export const identityModule = {
     "participant.reinstate": participants.reinstateParticipant,
     "participant.rotate": keys.rotateKey,
     "participant.setRecoveryKey": keys.setRecoveryKey,
+    "participant.setMessageKey": setMessageKey,
     "participant.recover": keys.recover,
     "participant.object": keys.raiseObjection,
     "participant.recoverSecond": keys.recoverSecond,

@@ -1,0 +1,54 @@
+/** MS-7: blocking a sender. A block is a message to oneself, so it is replicated like any other. */
+import { InputError } from "@touchmark/client";
+import { bytesToHex, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { field } from "../fields/field.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
+import { task } from "../runtime/task.ts";
+import { ensureMessageKey } from "./keys.ts";
+import { postMessage, readHeaders } from "./mailbox.ts";
+
+export async function blockedSenders(client: TaskClient): Promise<readonly Id<"acct">[]> {
+  const [me, blocked] = [await client.me(), new Map<string, Id<"acct">>()];
+  for (const { topic, author } of await readHeaders(client, { kinds: ["block"] })) {
+    if (topic.kind !== "block" || !equalBytes(author, me)) continue;
+    if (topic.isBlocked) blocked.set(bytesToHex(topic.id), topic.id);
+    else blocked.delete(bytesToHex(topic.id));
+  }
+  return [...blocked.values()];
+}
+
+async function setBlocked(client: TaskClient, run: Run, id: Id<"acct">, isBlocked: boolean): Promise<void> {
+  const me = await client.me();
+  if (equalBytes(id, me)) throw new InputError("you cannot block yourself", "Name another participant.");
+  await ensureMessageKey(client, run);
+  const [now, last] = [client.now(), (await readHeaders(client, { kinds: ["block"], id })).at(-1)?.sentAt];
+  const sentAt = last === undefined || last < now ? now : Nanos.of(last + 1n);
+  await postMessage(client, {
+    topic: { kind: "block", id, isBlocked },
+    to: me,
+    body: { kind: "none" },
+    sentAt,
+  });
+}
+
+export const blockSender = task({
+  name: "message.block",
+  title: "Block a sender",
+  summary: "Refuse further messages from a participant",
+  details: "The delivery address of an order still arrives.",
+  examples: ["cy --as mia"],
+  input: { sender: field.participant("Sender").positional() },
+  execute: (client, { sender }, run) => setBlocked(client, run, sender, true),
+  report: ({ shown }) => `Blocked messages from ${shown.sender}.`,
+});
+
+export const unblockSender = task({
+  name: "message.unblock",
+  title: "Unblock a sender",
+  summary: "Accept messages from a blocked participant again",
+  examples: ["cy --as mia"],
+  input: { sender: field.participant("Sender").positional() },
+  execute: (client, { sender }, run) => setBlocked(client, run, sender, false),
+  report: ({ shown }) => `${shown.sender} can send you messages again.`,
+});

@@ -1,0 +1,171 @@
+/** Stores messages on the nodes, and reads them back. */
+import {
+  type Envelope,
+  isOrderTopic,
+  MAILBOX_PAGE_MAX,
+  type MailboxQuery,
+  type MessageHeader,
+  mailboxQueryDigest,
+  messageId,
+  queryMailbox,
+  storeMessage,
+  type Topic,
+} from "@touchmark/api";
+import { type Api, ApiError, ClientError, InputError } from "@touchmark/client";
+import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
+import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
+import type { TaskClient } from "../runtime/client.ts";
+import { type Draft, type Message, MessageVerifier, sealMessage } from "./envelopes.ts";
+import { requireKeyring } from "./keys.ts";
+
+const STORE_ATTEMPTS_MAX = 6;
+const STORE_RETRY_MS = 200;
+/** Bounds what a faulty node can make a client read. */
+const PAGES_MAX = 200;
+/** A page that polls would otherwise decrypt and verify every message again. */
+const OPENED_MAX = 2_000;
+
+export interface Selection {
+  /** The default is the acting participant. */
+  readonly mailbox?: Id<"acct">;
+  readonly kinds: readonly Topic["kind"][];
+  readonly id?: Uint8Array | undefined;
+  readonly peer?: Id<"acct"> | undefined;
+  /** The default reads all pages. */
+  readonly pagesMax?: number;
+}
+
+/** Whether another node, or a later attempt, may succeed. */
+function isNodeFailure(error: unknown): boolean {
+  if (error instanceof ApiError) return error.status === 429 || error.status >= 500;
+  return error instanceof ClientError && error.code !== "ABORTED";
+}
+
+/** MS-5: resolves once a node reports f + 1 durable copies. As for an upload, the count is that node's word. */
+export async function storeEnvelope(client: TaskClient, body: Envelope): Promise<void> {
+  client.stopDryRunBefore("send a message");
+  let failure: unknown;
+  for (let attempt = 0; attempt < STORE_ATTEMPTS_MAX; attempt++) {
+    if (attempt > 0) await client.sleep(STORE_RETRY_MS * 2 ** attempt);
+    for (const api of client.options.apis) {
+      try {
+        const { copies, required } = await api.call(storeMessage, { body, signal: client.signal });
+        if (copies >= required) return;
+        const message = `only ${copies} of the required ${required} validators have stored the message`;
+        failure = new InputError(message, "Try again later, or through another node.", "MAILBOX_UNAVAILABLE");
+      } catch (error) {
+        if (!isNodeFailure(error)) throw error;
+        failure = error;
+      }
+    }
+  }
+  throw failure;
+}
+
+export async function postMessage(client: TaskClient, draft: Draft): Promise<void> {
+  await storeEnvelope(client, await sealMessage(client, draft));
+}
+
+/** MS-4: the header is signed, so this rejects a message that a node has moved to another conversation. */
+function isSelected({ topic, from, to }: MessageHeader, { mailbox, kinds, id, peer }: MailboxQuery): boolean {
+  const other = equalBytes(from, mailbox) ? to : equalBytes(to, mailbox) ? from : undefined;
+  if (other === undefined || !kinds.includes(topic.kind)) return false;
+  if (id !== undefined && !("id" in topic && equalBytes(topic.id, id))) return false;
+  return peer === undefined || equalBytes(other, peer);
+}
+
+async function queryNode(client: TaskClient, api: Api, first: MailboxQuery, pagesMax: number) {
+  const { signer } = (await requireKeyring(client)).current;
+  const found: Envelope[] = [];
+  for (let page = 0, query = first; page < pagesMax; page++) {
+    const body = { query, signature: signer.sign(mailboxQueryDigest(client, query)) };
+    const { items } = await api.call(queryMailbox, { body, signal: client.signal });
+    found.push(...items.filter((it) => isSelected(it.header, query)));
+    const last = items[MAILBOX_PAGE_MAX - 1]?.header;
+    if (last === undefined) break;
+    query = { ...query, before: { sentAt: last.sentAt, id: messageId(client, last) } };
+  }
+  return found;
+}
+
+/** Unverified, oldest first. All of the client's nodes are asked, because one can omit a message. */
+export async function listEnvelopes(
+  client: TaskClient,
+  { mailbox, kinds, id, peer, pagesMax = PAGES_MAX }: Selection,
+  withBoxes: boolean,
+): Promise<readonly Envelope[]> {
+  const { owner: reader } = await requireKeyring(client);
+  const filter = { mailbox: mailbox ?? (await client.me()), kinds, id, peer, before: undefined };
+  const query = { ...filter, reader, signedAt: client.now(), withBoxes };
+  const results = await Promise.allSettled(
+    client.options.apis.map((it) => queryNode(client, it, query, pagesMax)),
+  );
+  const [first] = results;
+  if (first?.status === "rejected" && results.every((it) => it.status === "rejected")) throw first.reason;
+  const found = results.flatMap((it) => (it.status === "fulfilled" ? it.value : []));
+  return found.sort((a, b) => Number(a.header.sentAt - b.header.sentAt));
+}
+
+/** MS-12: the order keys that a company has shared with the client's key holder. */
+async function sharedOrderKeys(
+  client: TaskClient,
+  company: Id<"acct">,
+): Promise<readonly EncryptionKeyPair[]> {
+  const { owner } = await requireKeyring(client);
+  const shared = await readMessages(client, { mailbox: owner, kinds: ["orderKeys"], peer: company });
+  const { body } = shared.findLast((it) => equalBytes(it.header.author, company)) ?? {};
+  if (body?.kind === "orderKeys") return body.secrets.map((it) => encryptionKeyPairOf(it));
+  throw new InputError(
+    "the company has not shared its order messages with you yet",
+    "Ask the holder of the company's key to sign in to the web app, or to share them on the command line.",
+    "NO_MESSAGE_KEY",
+  );
+}
+
+const openedByClient = new WeakMap<TaskClient, Map<string, Message>>();
+
+/** The authentic messages among the envelopes, each once. */
+export async function openEnvelopes(
+  client: TaskClient,
+  envelopes: readonly Envelope[],
+  mailbox: Id<"acct">,
+): Promise<readonly Message[]> {
+  const { owner, all } = await requireKeyring(client);
+  const opened = openedByClient.get(client) ?? new Map<string, Message>();
+  openedByClient.set(client, opened);
+  if (opened.size > OPENED_MAX) opened.clear();
+  const [verifier, found] = [new MessageVerifier(client), new Map<string, Message>()];
+  let shared: readonly EncryptionKeyPair[] | undefined;
+  const keysFor = async ({ kind }: Topic) => {
+    if (equalBytes(mailbox, owner)) return all.map((it) => (isOrderTopic(kind) ? it.orders : it.own));
+    shared ??= await sharedOrderKeys(client, mailbox);
+    return shared;
+  };
+  for (const it of envelopes) {
+    const id = bytesToHex(messageId(client, it.header));
+    const message = opened.get(id) ?? (await verifier.open(it, await keysFor(it.header.topic)));
+    if (message === undefined) continue;
+    opened.set(id, message);
+    found.set(id, message);
+  }
+  return [...found.values()];
+}
+
+/** Verified and decrypted, oldest first. It leaves out messages for a key that was lost. */
+export async function readMessages(client: TaskClient, selection: Selection): Promise<readonly Message[]> {
+  const envelopes = await listEnvelopes(client, selection, true);
+  return await openEnvelopes(client, envelopes, selection.mailbox ?? (await client.me()));
+}
+
+/** The authentic headers, oldest first. */
+export async function readHeaders(
+  client: TaskClient,
+  selection: Selection,
+): Promise<readonly MessageHeader[]> {
+  const [verifier, found] = [new MessageVerifier(client), new Map<string, MessageHeader>()];
+  for (const it of await listEnvelopes(client, selection, false)) {
+    const id = bytesToHex(messageId(client, it.header));
+    if (!found.has(id) && (await verifier.isSigned(it))) found.set(id, it.header);
+  }
+  return [...found.values()];
+}
