@@ -27,6 +27,7 @@ const DOMAIN_COMMANDS: Readonly<Partial<Record<DomainName, () => Promise<DomainC
   designs: () => import("./designs/index.ts"),
   trade: () => import("./trade/index.ts"),
   shop: () => import("./shop/index.ts"),
+  messages: () => import("./messages/index.ts"),
   production: () => import("./production/index.ts"),
   units: () => import("./units/index.ts"),
   service: () => import("./service/index.ts"),

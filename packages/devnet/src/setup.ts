@@ -1,9 +1,10 @@
-/** Gives a new devnet's participants their money, machines, material and seals. */
+/** Gives a new devnet's participants their money, message keys, machines, material and seals. */
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { writeDurably } from "@touchmark/client/native";
 import { Amount } from "@touchmark/core";
+import { setUpMessages } from "@touchmark/tasks/messages";
 import { createSeals } from "@touchmark/tasks/units";
 import type { Actors } from "./actors.ts";
 import {
@@ -19,6 +20,7 @@ import { confirmPrefixes } from "./gtins.ts";
 
 const DONE_FILE = "setup.done";
 const FUNDED = ["ada", "ben", "mia", "max", "ivo", "cy", "sue", "financier"];
+const WITH_MESSAGES = [...FUNDED, "arbiter", "backup", "registrar"];
 const STARTING_BALANCE = Amount.of(1_000_000);
 const BLANK_SEALS = 24;
 
@@ -30,6 +32,7 @@ export async function setUp(actors: Actors): Promise<void> {
     stockSeals(actors),
     confirmPrefixes(actors),
     equip(actors),
+    ...WITH_MESSAGES.map(async (name) => setUpMessages(await actors.once(name, "messages"), {})),
     addPrinter(actors, "mia", "DE-BY"),
     addPrinter(actors, "max", "NL"),
   ]);

@@ -36,7 +36,7 @@ export interface StoredMessage {
   readonly envelope: Envelope;
 }
 
-type Row = Readonly<Record<string, unknown>>;
+type Row = Readonly<Partial<Record<"seq" | "envelope" | "count" | "bytes", unknown>>>;
 
 export function subjectOf(topic: Topic): Uint8Array {
   return "id" in topic ? topic.id : NO_SUBJECT;

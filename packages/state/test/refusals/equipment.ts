@@ -8,6 +8,7 @@ import {
   createdId,
   later,
   machineRegistration,
+  messageKey,
   proofOf,
   registration,
   sendOk,
@@ -285,6 +286,10 @@ const SESSIONS_DELEGATIONS_CREDENTIALS = casesOf(setup, {
     NOT_FOUND: (it) => code(it, "Aud", { ...issue(it), subject: UNKNOWN_ACCOUNT }),
     CLOSED: (it) => [close(it, "Mia"), code(it, "Aud", issue(it))],
     DEADLINE_PASSED: (it) => code(it, "Aud", { ...issue(it), until: it.now }),
+  },
+  "participant.setMessageKey": {
+    ok: (it) => code(it, "Cy", messageKey("Cy")),
+    KEY_INVALID: (it) => code(it, "Cy", { ...messageKey("Cy"), orderKey: new Uint8Array(32) }),
   },
   "participant.setServer": {
     ok: (it) => code(it, "Reg", SET_SERVER),

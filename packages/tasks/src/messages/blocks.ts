@@ -1,12 +1,12 @@
 /** MS-7: blocking a sender. A block is a message to oneself, so it is replicated like any other. */
 import { InputError } from "@touchmark/client";
-import { bytesToHex, equalBytes, type Id, Nanos } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { ensureMessageKey } from "./keys.ts";
-import { postMessage, readHeaders } from "./mailbox.ts";
+import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
 
 export async function blockedSenders(client: TaskClient): Promise<readonly Id<"acct">[]> {
   const [me, blocked] = [await client.me(), new Map<string, Id<"acct">>()];
@@ -22,8 +22,7 @@ async function setBlocked(client: TaskClient, run: Run, id: Id<"acct">, isBlocke
   const me = await client.me();
   if (equalBytes(id, me)) throw new InputError("you cannot block yourself", "Name another participant.");
   await ensureMessageKey(client, run);
-  const [now, last] = [client.now(), (await readHeaders(client, { kinds: ["block"], id })).at(-1)?.sentAt];
-  const sentAt = last === undefined || last < now ? now : Nanos.of(last + 1n);
+  const sentAt = timeAfter(client, (await readHeaders(client, { kinds: ["block"], id })).at(-1));
   await postMessage(client, {
     topic: { kind: "block", id, isBlocked },
     to: me,

@@ -1,6 +1,7 @@
 export * from "./blocks.ts";
 export { MESSAGE_TEXT_BYTES_MAX, type MessageBody } from "./content.ts";
 export * from "./conversations.ts";
+export * from "./describe.ts";
 export * from "./evidence.ts";
 export {
   activeMessageKey,
@@ -12,5 +13,5 @@ export {
   unlockMessageSecret,
 } from "./keys.ts";
 export * from "./order-details.ts";
-export { listSecrets, loadSecret, saveSecret } from "./secrets.ts";
+export { canSaveSecrets, listSecrets, loadSecret, saveSecret } from "./secrets.ts";
 export * from "./staff.ts";

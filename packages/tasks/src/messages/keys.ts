@@ -24,6 +24,7 @@ import { suggest, task } from "../runtime/task.ts";
 
 /** Bounds the reads for a participant that has replaced its key very often. */
 const EARLIER_KEYS_MAX = 64;
+const REGISTRATION_STEP = "message key";
 
 export interface MessageKeyPairs {
   readonly secret: Uint8Array;
@@ -193,13 +194,14 @@ async function register(client: TaskClient, run: Run, owner: Id<"acct">): Promis
     const latest = await client.get(messageKeys, owner);
     return await registration(client, latest, secret, latest && (await secretOfLocalKey(client, latest)));
   };
-  await run.submit("message key", build, { signer });
+  await run.submit(REGISTRATION_STEP, build, { signer });
 }
 
 /** Registers the message keys of the client's key, unless its holder has active ones. */
 export async function ensureMessageKey(client: TaskClient, run: Run): Promise<void> {
   const owner = await keyHolder(client);
   if ((await activeMessageKey(client, owner)) === undefined) await register(client, run, owner);
+  else if (await run.isSigned(REGISTRATION_STEP)) client.reportResumed();
 }
 
 export const setUpMessages = task({
@@ -211,6 +213,7 @@ export const setUpMessages = task({
   input: {},
   async execute(client, _, run) {
     if ((await findKeyring(client)) === undefined) await register(client, run, await keyHolder(client));
+    else await ensureMessageKey(client, run);
   },
   report: "You can send and receive messages.",
 });

@@ -13,7 +13,7 @@ import {
 } from "@touchmark/api";
 import { type Api, ApiError, ClientError, InputError } from "@touchmark/client";
 import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
-import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id, Nanos } from "@touchmark/core";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Draft, type Message, MessageVerifier, sealMessage } from "./envelopes.ts";
 import { requireKeyring } from "./keys.ts";
@@ -64,6 +64,12 @@ export async function storeEnvelope(client: TaskClient, body: Envelope): Promise
 
 export async function postMessage(client: TaskClient, draft: Draft): Promise<void> {
   await storeEnvelope(client, await sealMessage(client, draft));
+}
+
+/** The time for a message that replaces another. The clock of the device that sent the last one may be ahead. */
+export function timeAfter(client: TaskClient, last: MessageHeader | undefined): Nanos {
+  const now = client.now();
+  return last === undefined || last.sentAt < now ? now : Nanos.of(last.sentAt + 1n);
 }
 
 /** MS-4: the header is signed, so this rejects a message that a node has moved to another conversation. */
@@ -157,15 +163,22 @@ export async function readMessages(client: TaskClient, selection: Selection): Pr
   return await openEnvelopes(client, envelopes, selection.mailbox ?? (await client.me()));
 }
 
+const signedByClient = new WeakMap<TaskClient, Set<string>>();
+
 /** The authentic headers, oldest first. */
 export async function readHeaders(
   client: TaskClient,
   selection: Selection,
 ): Promise<readonly MessageHeader[]> {
+  const signed = signedByClient.get(client) ?? new Set<string>();
+  signedByClient.set(client, signed);
+  if (signed.size > OPENED_MAX) signed.clear();
   const [verifier, found] = [new MessageVerifier(client), new Map<string, MessageHeader>()];
   for (const it of await listEnvelopes(client, selection, false)) {
     const id = bytesToHex(messageId(client, it.header));
-    if (!found.has(id) && (await verifier.isSigned(it))) found.set(id, it.header);
+    if (!signed.has(id) && !(await verifier.isSigned(it))) continue;
+    signed.add(id);
+    found.set(id, it.header);
   }
   return [...found.values()];
 }

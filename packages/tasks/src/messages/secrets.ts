@@ -1,10 +1,10 @@
 /** MS-11: secrets that a participant keeps in its own mailbox, so that they survive the loss of a device. */
-import { concatBytes, equalBytes, Nanos, utf8ToBytes } from "@touchmark/core";
+import { concatBytes, equalBytes, utf8ToBytes } from "@touchmark/core";
 import { chainDigest } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Message } from "./envelopes.ts";
 import { findKeyring, type Keyring, type MessageKeyPairs, requireKeyring } from "./keys.ts";
-import { postMessage, readMessages } from "./mailbox.ts";
+import { postMessage, readMessages, timeAfter } from "./mailbox.ts";
 
 function slotOf(client: TaskClient, { secret }: MessageKeyPairs, name: string) {
   return chainDigest(client, "message-slot", concatBytes(secret, utf8ToBytes(name)));
@@ -33,14 +33,12 @@ async function latestVersion(
 export async function saveSecret(client: TaskClient, name: string, bytes: Uint8Array): Promise<void> {
   const keyring = await requireKeyring(client);
   const { owner, current } = keyring;
-  // The clock of the device that saved the last version may be ahead of this one.
-  const [now, last] = [client.now(), (await latestVersion(client, keyring, name))?.header.sentAt];
   await postMessage(client, {
     topic: { kind: "secret", id: slotOf(client, current, name) },
     from: owner,
     to: owner,
     body: { kind: "secret", name, bytes },
-    sentAt: last === undefined || last < now ? now : Nanos.of(last + 1n),
+    sentAt: timeAfter(client, (await latestVersion(client, keyring, name))?.header),
   });
 }
 
@@ -68,11 +66,15 @@ export async function listSecrets(
   return latest;
 }
 
+/** False for a visitor, a session key, and a participant that has not set up messages. */
+export async function canSaveSecrets(client: TaskClient): Promise<boolean> {
+  return client.options.key !== undefined && (await findKeyring(client)) !== undefined;
+}
+
 /** Keeps a secret that never changes in the client's store and, if the client has a message key, in its mailbox. */
 export async function keepSecret(client: TaskClient, name: string, bytes: Uint8Array): Promise<void> {
   await client.keepSecret(name, () => bytes);
-  if (client.options.dryRun !== true && (await findKeyring(client)) !== undefined)
-    await saveSecret(client, name, bytes);
+  if (client.options.dryRun !== true && (await canSaveSecrets(client))) await saveSecret(client, name, bytes);
 }
 
 export async function keptSecret(client: TaskClient, name: string): Promise<Uint8Array | undefined> {

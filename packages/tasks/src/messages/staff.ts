@@ -6,7 +6,7 @@ import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import { activeMessageKey, ensureMessageKey, findKeyring } from "./keys.ts";
-import { postMessage } from "./mailbox.ts";
+import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
 
 /**
  * Returns the delegates that have the keys now. It skips those without a message key, and does nothing unless
@@ -23,7 +23,8 @@ export async function shareOrderKeys(client: TaskClient): Promise<readonly Id<"a
     const scope = await client.get(delegations, { from, to });
     if (scope === undefined || client.now() > scope.until || !coversOrderMessages(scope)) continue;
     if ((await activeMessageKey(client, to)) === undefined) continue;
-    await postMessage(client, { topic: { kind: "orderKeys" }, to, body });
+    const sentAt = timeAfter(client, (await readHeaders(client, { kinds: ["orderKeys"], peer: to })).at(-1));
+    await postMessage(client, { topic: { kind: "orderKeys" }, to, body, sentAt });
     shared.push(to);
   }
   return shared;

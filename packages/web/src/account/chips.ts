@@ -15,12 +15,13 @@ import { getIfReadable, type TaskClient } from "@touchmark/tasks";
 import { equipmentStore, type StoredChip } from "../account/equipment-store.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { download } from "../ui/download.ts";
+import { chipBackup, chipBackups, saveChipBackup } from "./chip-backups.ts";
 import { DURABLE } from "./database.ts";
 import { devnetChipNamed, devnetChips } from "./devnet-chips.ts";
 
 const CHIP_FILE_BYTES_MAX = 4_096;
 
-/** IndexedDB runs these transactions one at a time, also across tabs. */
+/** IndexedDB runs these transactions one at a time, also across tabs. The backup is saved before the chip answers. */
 async function changeChip(
   uid: string,
   change: (stored: StoredChip | undefined) => StoredChip,
@@ -28,21 +29,39 @@ async function changeChip(
   const transaction = (await equipmentStore()).transaction("chips", "readwrite", DURABLE);
   const changed = change(await transaction.store.get(uid));
   await Promise.all([transaction.store.put(changed, uid), transaction.done]);
+  await saveChipBackup(uid, changed);
   return changed.record;
+}
+
+/** Deletes this browser's copy if another browser has restored the chip since. */
+async function dropIfMoved(uid: string): Promise<boolean> {
+  const [store, backup] = [await equipmentStore(), await chipBackup(uid)];
+  const stored = await store.get("chips", uid);
+  const hasMoved = backup !== undefined && stored !== undefined && backup.arrivedAt > stored.arrivedAt;
+  if (hasMoved) await store.delete("chips", uid);
+  return hasMoved;
+}
+
+async function changeHeldChip(uid: string, change: (stored: StoredChip) => StoredChip): Promise<ChipRecord> {
+  await dropIfMoved(uid);
+  return await changeChip(uid, (stored) => {
+    if (stored === undefined) throw goneError(uid);
+    return change(stored);
+  });
 }
 
 function goneError(uid: string): InputError {
   return new InputError(
     `chip ${uid} has left this browser`,
-    "Load its current file to use it again.",
+    "Load its current file, or restore your chips, to use it again.",
     "NOT_FOUND",
   );
 }
 
 function chipOfRecord(record: ChipRecord): SoftwareChip {
   return new SoftwareChip(record, (change) =>
-    changeChip(record.uid, (stored) => {
-      if (stored === undefined || stored.isHandedOver) throw goneError(record.uid);
+    changeHeldChip(record.uid, (stored) => {
+      if (stored.isHandedOver) throw goneError(record.uid);
       return { ...stored, record: change(stored.record) };
     }),
   );
@@ -65,11 +84,48 @@ export async function chipsInReach(): Promise<readonly SealChip[]> {
 /** A new chip, or the one that was created under this name before. On a devnet, every participant can use it. */
 export async function chipNamed(name: string): Promise<SealChip> {
   if (isDevnet()) return await devnetChipNamed(name);
-  const record =
-    (await storedChips()).find((it) => it.name === name)?.record ?? newChipRecord(DEFAULT_CHIP_TYPE);
-  return chipOfRecord(
-    await changeChip(record.uid, (stored) => stored ?? { record, name, isHandedOver: false }),
-  );
+  const known = (await storedChips()).find((it) => it.name === name)?.record;
+  // Saving a known chip again completes an attempt that was interrupted before the backup.
+  if (known !== undefined) return chipOfRecord(await changeHeldChip(known.uid, (it) => it));
+  const record = newChipRecord(DEFAULT_CHIP_TYPE);
+  const created = { record, name, isHandedOver: false, arrivedAt: Date.now() };
+  return chipOfRecord(await changeChip(record.uid, () => created));
+}
+
+/** Refuses a record whose counter is behind the ledger's, such as an old file or an old backup. */
+async function admitChip(
+  client: TaskClient,
+  loaded: ChipRecord,
+  backup: StoredChip | undefined,
+): Promise<void> {
+  const uid = hexToBytes(loaded.uid);
+  const seal = uid && (await client.get(sealUids, uid));
+  const ledgerCounter = (seal && (await getIfReadable(client, seals, seal)))?.counter ?? 0;
+  await changeChip(loaded.uid, (stored) => ({
+    name: stored?.name,
+    record: admitChipRecord(loaded, stored?.record, ledgerCounter),
+    isHandedOver: false,
+    arrivedAt: Math.max(Date.now(), (backup?.arrivedAt ?? 0) + 1),
+  }));
+}
+
+/** Moves the participant's chips here from their backups. The browser that had them stops answering. */
+export async function restoreChips(client: TaskClient): Promise<void> {
+  const held = new Map((await storedChips()).map((it) => [it.record.uid, it.arrivedAt]));
+  const outdated: string[] = [];
+  for (const backup of await chipBackups()) {
+    if (backup.isHandedOver || backup.arrivedAt <= (held.get(backup.record.uid) ?? 0)) continue;
+    await admitChip(client, backup.record, backup).catch((error: unknown) => {
+      if (!(error instanceof InputError && error.code === "NOT_GENUINE")) throw error;
+      outdated.push(backup.record.uid);
+    });
+  }
+  if (outdated.length > 0)
+    throw new InputError(
+      `these backups are older than the last scan of their seals, and were not restored: ${outdated.join(", ")}`,
+      "Another copy is in use, or this node has served an old backup. All other chips were restored.",
+      "NOT_GENUINE",
+    );
 }
 
 export async function loadChipFile(client: TaskClient, file: File): Promise<void> {
@@ -82,25 +138,18 @@ export async function loadChipFile(client: TaskClient, file: File): Promise<void
       `the devnet already has chip ${loaded.uid}`,
       "You can use it without loading it. A second copy would look like a clone.",
     );
-  const seal = await client.get(sealUids, uid);
-  const ledgerCounter = (seal && (await getIfReadable(client, seals, seal)))?.counter ?? 0;
-  await changeChip(bytesToHex(uid), (stored) => ({
-    name: stored?.name,
-    record: admitChipRecord(loaded, stored?.record, ledgerCounter),
-    isHandedOver: false,
-  }));
+  await admitChip(client, loaded, await chipBackup(loaded.uid));
 }
 
 /** The chip stops answering here before its file exists, so the file has its final counter. */
 export async function handOverChip(uid: Uint8Array): Promise<void> {
   const name = bytesToHex(uid);
-  const record = await changeChip(name, (stored) => {
-    if (stored === undefined) throw goneError(name);
-    return { ...stored, isHandedOver: true };
-  });
+  const record = await changeHeldChip(name, (stored) => ({ ...stored, isHandedOver: true }));
   download(`chip-${name}.json`, JSON.stringify(record, undefined, 2));
 }
 
 export async function deleteChip(uid: Uint8Array): Promise<void> {
-  await (await equipmentStore()).delete("chips", bytesToHex(uid));
+  const name = bytesToHex(uid);
+  if (!(await dropIfMoved(name))) await saveChipBackup(name, undefined);
+  await (await equipmentStore()).delete("chips", name);
 }

@@ -8,7 +8,7 @@ import { requireChannelId, TaskClient } from "@touchmark/tasks";
 import { type Chain, currentChain } from "../network/chains.ts";
 import { ownerOn } from "./database.ts";
 import { runStore } from "./run-store.ts";
-import { sessionSigner } from "./stored-keys.ts";
+import { sessionSigner, signInOf, storedKey } from "./stored-keys.ts";
 
 export type AccountKey =
   | { readonly kind: "stored"; readonly file: KeyFile }
@@ -99,9 +99,13 @@ export async function connect(
   const reader = await readerOf(chain, tokens);
   const holder = reader && (await findHolder(reader, publicKey));
   if (holder === undefined) return undefined;
-  const client = new TaskClient({
+  const client: TaskClient = new TaskClient({
     apis: [nodeApi(chain, tokens)],
     trusted: chain.trusted,
+    messageSecret: async () =>
+      key.kind === "devnet"
+        ? (await import("@touchmark/tasks/messages")).messageSecretOf(client, key.signer)
+        : signInOf(storedKey(key.file.publicKey), chain).messageSecret,
     store: runStore(ownerOn(chain.trusted.chainId, idToText("acct", holder.id))),
     key: {
       // A run is named after the participant's key, so it resumes under a new session.

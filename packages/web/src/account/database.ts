@@ -13,6 +13,8 @@ export interface SignIn {
   /** The participant's id. It is absent until the first sign-in. */
   readonly participant?: string | undefined;
   readonly session?: WebCryptoKey | undefined;
+  /** MS-2: it opens the participant's messages and saved secrets. Signing out deletes it. */
+  readonly messageSecret?: Uint8Array | undefined;
 }
 
 /** Its own participant and session are those on the chain of the node that served the app. */

@@ -8,6 +8,8 @@ export interface StoredChip {
   readonly record: ChipRecord;
   /** A chip that was handed over never answers here. Its record stays, because the download may have failed. */
   readonly isHandedOver: boolean;
+  /** When the chip came to this browser, in milliseconds. The copy that arrived last is the one that answers. */
+  readonly arrivedAt: number;
   /** Set for a chip that this browser created, so that a resumed run finds it again. */
   readonly name?: string | undefined;
 }

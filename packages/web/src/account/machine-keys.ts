@@ -1,4 +1,4 @@
-/** The keys with which machines report their own work. */
+/** The keys with which machines report their own work. The participant's mailbox has a copy of each (MS-11). */
 import { InputError } from "@touchmark/client";
 import {
   type AsyncSigner,
@@ -6,38 +6,60 @@ import {
   importWebCryptoKey,
   KEY_FILE_BYTES_MAX,
   keyFromSeed,
-  newWebCryptoKey,
+  newKey,
   parseKeyFile,
   publicKeyOfFile,
   signerOf,
-  type WebCryptoKey,
   webCryptoSigner,
 } from "@touchmark/client/keys";
-import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
+import {
+  bytesToHex,
+  equalBytes,
+  hexToBytes,
+  isSecretKey,
+  type SecretKey,
+  toSecretKey,
+} from "@touchmark/core";
 import type { Machine } from "@touchmark/state";
+import { canSaveSecrets, loadSecret, saveSecret } from "@touchmark/tasks/messages";
 import { callEquipment, isDevnet } from "../network/devnet.ts";
+import { currentClient } from "./account.ts";
 import { DURABLE } from "./database.ts";
 import { equipmentStore } from "./equipment-store.ts";
 
-async function storeKey(key: WebCryptoKey): Promise<AsyncSigner> {
+function secretName(publicKey: Uint8Array): string {
+  return `machine key ${bytesToHex(publicKey)}`;
+}
+
+async function storeKey(secret: SecretKey): Promise<AsyncSigner> {
+  const [key, client] = [await importWebCryptoKey(secret), currentClient()];
+  if (await canSaveSecrets(client)) await saveSecret(client, secretName(key.publicKey), secret.bytes);
   const transaction = (await equipmentStore()).transaction("machineKeys", "readwrite", DURABLE);
   await Promise.all([transaction.store.put(key, bytesToHex(key.publicKey)), transaction.done]);
   return webCryptoSigner(key);
 }
 
 export async function newMachineKey(): Promise<AsyncSigner> {
-  return await storeKey(await newWebCryptoKey());
+  return await storeKey(newKey());
 }
 
-/** The signer for a machine's public key, if this browser or the devnet holds the key. */
+/** It is not stored again, so that signing out of a borrowed browser leaves no machine key there. */
+async function savedKey(publicKey: Uint8Array): Promise<AsyncSigner | undefined> {
+  const client = currentClient();
+  const bytes = (await canSaveSecrets(client)) ? await loadSecret(client, secretName(publicKey)) : undefined;
+  const signer = bytes && isSecretKey("ed25519", bytes) ? signerOf(toSecretKey("ed25519", bytes)) : undefined;
+  return signer && equalBytes(signer.publicKey, publicKey) ? signer : undefined;
+}
+
+/** The signer for a machine's public key, if this browser, the devnet or the mailbox holds the key. */
 export async function machineKeys(publicKey: Uint8Array): Promise<AsyncSigner | undefined> {
   const key = bytesToHex(publicKey);
   const stored = await (await equipmentStore()).get("machineKeys", key);
   if (stored !== undefined) return webCryptoSigner(stored);
-  if (!isDevnet()) return undefined;
+  if (!isDevnet()) return await savedKey(publicKey);
   const { seed } = await callEquipment<{ readonly seed?: string }>("GET", "/machine-key", { key });
   const bytes = seed === undefined ? undefined : hexToBytes(seed);
-  return bytes && signerOf(keyFromSeed(bytes));
+  return bytes === undefined ? await savedKey(publicKey) : signerOf(keyFromSeed(bytes));
 }
 
 export async function hasMachineKey({ key }: Machine): Promise<boolean> {
@@ -56,5 +78,5 @@ export async function loadMachineKey(
   const secret = await decryptKeyFile(parsed, passphrase);
   if (typeof secret === "string")
     throw new InputError("cannot decrypt the key file", "The passphrase is wrong, or the file was modified.");
-  await storeKey(await importWebCryptoKey(secret));
+  await storeKey(secret);
 }

@@ -15,6 +15,7 @@ import { switchTo } from "./account.ts";
 import { runAction } from "./action.tsx";
 import { type Connection, connect } from "./connection.ts";
 import type { StoredKey } from "./database.ts";
+import { keepMessageKey } from "./message-key.ts";
 import {
   deleteSessions,
   removeKey,
@@ -68,6 +69,7 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
         mayRead: true,
       });
     }
+    await keepMessageKey(client, connection);
     await revokeStoredSession(client, stored);
     await updateSignIn(stored, connection.chain, { session, participant: idToText("acct", connection.id) });
     if (connection.chain.channel === undefined) await updateKey(stored, { application: undefined });

@@ -30,8 +30,13 @@ export function storedKey(publicKey: string | undefined): StoredKey | undefined 
 }
 
 /** By chain id. */
-function signInsOf({ participant, session, channels }: StoredKey): Readonly<Record<string, SignIn>> {
-  return { ...channels, [servedChain().trusted.chainId]: { participant, session } };
+function signInsOf({
+  participant,
+  session,
+  messageSecret,
+  channels,
+}: StoredKey): Readonly<Record<string, SignIn>> {
+  return { ...channels, [servedChain().trusted.chainId]: { participant, session, messageSecret } };
 }
 
 export function signInOf(stored: StoredKey | undefined, chain: Chain): SignIn {
@@ -74,14 +79,19 @@ export function updateSignIn(key: StoredKey, chain: Chain, changes: SignIn): Pro
   );
 }
 
-/** Deletes every session key in the browser, on all chains. */
+/** Deletes every session key and message secret in the browser, on all chains. */
 export async function deleteSessions(): Promise<void> {
   const withoutSessions = (stored: StoredKey): StoredKey => {
     const channels = Object.entries(stored.channels ?? {}).map(([id, { participant }]) => [
       id,
       { participant },
     ]);
-    return { ...stored, session: undefined, channels: Object.fromEntries(channels) };
+    return {
+      ...stored,
+      session: undefined,
+      messageSecret: undefined,
+      channels: Object.fromEntries(channels),
+    };
   };
   for (const { file } of storedKeys.value) await write(file.publicKey, (it) => it && withoutSessions(it));
 }
@@ -96,7 +106,7 @@ async function write(
   await announceChange();
 }
 
-/** Also deletes the participant's unfinished tasks and bid salts, unless a newer key of it is stored. */
+/** Also deletes the participant's unfinished tasks and local secrets, unless a newer key of it is stored. */
 export async function removeKey(stored: StoredKey): Promise<void> {
   const db = await database();
   await db.delete("keys", stored.file.publicKey);

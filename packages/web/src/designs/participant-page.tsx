@@ -7,8 +7,9 @@ import * as identity from "@touchmark/tasks/identity";
 import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { Box } from "lucide-preact";
 import { useRoute } from "preact-iso";
-import { useClient } from "../account/account.ts";
+import { useClient, useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
+import { Conversation } from "../messages/conversation.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantBadge, ParticipantLink } from "../records/links.tsx";
@@ -63,7 +64,7 @@ export function ParticipantPage() {
 }
 
 function Sections({ id, record }: ParticipantView) {
-  const client = useClient();
+  const [client, me] = [useClient(), useMe()];
   const profile = useLoad(() => readProfile(client, id).catch(ignoreDenial), [client, id]);
   const roles = record.roles
     .filter(({ until }) => until === undefined || until >= client.now())
@@ -104,6 +105,9 @@ function Sections({ id, record }: ParticipantView) {
           )
         }
       </Loaded>
+      {roles.includes("maker") && me?.idText !== idToText("acct", id) && (
+        <Conversation subject={{ kind: "enquiry" }} peer={id} title="Ask this maker" />
+      )}
       <Designs id={id} isDesigner={roles.includes("designer")} />
     </>
   );

@@ -27,7 +27,8 @@ export function LoadMachineKey({ machine, small }: LoadMachineKeyProps) {
     >
       <p>
         A machine signs the start and the steps of its jobs with its own key. Load the key to do that from
-        this browser. It stays here, and anyone who uses this browser profile can sign with it.
+        this browser. It stays here, with an encrypted copy in your account. Anyone who uses this browser
+        profile can sign with it.
       </p>
       <FileField label="Key file" accept=".json" required onChange={setFiles} />
       <TextField

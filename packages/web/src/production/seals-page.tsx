@@ -17,7 +17,7 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
-import { HandOverChip, LoadChips } from "../units/chip-controls.tsx";
+import { HandOverChip, LoadChips, RestoreChips } from "../units/chip-controls.tsx";
 import { PassportLink, SealBadge } from "../units/labels.tsx";
 import { Workshop } from "./workshop.tsx";
 
@@ -73,6 +73,7 @@ function Seals({ me }: { readonly me: Me }) {
   const actions = (
     <>
       <LoadChips />
+      <RestoreChips />
       {me.roles.includes("sealIssuer") && (
         <TaskButton
           icon={Plus}
@@ -86,7 +87,7 @@ function Seals({ me }: { readonly me: Me }) {
   );
   const description = isDevnet()
     ? "Software chips simulate the chips in seals. On the devnet, all participants share one stock."
-    : "Software chips simulate the chips in seals. They are lost if you clear this browser's data.";
+    : "Software chips simulate the chips in seals. Your account keeps encrypted copies, which you can restore in another browser.";
   const empty = (
     <Empty icon={Nfc} title="No seals in stock">
       Ask a seal issuer for blank seals, and load their chip files here.

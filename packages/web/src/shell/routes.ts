@@ -42,6 +42,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/sign-in": loadSignInPage,
   "/account": async () => (await import("../identity/account-page.tsx")).AccountPage,
   "/registrar": async () => (await import("../identity/registrar-page.tsx")).RegistrarPage,
+  "/messages": async () => (await import("../messages/messages-page.tsx")).MessagesPage,
   "/balances": async () => (await import("../payments/balances-page.tsx")).BalancesPage,
   "/earnings": async () => (await import("../payments/earnings-page.tsx")).EarningsPage,
   "/workshop": async () => (await import("../production/machines-page.tsx")).MachinesPage,

@@ -1,6 +1,7 @@
 import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
+import { Conversation } from "../messages/conversation.tsx";
 import { DesignLine } from "../records/design-image.tsx";
 import { DocumentList } from "../records/document-list.tsx";
 import { parseId } from "../records/ids.ts";
@@ -63,6 +64,12 @@ function LoadedRfq({ view }: { readonly view: RfqView }) {
         <div class="stack">
           <RfqNextStep view={view} />
           <RfqBids view={view} />
+          {me !== undefined && (
+            <Conversation
+              subject={{ kind: "rfq", id: view.id }}
+              others={view.isBuyer ? view.bids.map((it) => it.record.bidder) : []}
+            />
+          )}
           {documents.length > 0 && (
             <Card title="Documents">
               <DocumentList documents={documents} canRead={() => me !== undefined} />

@@ -2,7 +2,7 @@
 import { bytesToHex } from "@touchmark/core";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
-import { handOverChip, loadChipFile, storedChip } from "../account/chips.ts";
+import { handOverChip, loadChipFile, restoreChips, storedChip } from "../account/chips.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { LocalPrompt } from "../records/local-prompt.tsx";
 import type { ButtonStyle } from "../ui/button.tsx";
@@ -32,6 +32,24 @@ export function LoadChips({
         copies of a chip answer, the ledger marks the seal as cloned.
       </p>
       <FileField label="Chip files" accept=".json" multiple required onChange={setFiles} />
+    </LocalPrompt>
+  );
+}
+
+export function RestoreChips() {
+  const client = useClient();
+  return (
+    <LocalPrompt
+      buttonLabel="Restore chips"
+      title="Restore your chips"
+      submitLabel="Restore"
+      success="Your chips are now in this browser."
+      run={() => restoreChips(client)}
+    >
+      <p>
+        Your account keeps an encrypted copy of each chip that you hold. Restoring moves the chips to this
+        browser, and they stop answering in any other browser in which you are signed in.
+      </p>
     </LocalPrompt>
   );
 }

@@ -44,6 +44,7 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   "unit.flag",
   // Revocation of keys.
   "participant.rotate",
+  "participant.setMessageKey",
   "participant.setRecoveryKey",
   "participant.recover",
   "participant.recoverSecond",

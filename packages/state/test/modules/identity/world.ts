@@ -45,6 +45,12 @@ export function rotation(ledger: Ledger, account: Id<"acct">, key: string) {
   return { kind: "participant.rotate", ...newKey(ledger, account, key) } as const;
 }
 
+export function messageKey(signer: string) {
+  const encryptionKey = new Uint8Array(32).fill(9);
+  const keys = { signingKey: keyOf(signer), encryptionKey, orderKey: encryptionKey };
+  return { kind: "participant.setMessageKey", ...keys, previousSecret: undefined } as const;
+}
+
 export function recoveryKey(ledger: Ledger, account: Id<"acct">, key: string) {
   const proof = proofOf(ledger, "participant", key, recoveryKeyBinding(account));
   return { kind: "participant.setRecoveryKey", key: keyOf(key), proof } as const;

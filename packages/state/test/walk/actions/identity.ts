@@ -278,6 +278,16 @@ function setServer(world: World): WalkAction {
   return world.by(world.withRole("registrar"), { kind: "participant.setServer", url });
 }
 
+function setMessageKey(world: World): WalkAction {
+  const sender = world.anyParticipant();
+  const [encryptionKey, orderKey] = [
+    new Uint8Array(32).fill(9),
+    new Uint8Array(32).fill(world.chance(0.9) ? 7 : 0),
+  ];
+  const keys = { signingKey: world.keyOf(sender), encryptionKey, orderKey, previousSecret: undefined };
+  return world.by(sender, { kind: "participant.setMessageKey", ...keys });
+}
+
 function credentialRevoke(world: World): WalkAction | undefined {
   const found = world.pickLikely(
     credentials,
@@ -381,6 +391,7 @@ export const identityActions: ActionTable<keyof (typeof identityModule)["operati
       }),
   ],
   "credential.issue": [1, credentialIssue],
+  "participant.setMessageKey": [0.5, setMessageKey],
   "participant.setServer": [0.5, setServer],
   "credential.revoke": [0.7, credentialRevoke],
 };

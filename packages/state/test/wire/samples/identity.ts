@@ -65,6 +65,13 @@ export const identitySamples: Samples = {
     { kind: "delegation.revoke", from: ada, to: ben },
     { kind: "credential.issue", subject: ada, type: "ISO 9001", digest, until },
     { kind: "credential.revoke", credential },
+    {
+      kind: "participant.setMessageKey",
+      signingKey: key,
+      encryptionKey: key,
+      orderKey: key,
+      previousSecret: proof,
+    },
     { kind: "participant.setServer", url: "https://example.org" },
   ],
   timers: [
@@ -121,6 +128,7 @@ export const identitySamples: Samples = {
     { kind: "delegation.expired", ...pair },
     { kind: "credential.issued", credential, issuer: reg, subject: ada, type: "ISO 9001", digest, until },
     { kind: "credential.revoked", credential, issuer: reg, subject: ada },
+    { kind: "participant.messageKeySet", participant: ada, number: 1 },
     { kind: "participant.serverSet", participant: reg, url: "https://example.org" },
   ],
 };

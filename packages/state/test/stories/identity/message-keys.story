@@ -1,0 +1,7 @@
+Each registration of message keys gets the next number
+rules: MS-1
+participants: Mia maker
+
+when | who | action                                                                                             | result
+@1 d | Mia | participant.setMessageKey signingKey=key(first) encryptionKey=key(own) orderKey=key(orders)        | ok; participant.messageKeySet number=0
++1 h | Mia | participant.setMessageKey signingKey=key(second) encryptionKey=key(own2) orderKey=key(orders2)     | ok; participant.messageKeySet number=1
