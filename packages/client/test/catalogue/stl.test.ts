@@ -32,6 +32,7 @@ test("a model far from the origin keeps its size and volume", async () => {
 test.each([
   ["a hole", BOX_TRIANGLES.slice(1)],
   ["holes in two sides", BOX_TRIANGLES.filter((_, i) => i !== 2 && i !== 11)],
+  ["holes in opposite sides", BOX_TRIANGLES.slice(4)],
   ["a flipped triangle", BOX_TRIANGLES.map((it, i) => (i === 2 ? it.toReversed() : it))],
 ])("a surface with %s is not watertight, and its volume is estimated", async (_, triangles) => {
   const { geometry } = await read("box.stl", binaryStl(triangles));
@@ -39,6 +40,19 @@ test.each([
   expect(geometry).toMatchObject({ dimensions, isWatertight: false, volume: expect.closeTo(6_000, -1) });
 });
 
+/** The two halves of the box's first triangle. */
+const SPLIT_TRIANGLE = [
+  [
+    [0, 0, 0],
+    [0, 5, 0],
+    [10, 20, 0],
+  ],
+  [
+    [0, 5, 0],
+    [0, 20, 0],
+    [10, 20, 0],
+  ],
+];
 const INVERTED = BOX_TRIANGLES.map((it) => it.toReversed());
 
 function halved(triangles: typeof BOX_TRIANGLES, offset: number) {
@@ -47,6 +61,7 @@ function halved(triangles: typeof BOX_TRIANGLES, offset: number) {
 
 test.each([
   ["a part whose triangles all face inwards", INVERTED, 6_000],
+  ["a part with a vertex in the middle of an edge", [...SPLIT_TRIANGLE, ...BOX_TRIANGLES.slice(1)], 6_000],
   ["a part with a cavity", [...BOX_TRIANGLES, ...halved(INVERTED, 1)], 5_250],
   ["two bodies", [...BOX_TRIANGLES, ...halved(BOX_TRIANGLES, 31)], 6_750],
   ["two bodies, one of which faces inwards", [...BOX_TRIANGLES, ...halved(INVERTED, 31)], 6_750],

@@ -1,8 +1,12 @@
 /** Measures the triangles of a model in one pass and in bounded memory. */
+import { gapArea } from "./gaps.ts";
 import { DIMENSION_MM_MAX, type LengthUnit, longestSide, type ModelMeasurements } from "./measurements.ts";
 import { type Mesh, MeshBuilder, type Point } from "./mesh.ts";
 import { ModelDefect } from "./model-defect.ts";
 import { estimateVolume, invertedVolume } from "./ray-volume.ts";
+
+/** Smaller gaps, as a fraction of the surface, are rounding errors. */
+const GAP_FRACTION_MAX = 1e-7;
 
 export interface MeasuredModel {
   readonly measurements: ModelMeasurements;
@@ -74,7 +78,8 @@ export class Measurer {
   private shells = 0;
   private surface = 0;
   private volume = 0;
-  private isWatertight = true;
+  private areEdgesPaired = true;
+  private hasLoosePoints = false;
 
   add(a: Point, b: Point, c: Point): void {
     this.triangles++;
@@ -89,14 +94,14 @@ export class Measurer {
   /** Adds a point of a shape that has no triangles, such as a beam. The volume is then only an estimate. */
   addLoosePoint(point: Point): void {
     this.box.add(point);
-    this.isWatertight = false;
+    this.hasLoosePoints = true;
   }
 
   /** The next triangles belong to another body, which may face the other way. */
   endBody(): void {
     this.shells++;
     this.volume += this.shell.volume;
-    this.isWatertight &&= this.shell.isClosed;
+    this.areEdgesPaired &&= this.shell.isClosed;
     this.shell = new Shell();
   }
 
@@ -110,18 +115,21 @@ export class Measurer {
         `the model is over ${DIMENSION_MM_MAX} units long, so its coordinates are corrupt`,
       );
     if (length === 0) throw new ModelDefect("the model has no size, because all its points are the same");
-    const { surface, isWatertight, triangles } = this;
+    const { surface, triangles } = this;
     const mesh = this.preview.finish();
-    const volume = this.volumeOf(mesh);
+    const isWatertight =
+      !this.hasLoosePoints &&
+      (this.areEdgesPaired || (mesh !== undefined && gapArea(mesh, length) < GAP_FRACTION_MAX * surface));
+    const volume = this.volumeOf(mesh, isWatertight);
     return {
       measurements: { unit, inFileUnits: { dimensions, volume, surface, isWatertight, triangles } },
       mesh,
     };
   }
 
-  private volumeOf(mesh: Mesh | undefined): number {
+  private volumeOf(mesh: Mesh | undefined, isWatertight: boolean): number {
     if (mesh === undefined) return this.volume;
-    if (!this.isWatertight) return estimateVolume(mesh) ?? this.volume;
+    if (!isWatertight) return estimateVolume(mesh) ?? this.volume;
     // STL does not separate bodies, so the sum has subtracted a mirrored body instead of adding it.
     return this.shells === 1 ? this.volume + 2 * invertedVolume(mesh) : this.volume;
   }

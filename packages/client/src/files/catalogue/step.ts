@@ -14,8 +14,6 @@ const TESSELLATION = {
   linearDeflection: 0.001,
   angularDeflection: 0.3,
 } as const;
-/** Each face has its own copy of a shared vertex. Rounding makes the copies equal. */
-const STEPS_PER_MM = 100_000;
 /** A file in inches also defines the metre, so the order matters. */
 const UNIT_DECLARATIONS: readonly (readonly [LengthUnit, RegExp])[] = [
   ["in", /CONVERSION_BASED_UNIT\s*\(\s*'INCH'/i],
@@ -84,8 +82,7 @@ export async function readStep(source: FileSource, tessellator: Tessellator): Pr
   const unit = UNIT_DECLARATIONS.find(([, pattern]) => pattern.test(text))?.[0] ?? "mm";
   const measurer = new Measurer();
   for (const { coordinates, corners } of await tessellator(bytes)) {
-    const coordinate = (at: number) =>
-      Math.round((coordinates[at] ?? 0) * STEPS_PER_MM) / STEPS_PER_MM / MILLIMETRES_PER_UNIT[unit];
+    const coordinate = (at: number) => (coordinates[at] ?? 0) / MILLIMETRES_PER_UNIT[unit];
     const vertex = (index = 0): Point => [
       coordinate(3 * index),
       coordinate(3 * index + 1),
