@@ -1,8 +1,11 @@
 import * as shop from "@touchmark/tasks/shop";
 import { expect } from "vitest";
+import { BUYING_STORIES } from "./support/buying-stories.ts";
 import { taskStories } from "./support/story.ts";
 
 taskStories("shop", {
+  ...BUYING_STORIES,
+
   async "a buyer reviews a completed order, the maker replies, and the buyer withdraws its text"(story) {
     await story.run("design create hub.stl --title Hub --price 0 --policy open --as ada");
     const { order = "" } = await story.json(

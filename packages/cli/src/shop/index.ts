@@ -1,4 +1,5 @@
 import { commands } from "../session/command.ts";
+import { addQuoteCommand } from "./quote.ts";
 import { addReviewCommands } from "./reviews.ts";
 
-export const addCommands = commands(addReviewCommands);
+export const addCommands = commands(addQuoteCommand, addReviewCommands);

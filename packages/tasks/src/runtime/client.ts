@@ -468,6 +468,11 @@ export class TaskClient {
     return new Run(id, this.store.open(id), (step) => this.submitStep(step)).hasEffects();
   }
 
+  /** Whether a run is stored that has signed this step. */
+  isSigned(id: string, step: string): Promise<boolean> {
+    return new Run(id, this.store.open(id), (it) => this.submitStep(it)).isSigned(step);
+  }
+
   private async requestId(name: string, input: unknown): Promise<string> {
     return storageName([this.chainId, await this.publicKey(), this.options.for, name, input]);
   }

@@ -1,6 +1,8 @@
+export * from "./buy.ts";
+export * from "./goods.ts";
 export * from "./market.ts";
 export { type Choice, type Part, type PartSize, priceLines, type Quote, quote } from "./quote.ts";
-export * from "./reviews.ts";
-export { findTown, type Position, type Town, townsOf } from "./towns.ts";
 export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
+export * from "./reviews.ts";
+export { findTown, type Position, type Town, townsOf } from "./towns.ts";

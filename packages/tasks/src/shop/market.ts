@@ -1,23 +1,20 @@
 /** Compares makers. The node lists the rate cards, and learns nothing about the part or the buyer's choices. */
 import { PAGE_MAX } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
-import type { DesignMetadata } from "@touchmark/client/files";
 import { bytesToKey, compareBytes, equalBytes, type Id } from "@touchmark/core";
-import { hasRole, participants, type RateCard, rateCards, type Version } from "@touchmark/state";
+import {
+  hasRole,
+  isMessageKeyActive,
+  messageKeys,
+  participants,
+  type RateCard,
+  rateCards,
+} from "@touchmark/state";
 import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import {
-  type Choice,
-  isSameName,
-  materialsFor,
-  OBSTACLES,
-  type Obstacle,
-  type Part,
-  type Quote,
-  quote,
-} from "./quote.ts";
+import { type Choice, isSameName, OBSTACLES, type Obstacle, type Part, type Quote, quote } from "./quote.ts";
 
-/** A comparison shows this many of the cheapest cards. Each needs two proofs. */
+/** A comparison shows this many of the cheapest cards. Each needs three proofs. */
 const QUOTES_MAX = 20;
 /** The most that a node can make a client download. */
 const CARD_PAGES_MAX = 10;
@@ -39,56 +36,43 @@ export interface MaterialOption {
   readonly colours: readonly string[];
 }
 
-/** Why a design has no price on any rate card. Undefined if it can have one. */
-export function whyNotForSale(version: Version, metadata: DesignMetadata | undefined): string | undefined {
-  if (version.status === "RETIRED") return "it is retired";
-  if (version.policy === "private") return "only makers that its owner has chosen may make it";
-  if (version.hasBill === true) return "it is assembled from other parts";
-  return metadata?.geometry === undefined ? "its size is not known" : undefined;
-}
-
-/** A catalogue design as a part, without the fund's share. Undefined if `whyNotForSale` gives a reason. */
-export function designPart(version: Version, metadata: DesignMetadata | undefined): MarketPart | undefined {
-  if (metadata?.geometry === undefined || whyNotForSale(version, metadata) !== undefined) return undefined;
-  const { price: amount, currency, materials } = version;
-  return {
-    size: metadata.geometry,
-    royalty: amount === 0 ? undefined : { amount, currency },
-    materials: materials.map((it) => it.class),
-  };
-}
-
 export type MarketPart = Omit<Part, "fundBps">;
 
 const COUNTRY_NAMES = new Intl.DisplayNames("en-GB", { type: "region" });
 
-/** Explains why there is no price. `who` is "no maker", or names one as in "no rate card of mia". */
-export function noQuoteError(reason: Obstacle, choice: Choice, who = "no maker"): InputError {
-  const { country, material, colour } = choice;
-  const texts: Readonly<Record<Obstacle, readonly [problem: string, advice: string]>> = {
-    withdrawn: ["takes orders at the moment", "Choose another maker, or request quotes."],
-    currency: ["has prices in the right currency", "Request quotes instead."],
-    size: [
-      "has room for a part of this size",
-      "Check the part's unit and size, or split it into smaller parts.",
+/** Explains why there is no price: from any maker, or from the one with this name. */
+export function noQuoteError(reason: Obstacle, choice: Choice, maker?: string): InputError {
+  const { country, material = "the material that its designer specifies", colour } = choice;
+  const texts: Readonly<Record<Obstacle, readonly [action: string, advice: string]>> = {
+    withdrawn: ["take this order at the moment", "Try again later."],
+    currency: ["charge in this currency", "Request quotes instead."],
+    size: ["make a part of this size", "It fits no machine. Check its unit, or split it into smaller parts."],
+    country: [`deliver this part to ${COUNTRY_NAMES.of(country)}`, "Choose another country."],
+    material: [
+      `make this part in ${material}`,
+      choice.material === undefined ? "Request quotes instead." : "Choose another material.",
     ],
-    country: [`delivers to ${COUNTRY_NAMES.of(country)}`, "Choose another country, or request quotes."],
-    material:
-      material === undefined
-        ? ["offers the material that this design needs", "Request quotes instead."]
-        : [`offers this part in ${material}`, "Choose another material."],
-    colour: [`offers this part in ${colour}`, "Choose another colour."],
-    price: ["has a valid price for this order", "Order fewer units."],
+    colour: [`make this part in ${colour}`, "Choose another colour."],
+    price: ["price an order this large", "Order fewer units."],
   };
-  const [problem, advice] = texts[reason];
-  return new InputError(`${who} ${problem}`, advice, "NO_QUOTE");
+  const [action, advice] = texts[reason];
+  return new InputError(
+    `${maker === undefined ? "no maker can" : `${maker} cannot`} ${action}`,
+    advice,
+    "NO_QUOTE",
+  );
 }
 
-/** The card, if it provably exists and its maker can take orders. */
+/** The card, if it provably exists and its maker can take an order and receive its address. */
 async function provenCard(client: TaskClient, id: Id<"card">): Promise<RateCard | undefined> {
   const card = await client.get(rateCards, id);
-  const maker = card && (await client.get(participants, card.maker));
-  return maker?.status === "VERIFIED" && hasRole(maker, "maker", client.now()) ? card : undefined;
+  if (card === undefined) return undefined;
+  const [maker, key] = await Promise.all([
+    client.require(participants, card.maker),
+    client.get(messageKeys, card.maker),
+  ]);
+  const isMaker = maker.status === "VERIFIED" && hasRole(maker, "maker", client.now());
+  return isMaker && key !== undefined && isMessageKeyActive(key, maker) ? card : undefined;
 }
 
 function byTotal(a: MakerQuote, b: MakerQuote): number {
@@ -132,6 +116,10 @@ export class Market {
     return new Market(client, [{ id, record }], fundBps);
   }
 
+  get isEmpty(): boolean {
+    return this.cards.length === 0;
+  }
+
   /** The lowest prices, from proven cards and in one currency, with the cheapest first. */
   async quotes(part: MarketPart, choice: MarketChoice, limit = QUOTES_MAX): Promise<readonly MakerQuote[]> {
     const listed = this.cards.flatMap((it) => this.quoteOn(it, part, choice));
@@ -160,14 +148,18 @@ export class Market {
     return OBSTACLES.findLast((it) => reasons.includes(it)) ?? "withdrawn";
   }
 
-  /** The materials and colours in which the part can be delivered to the country, in alphabetical order. */
+  /** The materials and colours in which the part can be delivered to the country. The cheapest come first. */
   materials(part: MarketPart, country: string): readonly MaterialOption[] {
     const offered = this.cards
-      .filter((it) => this.quoteOn(it, part, { qty: 1, country }).length > 0)
-      .flatMap(({ record }) => materialsFor(record, part));
-    return distinctNames(offered.map((it) => it.name)).map((name) => ({
+      .flatMap((card) =>
+        card.record.materials.flatMap(({ name, colours }) =>
+          this.quoteOn(card, part, { qty: 1, country, material: name }).map((it) => ({ ...it, colours })),
+        ),
+      )
+      .toSorted(byTotal);
+    return distinctNames(offered.map((it) => it.material)).map((name) => ({
       name,
-      colours: distinctNames(offered.flatMap((it) => (isSameName(it.name, name) ? it.colours : []))),
+      colours: distinctNames(offered.flatMap((it) => (isSameName(it.material, name) ? it.colours : []))),
     }));
   }
 
@@ -186,5 +178,5 @@ export class Market {
 }
 
 function distinctNames(names: readonly string[]): readonly string[] {
-  return [...new Map(names.map((it) => [it.toLowerCase(), it])).values()].sort((a, b) => a.localeCompare(b));
+  return [...new Map(names.map((it) => [it.toLowerCase(), it])).values()];
 }

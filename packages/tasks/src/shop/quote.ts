@@ -95,17 +95,14 @@ export function isSameName(a: string, b: string): boolean {
 }
 
 /** Whether the part fits when it is turned by right angles. */
-export function fitsIn({ width, depth, height }: Dimensions, { x, y, z }: RateCard["buildVolume"]): boolean {
+function fitsIn({ width, depth, height }: Dimensions, { x, y, z }: RateCard["buildVolume"]): boolean {
   const ascending = (lengths: readonly number[]) => lengths.toSorted((a, b) => a - b);
   const limits = ascending([x, y, z]);
   return ascending([width, depth, height]).every((it, at) => it <= (limits[at] ?? 0) + FIT_TOLERANCE_MM);
 }
 
 /** The card's materials that the part's designer allows. */
-export function materialsFor(
-  card: RateCard,
-  { materials = [] }: Pick<Part, "materials">,
-): readonly CardMaterial[] {
+function materialsFor(card: RateCard, { materials = [] }: Part): readonly CardMaterial[] {
   return card.materials.filter(
     ({ name }) => materials.length === 0 || materials.some((it) => isSameName(it, name)),
   );

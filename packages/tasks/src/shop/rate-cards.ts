@@ -6,6 +6,7 @@ import { type CurrencyFormat, durationInWords } from "@touchmark/client/text";
 import { Amount, DAY, Duration, equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import { COORDINATE_SCALE, type RateCard, rateCards, TAX_BPS_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { ensureMessageKey } from "../messages/keys.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { type Found, resolve } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
@@ -257,6 +258,8 @@ export const setRateCard = task({
       const card = await draftRateCard(client, input);
       if (input.card === undefined) await requireNewProcess(client, card.process);
       await confirmCard(client, card);
+      // Buyers encrypt their addresses to this key.
+      await ensureMessageKey(client, run);
       const { maker: _maker, revision: _revision, status: _status, ...fields } = card;
       return op("rateCard.set", { card: input.card, ...fields });
     });

@@ -66,7 +66,7 @@ test("the ledger accepts each quote, holds exactly its sum, and pays the maker a
         maxDuesPerUnit: royalty.amount,
       });
       expect(fixture.held("Cy")).toEqual([before + price.dueNow]);
-      expect(priceLines(price).reduce((sum, it) => sum + it.amount, price.deposit)).toBe(price.dueNow);
+      expect(priceLines(price).reduce<number>((sum, it) => sum + it.amount, price.deposit)).toBe(price.dueNow);
       expect(makerShare(fixture.terms(idIn(receipt, "order.placed", "ordr", "order")))).toBe(lines.making);
       const discount = qty >= 20 ? 0.75 : qty >= 5 ? 0.9 : 1;
       const rates = Math.max(500, 300 + qty * (volume / 100 + 90) * discount);
