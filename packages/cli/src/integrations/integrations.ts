@@ -6,6 +6,7 @@ import { formatSize, SIZE_FORMAT, sizeFromText } from "@touchmark/client/text";
 import { command, commands } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect } from "../terminal/flags.ts";
+import { addBankCommands } from "./bank.ts";
 import { databaseCommand, INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations } from "./settings.ts";
 import { addWebhookCommands } from "./webhook.ts";
 
@@ -107,4 +108,5 @@ export const addIntegrationCommands = commands(
   listCommand,
   revokeCommand,
   addWebhookCommands,
+  addBankCommands,
 );

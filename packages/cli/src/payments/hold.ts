@@ -1,20 +1,16 @@
 import { idToText } from "@touchmark/core";
-import { fileDigests, holds } from "@touchmark/state";
-import { formatDeadline, getIfReadable, participantName, resolve } from "@touchmark/tasks";
+import { holds } from "@touchmark/state";
+import { formatDeadline, participantName, resolve } from "@touchmark/tasks";
 import { command } from "../session/command.ts";
 
 export const addHoldCommands = command("pay hold show <hold>", {
-  summary: "Show a hold or a redemption",
+  summary: "Show a hold or a withdrawal",
   examples: ["pay hold show hold1… --as cy"],
   argument: "The hold's id",
 }).onRead(async (cli, name: string) => {
   const { client } = cli;
   const { id, record } = await resolve(client, holds, name);
   const { payer, left, currency, owner, until } = record;
-  const file =
-    owner.kind === "redemption"
-      ? await getIfReadable(client, fileDigests, { registrant: payer, digest: owner.payout })
-      : undefined;
   cli.out.record({
     hold: idToText("hold", id),
     left: await client.money(left, currency),
@@ -23,8 +19,7 @@ export const addHoldCommands = command("pay hold show <hold>", {
       payee: await participantName(client, owner.payee),
       releaser: await participantName(client, owner.releaser),
     }),
-    ...(owner.kind === "redemption" && { issuer: await participantName(client, owner.issuer) }),
-    instructions: file && idToText("file", file),
+    ...(owner.kind === "redemption" && { issuer: await participantName(client, owner.issuer), locked: owner.lock && formatDeadline(owner.lock.at) }),
     expires: until && formatDeadline(until),
   });
   cli.out.verification(true);

@@ -62,6 +62,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   "governance parameter": "Show the network's governance parameters",
   "governance proposal create": "Open a proposal and vote for it, as a validator's operator",
   "governance timer": "Show the timers that a bug in the ledger has parked",
+  "integrations bank": "Import bank statements and review their entries, as an issuer",
   "integrations key": "Manage the API keys of the integration server",
   "integrations webhook": "Send ledger events to other systems",
   "node admin": "Control the running node in --home or --channel (same host, same user)",

@@ -48,7 +48,7 @@ export function labelOf({ design, unit, maker }: Product, url: string): UnitLabe
 }
 
 /** The dark modules of a QR code as an SVG path, in a square of `size` units that includes the quiet zone. */
-function qrPath(text: string): { readonly path: string; readonly size: number } {
+export function qrPath(text: string): { readonly path: string; readonly size: number } {
   const { data, size } = encode(text, { ecc: "M", border: QUIET_ZONE });
   const modules = data.flatMap((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : "")));
   return { path: modules.join(""), size };

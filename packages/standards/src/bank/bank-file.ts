@@ -39,7 +39,7 @@ const STATUS_LEVELS = [
 /** A reason can be at any level, so every rejection gets all the reasons of its report. */
 function rejectionsOf(report: XmlElement): readonly Rejection[] {
   const codes = descendants(report, "StsRsnInf").flatMap((it) => textAt(it, "Rsn", "Cd") ?? []);
-  const reasons = [...new Set(codes)].toSorted();
+  const reasons = [...new Set(codes)].toSorted((a, b) => (a < b ? -1 : 1));
   const isConclusive = reasons.length > 0 && !reasons.some((it) => INCONCLUSIVE_REASON.test(it));
   const ids = STATUS_LEVELS.flatMap(([level, status, id]) =>
     descendants(report, level)

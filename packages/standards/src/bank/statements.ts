@@ -165,7 +165,7 @@ export class StatementReader {
       isUnsplitBatch: false,
       ...describe(detail, undefined, isCredit ? "Dbtr" : "Cdtr"),
     });
-    const announced = batches.reduce((sum, it) => sum + Number(textAt(it, "NbOfTxs") ?? 1), 0);
+    const announced = batches.reduce((count, it) => count + Number(textAt(it, "NbOfTxs") ?? 1), 0);
     // The amount of a single detail can be in another currency, or include charges. The entry has what was booked.
     if (details.length <= 1 && !(announced > 1))
       return [

@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
-import { Height, idToText } from "@touchmark/core";
+import { Height, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
   currencies,
   PARAMETER_NAMES,
@@ -304,6 +304,27 @@ export const proposeCurrencyResumption = proposalTask({
   example: "EUR",
   input: { currency: currencyField },
   action: ({ currency }) => ({ kind: "currency.resume", currency }),
+});
+
+export const proposeWithdrawalRefund = proposalTask({
+  verb: "refund-withdrawal",
+  title: "Refund an abandoned withdrawal",
+  summary: "Refund a withdrawal that its issuer has locked and never paid",
+  example: "hold1…",
+  input: {
+    // Validators cannot read the hold, so it is not looked up.
+    hold: field
+      .parsed<Id<"hold">>("Withdrawal", "The full id of the hold", {
+        argument: "hold",
+        parse(text) {
+          const id = idFromText("hold", text);
+          if (!isRejection(id)) return id;
+          throw new InputError(`invalid id ${JSON.stringify(text)}`, "Expected an id that starts with hold1.");
+        },
+      })
+      .positional(),
+  },
+  action: ({ hold }) => ({ kind: "redemption.release", hold }),
 });
 
 export const proposeDisabling = proposalTask({

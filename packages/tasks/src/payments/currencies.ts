@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { bytesToHex, Duration, idToText } from "@touchmark/core";
-import { currencies, holds } from "@touchmark/state";
+import { currencies } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { hashFile, storeDocuments } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
@@ -87,30 +87,6 @@ export const burnMoney = task({
     message: `Burned ${shown.amount}.`,
     fields: { txid: bytesToHex(result.txid) },
   }),
-});
-
-export const honourRedemption = task({
-  name: "pay.currency.honour",
-  title: "Confirm the payout",
-  summary: "Confirm that you have paid out a redemption, as the issuer",
-  details: "The hold's details name the file with the holder's bank account.",
-  examples: ["hold1… --as bank"],
-  input: {
-    hold: field
-      .record(holds, { where: ({ owner }, { isMe }) => owner.kind === "redemption" && isMe(owner.issuer) })
-      .positional(),
-  },
-  inbox: ["hold.honour"],
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      const { payer, left, currency } = await client.require(holds, input.hold);
-      await client.confirm({
-        title: `Confirm that you have paid out ${await participantName(client, payer)}`,
-        lines: [await moneyLine(client, "Destroyed on the ledger", left, currency)],
-      });
-      return op("currency.honour", input);
-    }),
-  report: ({ result }) => ({ message: "Confirmed the payout.", fields: { txid: bytesToHex(result.txid) } }),
 });
 
 const BALANCE_FIELDS = {

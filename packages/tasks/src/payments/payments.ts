@@ -1,15 +1,14 @@
-/** Transfers between participants, and redemptions with a currency's issuer. */
+/** Transfers between participants. */
 
 import { InputError, op } from "@touchmark/client";
-import { bytesToHex, idToText } from "@touchmark/core";
-import { balances, currencies } from "@touchmark/state";
+import { bytesToHex } from "@touchmark/core";
+import { balances } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { missingFunds } from "../runtime/refusals.ts";
-import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 /** The arguments of a command that takes money, such as `12.50 EUR`. */
@@ -51,47 +50,4 @@ export const transferMoney = task({
     fields: { txid: bytesToHex(result.txid) },
     next: [suggest("pay.balance")],
   }),
-});
-
-export const redeemMoney = task({
-  name: "pay.redeem",
-  title: "Pay out to your bank",
-  summary: "Ask the currency's issuer to pay money out to your bank",
-  details: "Your account details are stored encrypted, and only the issuer can read them.",
-  examples: ['100.00 EUR --to "IBAN DE02 1203 0000 0000 2020 51" --as mia'],
-  input: {
-    ...MONEY_FIELDS,
-    to: field.text("Bank account", "Your account details").optional(),
-    instructions: field
-      .file("Instructions", "A file with payout instructions, instead of the bank account")
-      .optional(),
-  },
-  async execute(client, { amount, currency, to, instructions }, run) {
-    const file = to === undefined ? instructions && (await hashFile(instructions)) : await textFile(run, to);
-    if (file === undefined || (to !== undefined && instructions !== undefined))
-      throw new InputError(
-        "the issuer needs your account details",
-        "Give a bank account or a file with instructions, but not both.",
-      );
-    const { issuer } = await client.require(currencies, currency);
-    const receipt = await run.submit("redeem", async () => {
-      const until = client.after(await client.parameter("redemptionTerm"));
-      await client.confirm({
-        title: `Redeem money with ${await participantName(client, issuer)}`,
-        lines: [await moneyLine(client, "You give up", amount, currency)],
-        notes: [`It returns to you unless the issuer confirms the payout by ${formatDeadline(until)}.`],
-      });
-      return op("pay.redeem", { amount, currency, payout: file.digest });
-    });
-    const files = await storeDocuments(client, run, [file], [issuer]);
-    return { hold: receipt.id("hold", "pay.redeeming", "hold"), files };
-  },
-  report({ shown, result }) {
-    const hold = idToText("hold", result.hold);
-    return {
-      message: `Asked the issuer to pay out ${shown.amount}.`,
-      fields: { hold, files: result.files.map((it) => idToText("file", it)) },
-      next: [{ ...suggest("pay.currency.honour", hold), by: "the issuer" }],
-    };
-  },
 });

@@ -34,7 +34,7 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "advance.fund": ["Pay or decline an advance on an order"],
   "advance.consent": ["Consider a proposal about an order that you financed"],
   "hold.post": ["Release or return money on hold"],
-  "hold.honour": ["Pay out a redemption, then confirm it", "pay.hold.show"],
+  "hold.honour": ["Run your bank server to pay out a withdrawal, or refund it", "pay.hold.show"],
   "job.start": ["Start a job"],
   "job.finish": ["Finish a job"],
   "unit.accept": ["Accept a unit"],

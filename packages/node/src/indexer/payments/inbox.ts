@@ -5,6 +5,6 @@ import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.t
 export function* holdEntries(ctx: InboxContext, { owner, until }: Hold): Iterable<InboxEntry> {
   if (owner.kind === "parties" && isMe(ctx, owner.releaser))
     yield entry("hold.post", until, "The money returns to the payer.");
-  if (owner.kind === "redemption" && isMe(ctx, owner.issuer))
+  if (owner.kind === "redemption" && owner.lock === undefined && isMe(ctx, owner.issuer))
     yield entry("hold.honour", until, "The money returns to the holder, and your default is recorded.");
 }

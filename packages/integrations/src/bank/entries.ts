@@ -1,0 +1,139 @@
+/** Applies the bank's entries to the ledger. Every step reads the ledger first, so it can be repeated at any point. */
+import { createHmac } from "node:crypto";
+import { op } from "@touchmark/client";
+import { Amount, type Digest, equalBytes, type Id, MILLISECOND, must, toDigest } from "@touchmark/core";
+import { bankCredits, type Currency, currencies, participants } from "@touchmark/state";
+import { payInReference } from "@touchmark/tasks/payments";
+import type { Bank } from "./bank.ts";
+import { type Entry, type ReviewReason, shortEntryId } from "./entry.ts";
+import { newLockId } from "./outbox.ts";
+import { endWithdrawal, readWithdrawal } from "./withdrawals.ts";
+
+/** An entry that waits for reserves stays in the queue. */
+type Outcome = ReviewReason | "waiting" | { readonly mintedAs?: Digest };
+
+const DONE = {};
+
+function mintable({ paused, attestedUntil, attested, supply }: Currency): number {
+  return paused || BigInt(Date.now()) * MILLISECOND > attestedUntil ? 0 : attested - supply;
+}
+
+/** Processes entries for one pass of the worker. */
+export class EntryProcessor {
+  private readonly bank: Bank;
+  private hasListedParticipants = false;
+
+  constructor(bank: Bank) {
+    this.bank = bank;
+  }
+
+  /** How much the attested reserves still cover. */
+  async available(): Promise<number> {
+    const { ledger, account } = this.bank;
+    return mintable(must(await ledger.get(currencies, account.code), "the currency"));
+  }
+
+  /** Returns false if the entry waits for reserves. */
+  async process(entry: Entry): Promise<boolean> {
+    const { store, log } = this.bank;
+    const outcome = await this.outcomeOf(entry);
+    if (outcome === "waiting") return false;
+    if (typeof outcome === "string") {
+      store.sendToReview(entry, outcome);
+      log.warn(`The bank entry ${shortEntryId(entry)} needs a review: ${outcome}.`);
+    } else store.settle(entry.id, "done", outcome.mintedAs);
+    return true;
+  }
+
+  private async outcomeOf(entry: Entry): Promise<Outcome> {
+    const { kind, hold, reason, assignedTo } = entry;
+    if (kind === "credit" || (kind === "return" && (hold === undefined || assignedTo !== undefined)))
+      return await this.mintOnce(entry, () => this.recipientOf(entry));
+    if (reason !== undefined || hold === undefined) return reason ?? "unexpected-debit";
+    if (kind === "rejection") return await this.reject(hold);
+    if (kind === "debit") return this.bank.store.hasSettledDebit(hold) ? "withdrawal-mismatch" : this.burn(entry, hold);
+    // A return shows that the payment was made, even if the statement with its debit has not arrived.
+    const burned = await this.burn(entry, hold);
+    const withdrawal = this.bank.withdrawals.get(hold);
+    if (burned !== DONE || withdrawal === undefined) return "withdrawal-mismatch";
+    const outcome = await this.mintOnce(entry, () => Promise.resolve(withdrawal.account));
+    if (typeof outcome !== "string") this.bank.withdrawals.setStatus(hold, "returned");
+    return outcome;
+  }
+
+  private async burn({ amount }: Entry, id: Id<"hold">): Promise<Outcome> {
+    const { bank } = this;
+    const hold = await readWithdrawal(bank, id);
+    if (hold === undefined) {
+      const ended = bank.withdrawals.get(id);
+      const isPaid = ended?.status === "paid" || ended?.status === "returned";
+      return isPaid && ended.amount === amount ? DONE : "withdrawal-mismatch";
+    }
+    if (hold.left !== amount) return "withdrawal-mismatch";
+    // BK-7: the lock is missing only if a recovery has lost it.
+    const relock = hold.lock === undefined ? [op("currency.lock", { hold: id, lock: newLockId() })] : [];
+    await bank.ledger.submit([...relock, op("currency.honour", { hold: id })]);
+    endWithdrawal(bank, id, "paid");
+    return DONE;
+  }
+
+  private async reject(id: Id<"hold">): Promise<Outcome> {
+    const { bank } = this;
+    const hold = await readWithdrawal(bank, id);
+    if (hold === undefined) return bank.withdrawals.get(id)?.status === "refunded" ? DONE : "withdrawal-mismatch";
+    // Money that has left the account is refunded only when it comes back.
+    if (bank.store.hasDebit(id)) return "withdrawal-mismatch";
+    await bank.ledger.submit([op("currency.refund", { hold: id, lock: hold.lock?.id })]);
+    endWithdrawal(bank, id, "refunded");
+    return DONE;
+  }
+
+  private async recipientOf(entry: Entry): Promise<Id<"acct"> | ReviewReason> {
+    const { store, ledger } = this.bank;
+    const { assignedTo, reason, reference } = entry;
+    if (assignedTo !== undefined) return assignedTo;
+    if (reason !== undefined || reference === undefined) return reason ?? "unmatched";
+    if (store.isReversed(entry)) return "reversed";
+    // The table lacks a reference that was handed out before the database was lost.
+    if (store.accountsOf(reference).length === 0 && !this.hasListedParticipants) {
+      for await (const page of ledger.participants())
+        store.db.transaction(() => {
+          for (const id of page) store.addReference(id, payInReference(id));
+        });
+      this.hasListedParticipants = true;
+    }
+    const [account, another] = store.accountsOf(reference);
+    return another === undefined ? (account ?? "unmatched") : "ambiguous";
+  }
+
+  /** BK-1: an entry is minted under its credit id. If the bank has reused that, the operator can mint it under its own. */
+  private async mintOnce(entry: Entry, recipient: () => Promise<Id<"acct"> | ReviewReason>): Promise<Outcome> {
+    const { ledger, store, account, secret } = this.bank;
+    const { id, creditId, amount, reference, assignedTo, partyAccount } = entry;
+    if (amount === undefined) return "amount";
+    const minted = (it: Digest) => ledger.get(bankCredits, { currency: account.code, id: it });
+    const [own, first] = await Promise.all([minted(id), minted(creditId)]);
+    if (own !== undefined) return { mintedAs: id };
+    if (first !== undefined) {
+      const isSameRecipient =
+        assignedTo === undefined
+          ? reference === undefined || reference === payInReference(first.to)
+          : equalBytes(assignedTo, first.to);
+      if (first.amount === amount && isSameRecipient && !store.isCreditTaken(entry)) return { mintedAs: creditId };
+      if (assignedTo === undefined || entry.reason !== "reference-reused") return "reference-reused";
+    }
+    const to = await recipient();
+    if (typeof to === "string") return to;
+    const status = (await ledger.get(participants, to))?.status;
+    if (status === undefined || status === "CLOSED") return status === undefined ? "unmatched" : "account-closed";
+    if (amount > (await this.available())) return "waiting";
+    // A returned withdrawal is not a payment from that account.
+    const payer =
+      partyAccount === undefined || entry.kind !== "credit"
+        ? undefined
+        : toDigest(Uint8Array.from(createHmac("sha256", secret).update(partyAccount).digest()));
+    const credit = { id: first === undefined ? creditId : id, payer };
+    await ledger.submit([op("currency.mint", { currency: account.code, to, amount: Amount.of(amount), credit })]);
+    return { mintedAs: credit.id };
+  }
+}

@@ -1,0 +1,81 @@
+/** Connects a currency to its issuer's bank account, through ISO 20022 files. */
+import { InputError, systemTimer } from "@touchmark/client";
+import { createDirectory } from "@touchmark/client/native";
+import { equalBytes, portableHasher } from "@touchmark/core";
+import { BANK_DECIMALS } from "@touchmark/standards/bank";
+import { chainDigest, currencies } from "@touchmark/state";
+import { memoryStore, type TaskClient } from "@touchmark/tasks";
+import type { EventLog } from "../server/event-log.ts";
+import type { Integration, ServerContext } from "../server/integration.ts";
+import type { Bank } from "./bank.ts";
+import { issuerLedger } from "./ledger.ts";
+import { Outbox } from "./outbox.ts";
+import { addBankRoutes } from "./routes.ts";
+import { type BankSettings, requireBankSettings } from "./settings.ts";
+import { BankStore } from "./store.ts";
+import { WithdrawalStore } from "./withdrawal-store.ts";
+import { applyEvent } from "./withdrawals.ts";
+import { BankWorker } from "./worker.ts";
+
+const EVENTS_PER_TRANSACTION = 1_000;
+
+/** Ed25519 signatures are deterministic, so the key restores the secret. The database keeps it across a key rotation. */
+async function deriveSecret(client: TaskClient): Promise<Uint8Array> {
+  const chain = { chainId: client.chainId, hasher: portableHasher };
+  const signer = await client.signer();
+  return portableHasher.sha256(await signer.sign(chainDigest(chain, "bank-secret", new Uint8Array())));
+}
+
+async function openBank(server: ServerContext, settings: BankSettings): Promise<Bank> {
+  const { client, db, log, organisation } = server;
+  const code = settings.currency;
+  const { issuer, decimals } = await client.require(currencies, code);
+  if (!equalBytes(issuer, organisation))
+    throw new InputError(`you are not the issuer of ${code}`, "Check `bank.currency` and the server's key.");
+  if (decimals > BANK_DECIMALS)
+    throw new InputError(`${code} has ${decimals} decimals, but banks accept at most ${BANK_DECIMALS}`, "");
+  createDirectory(settings.inbox);
+  const store = new BankStore(db, code);
+  return {
+    account: { ...settings, code, decimals },
+    issuer,
+    ledger: issuerLedger(server.clientWith({ store: memoryStore() }), store),
+    store,
+    withdrawals: new WithdrawalStore(db),
+    outbox: new Outbox(settings.outbox),
+    secret: store.keepSecret(await deriveSecret(client)),
+    log,
+  };
+}
+
+function applyEvents(bank: Bank, events: EventLog): void {
+  const { store } = bank;
+  while (store.eventSeq < events.lastSeq)
+    store.db.transaction(() => {
+      const batch = events.read(store.eventSeq, EVENTS_PER_TRANSACTION);
+      for (const { event, time } of batch) applyEvent(bank, event, time);
+      store.eventSeq = batch.at(-1)?.seq ?? events.lastSeq;
+    });
+}
+
+export const bankTransfers: Integration = {
+  name: "bank",
+  scopes: {},
+  configure(config) {
+    if (config.keys().length === 0) return () => undefined;
+    const settings = requireBankSettings(config);
+    return async (server) => {
+      const bank = await openBank(server, settings);
+      const worker = new BankWorker(bank);
+      server.events.addReader({ doneSeq: () => bank.store.eventSeq });
+      addBankRoutes(server, bank);
+      server.background("bank payments", async (signal) => {
+        while (!signal.aborted) {
+          applyEvents(bank, server.events);
+          await worker.runOnce();
+          await systemTimer.sleep(settings.pollMs, signal);
+        }
+      });
+    };
+  },
+};

@@ -1,0 +1,112 @@
+/** The withdrawals that the ledger's events show, and the bank accounts to which they go. */
+import { Amount, type Digest, type Id, must, Nanos, toId } from "@touchmark/core";
+import type { BankAccount } from "@touchmark/standards/bank";
+import { WITHDRAWAL_STATUSES, type WithdrawalStatus } from "@touchmark/tasks/payments";
+import type { Database, Row } from "../server/database.ts";
+import { bytesOf } from "./store.ts";
+
+export interface Withdrawal {
+  readonly hold: Id<"hold">;
+  readonly account: Id<"acct">;
+  readonly amount: Amount;
+  readonly requestedAt: Nanos;
+  readonly status: WithdrawalStatus;
+}
+
+/** How long a bank account is kept if no withdrawal follows. */
+const UNUSED_PAYOUT_MS = 86_400_000;
+export const PAYOUTS_PER_ACCOUNT_MAX = 32;
+
+function withdrawalOf(row: Row): Withdrawal {
+  return {
+    hold: toId("hold", bytesOf(row["hold"])),
+    account: toId("acct", bytesOf(row["account"])),
+    amount: Amount.of(Number(row["amount"])),
+    requestedAt: Nanos.of(BigInt(String(row["requested_at"]))),
+    status: must(
+      WITHDRAWAL_STATUSES.find((it) => it === row["status"]),
+      "the status of a withdrawal",
+    ),
+  };
+}
+
+export class WithdrawalStore {
+  private readonly db: Database;
+
+  constructor(db: Database) {
+    this.db = db;
+    db.define(`
+      CREATE TABLE IF NOT EXISTS bank_withdrawals (
+        hold BLOB PRIMARY KEY, account BLOB NOT NULL, amount INTEGER NOT NULL, requested_at TEXT NOT NULL,
+        status TEXT NOT NULL, needs_work INTEGER NOT NULL);
+      CREATE INDEX IF NOT EXISTS bank_withdrawals_account ON bank_withdrawals (account);
+      CREATE INDEX IF NOT EXISTS bank_withdrawals_work ON bank_withdrawals (hold) WHERE needs_work;
+      CREATE TABLE IF NOT EXISTS bank_payouts (
+        account BLOB NOT NULL, digest BLOB NOT NULL, holder TEXT NOT NULL, iban TEXT NOT NULL,
+        received_ms INTEGER NOT NULL, PRIMARY KEY (account, digest))`);
+  }
+
+  add({ hold, account, amount, requestedAt }: Omit<Withdrawal, "status">): void {
+    const values = [hold, account, amount, `${requestedAt}`];
+    this.db.run("INSERT OR IGNORE INTO bank_withdrawals VALUES (?, ?, ?, ?, 'requested', 1)", values);
+  }
+
+  get(hold: Id<"hold">): Withdrawal | undefined {
+    const row = this.db.get("SELECT * FROM bank_withdrawals WHERE hold = ?", [hold]);
+    return row && withdrawalOf(row);
+  }
+
+  /** The latest first. */
+  of(account: Id<"acct">, limit: number): readonly Withdrawal[] {
+    const statement = "SELECT * FROM bank_withdrawals WHERE account = ? ORDER BY rowid DESC LIMIT ?";
+    return this.db.all(statement, [account, limit]).map(withdrawalOf);
+  }
+
+  /** The withdrawals that may need a lock or a file. */
+  unprocessed(): readonly Withdrawal[] {
+    return this.db.all("SELECT * FROM bank_withdrawals WHERE needs_work ORDER BY rowid").map(withdrawalOf);
+  }
+
+  /** The total of the withdrawals that the bank has, and has neither booked nor rejected. */
+  sentAmount(): number {
+    return Number(this.db.get("SELECT total(amount) AS sum FROM bank_withdrawals WHERE status = 'sent'")?.["sum"]);
+  }
+
+  /** A return is final. The ledger's event that the withdrawal was paid can arrive after it. */
+  setStatus(hold: Id<"hold">, status: WithdrawalStatus): void {
+    const statement = "UPDATE bank_withdrawals SET status = ?, needs_work = 0 WHERE hold = ? AND status <> 'returned'";
+    this.db.run(statement, [status, hold]);
+  }
+
+  /** BK-7: has the lock of every payment at the bank checked again. */
+  recheckLocks(): void {
+    this.db.run("UPDATE bank_withdrawals SET needs_work = 1 WHERE status = 'sent'");
+  }
+
+  /** Returns false if the participant has too many. */
+  addPayout(account: Id<"acct">, digest: Digest, { holder, iban }: BankAccount): boolean {
+    const statement = "SELECT count(*) AS count FROM bank_payouts WHERE account = ? AND digest <> ?";
+    if (Number(this.db.get(statement, [account, digest])?.["count"]) >= PAYOUTS_PER_ACCOUNT_MAX) return false;
+    const values = [account, digest, holder, iban, Date.now()];
+    this.db.run("INSERT OR REPLACE INTO bank_payouts VALUES (?, ?, ?, ?, ?)", values);
+    return true;
+  }
+
+  payout(account: Id<"acct">, digest: Digest): BankAccount | undefined {
+    const row = this.db.get("SELECT * FROM bank_payouts WHERE account = ? AND digest = ?", [account, digest]);
+    return row && { holder: String(row["holder"]), iban: String(row["iban"]) };
+  }
+
+  removePayout(account: Id<"acct">, digest: Digest): void {
+    this.db.run("DELETE FROM bank_payouts WHERE account = ? AND digest = ?", [account, digest]);
+  }
+
+  /** Returns how many were removed. */
+  removeUnusedPayouts(): number {
+    return this.db.run(
+      `DELETE FROM bank_payouts
+        WHERE received_ms < ? AND account NOT IN (SELECT account FROM bank_withdrawals WHERE needs_work)`,
+      [Date.now() - UNUSED_PAYOUT_MS],
+    );
+  }
+}
