@@ -1,10 +1,12 @@
-import { Amount, type Id } from "@touchmark/core";
+import { join } from "node:path";
+import { writeDurably } from "@touchmark/client/native";
+import { Amount, bytesToHex, type Id } from "@touchmark/core";
 import { currencies } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { hashFile } from "@touchmark/tasks/files";
 import { attestReserves, mintMoney } from "@touchmark/tasks/payments";
 import { type Actors, sampleFile } from "./actors.ts";
-import { CURRENCY } from "./devnet-home.ts";
+import { CURRENCY, type Devnet } from "./devnet-home.ts";
 
 /** Each attestation leaves room to mint another 10 million EUR. */
 const SPARE_RESERVES = 1_000_000_000;
@@ -21,8 +23,14 @@ export async function coverWithReserves(actors: Actors, amount: Amount, currency
   await attestReserves(attestor, { amount: reserves, currency, report });
 }
 
-export async function mint(bank: TaskClient, to: Id<"acct">, amount: Amount): Promise<void> {
-  await mintMoney(bank, { to, amount, currency: CURRENCY });
+/** The test bank books a deposit for each file in this directory, so that its balance covers the faucet's money. */
+export function faucetDirectory({ directory }: Pick<Devnet, "directory">): string {
+  return join(directory, "test-bank", "faucet");
+}
+
+export async function mint(actors: Actors, bank: TaskClient, to: Id<"acct">, amount: Amount): Promise<void> {
+  const { txid } = await mintMoney(bank, { to, amount, currency: CURRENCY });
+  writeDurably(join(faucetDirectory(actors.devnet), `${bytesToHex(txid)}.txt`), `${amount}`);
 }
 
 /** Mints test money for each of the accounts. */
@@ -33,7 +41,7 @@ export async function giveMoney(
 ): Promise<void> {
   await coverWithReserves(actors, Amount.of(amount * accounts.length));
   const bank = await actors.as("bank");
-  await Promise.all(accounts.map((to) => mint(bank, to, amount)));
+  await Promise.all(accounts.map((to) => mint(actors, bank, to, amount)));
 }
 
 /** Like `giveMoney`, for the devnet's own participants. */

@@ -1,3 +1,4 @@
+import { bankTransfers } from "./bank/integration.ts";
 import { epcis } from "./epcis/integration.ts";
 import { invoices } from "./invoices/integration.ts";
 import { ntag } from "./ntag/integration.ts";
@@ -6,4 +7,4 @@ import type { Integration } from "./server/integration.ts";
 import { webhooks } from "./webhooks/integration.ts";
 
 /** The features of the integration server. */
-export const INTEGRATIONS: readonly Integration[] = [epcis, invoices, ntag, passports, webhooks];
+export const INTEGRATIONS: readonly Integration[] = [bankTransfers, epcis, invoices, ntag, passports, webhooks];

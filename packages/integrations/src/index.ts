@@ -1,4 +1,10 @@
 export { INTEGRATIONS } from "./all.ts";
+export { REVIEW_REASONS, shortEntryId } from "./bank/entry.ts";
+export { importBankFile, readBankPath } from "./bank/import.ts";
+export { resumePayments } from "./bank/ledger.ts";
+export { reconcile } from "./bank/report.ts";
+export { requireBankSettings } from "./bank/settings.ts";
+export { BankStore } from "./bank/store.ts";
 export { CaptureJobs } from "./epcis/capture-jobs.ts";
 export { ApiKeys } from "./server/api-keys.ts";
 export { Database } from "./server/database.ts";

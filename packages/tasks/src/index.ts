@@ -35,7 +35,7 @@ export {
   TaskInput,
   viewerOf,
 } from "./runtime/input.ts";
-export { getIfReadable, isAccessDenied } from "./runtime/ledger-reads.ts";
+export { getIfReadable } from "./runtime/ledger-reads.ts";
 export * from "./runtime/preview.ts";
 export * from "./runtime/receipt.ts";
 export { explainRefusal } from "./runtime/refusals.ts";

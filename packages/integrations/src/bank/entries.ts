@@ -1,8 +1,8 @@
 /** Applies the bank's entries to the ledger. Every step reads the ledger first, so it can be repeated at any point. */
 import { createHmac } from "node:crypto";
 import { op } from "@touchmark/client";
-import { Amount, type Digest, equalBytes, type Id, MILLISECOND, must, toDigest } from "@touchmark/core";
-import { bankCredits, type Currency, currencies, participants } from "@touchmark/state";
+import { Amount, type Digest, equalBytes, type Id, must, toDigest } from "@touchmark/core";
+import { bankCredits, currencies, participants } from "@touchmark/state";
 import { payInReference } from "@touchmark/tasks/payments";
 import type { Bank } from "./bank.ts";
 import { type Entry, type ReviewReason, shortEntryId } from "./entry.ts";
@@ -13,10 +13,6 @@ import { endWithdrawal, readWithdrawal } from "./withdrawals.ts";
 type Outcome = ReviewReason | "waiting" | { readonly mintedAs?: Digest };
 
 const DONE = {};
-
-function mintable({ paused, attestedUntil, attested, supply }: Currency): number {
-  return paused || BigInt(Date.now()) * MILLISECOND > attestedUntil ? 0 : attested - supply;
-}
 
 /** Processes entries for one pass of the worker. */
 export class EntryProcessor {
@@ -30,7 +26,8 @@ export class EntryProcessor {
   /** How much the attested reserves still cover. */
   async available(): Promise<number> {
     const { ledger, account } = this.bank;
-    return mintable(must(await ledger.get(currencies, account.code), "the currency"));
+    const { paused, attestedUntil, attested, supply } = must(await ledger.get(currencies, account.code), "the currency");
+    return paused || ledger.now() > attestedUntil ? 0 : attested - supply;
   }
 
   /** Returns false if the entry waits for reserves. */

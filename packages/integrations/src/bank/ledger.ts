@@ -1,14 +1,17 @@
 /** The issuer's access to the ledger. */
 import { eachPage, InputError } from "@touchmark/client";
-import type { Id } from "@touchmark/core";
-import { type Keyspace, type Op, participants, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
+import type { Id, Nanos } from "@touchmark/core";
+import { type Hold, holds, type Keyspace, type Op, participants, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
+import { getIfReadable, type TaskClient } from "@touchmark/tasks";
 import type { BankStore } from "./store.ts";
 import { WithdrawalStore } from "./withdrawal-store.ts";
 
 export interface IssuerLedger {
   /** Reads final state, with a proof. */
   get<K, V>(space: Keyspace<K, V>, key: K): Promise<V | undefined>;
+  /** Undefined if the hold has ended, or if the issuer may not read it. */
+  hold(id: Id<"hold">): Promise<Hold | undefined>;
+  now(): Nanos;
   /** Resolves when the transaction is final. Throws `TransactionError` if it is refused. */
   submit(ops: readonly Op[]): Promise<void>;
   /** A node could leave some out, which only sends their credits to the review queue. */
@@ -52,6 +55,8 @@ export function issuerLedger(client: TaskClient, store: BankStore): IssuerLedger
   let attempts = 0;
   return {
     get: (space, key) => client.get(space, key),
+    hold: (id) => getIfReadable(client, holds, id),
+    now: () => client.now(),
     async submit(ops) {
       await client.submit("bank", attempts++, async () => {
         await requireNotPaused(client, store);

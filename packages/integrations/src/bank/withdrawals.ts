@@ -3,8 +3,7 @@ import { op } from "@touchmark/client";
 import { formatDecimal } from "@touchmark/client/text";
 import { Amount, type Digest, equalBytes, type Id, type Nanos, toId } from "@touchmark/core";
 import { creditTransferXml } from "@touchmark/standards/bank";
-import { holds } from "@touchmark/state";
-import { isAccessDenied, type LedgerEvent } from "@touchmark/tasks";
+import type { LedgerEvent } from "@touchmark/tasks";
 import { paymentIdOf, type WithdrawalStatus } from "@touchmark/tasks/payments";
 import type { Bank } from "./bank.ts";
 import { requireNotPaused } from "./ledger.ts";
@@ -40,16 +39,10 @@ export function applyEvent(bank: Bank, event: LedgerEvent, time: Nanos): void {
 
 /** The proven hold, if it is an open withdrawal of this issuer's currency. */
 export async function readWithdrawal({ ledger, issuer, account }: Bank, id: Id<"hold">) {
-  const hold = await ledger.get(holds, id).catch(undefinedIfHidden);
+  const hold = await ledger.hold(id);
   if (hold?.owner.kind !== "redemption") return undefined;
   const isOwn = equalBytes(hold.owner.issuer, issuer) && hold.currency === account.code;
   return isOwn ? { ...hold, ...hold.owner } : undefined;
-}
-
-/** A node that restricts reading hides a hold that has ended. */
-function undefinedIfHidden(error: unknown): undefined {
-  if (isAccessDenied(error)) return undefined;
-  throw error;
 }
 
 async function refund(bank: Bank, hold: Id<"hold">, lock: Digest | undefined): Promise<void> {

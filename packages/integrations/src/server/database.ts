@@ -21,6 +21,7 @@ export class Database {
     mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
     this.connection = new DatabaseSync(join(directory, "integrations.sqlite"), { timeout: BUSY_TIMEOUT_MS });
     this.connection.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA foreign_keys = ON");
+    this.connection.exec("PRAGMA secure_delete = ON");
   }
 
   /** Runs several statements, such as `CREATE TABLE IF NOT EXISTS`. */
@@ -52,6 +53,11 @@ export class Database {
     } finally {
       if (this.connection.isTransaction) this.connection.exec("ROLLBACK");
     }
+  }
+
+  /** Deleted personal data stays in the write-ahead log until this is called, outside a transaction. */
+  eraseDeleted(): void {
+    this.connection.exec("PRAGMA wal_checkpoint(TRUNCATE)");
   }
 
   close(): void {

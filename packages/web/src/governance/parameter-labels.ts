@@ -47,7 +47,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   repaymentTerm: { group: "money", label: "Time to pay recourse or an advance's shortfall" },
   recourseTerm: { group: "money", label: "Time to claim recourse after a default" },
   holdMax: { group: "money", label: "Longest hold on money" },
-  redemptionTerm: { group: "money", label: "Time for an issuer to pay out" },
+  redemptionTerm: { group: "money", label: "Time for an issuer to start a withdrawal" },
   attestationMax: { group: "money", label: "Longest attestation of reserves" },
   claimTerm: { group: "designs", label: "Time to register a claimed design" },
   contestTerm: { group: "designs", label: "Time to decide a contest" },

@@ -1,8 +1,6 @@
 import {
   type CurrencyBalance,
   createHold,
-  readBalances,
-  redeemMoney,
   transferMoney,
 } from "@touchmark/tasks/payments";
 import { Send, ShieldCheck, Wallet } from "lucide-preact";
@@ -18,13 +16,13 @@ import { Page } from "../ui/page.tsx";
 import { EmptyCard } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
+import { type BankBalance, BankButtons, BankTransfers, canSpend, readBankBalances } from "./bank-transfers.tsx";
 import { Holds, HoldsOfOthers } from "./holds.tsx";
 import { Statement } from "./statement.tsx";
 import "./payments.css";
 
-function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
-  const { currency, free, held, frozen, isPaused } = balance;
-  const canSend = free > 0 && frozen === undefined && !isPaused;
+function BalanceCard({ balance }: { readonly balance: BankBalance }) {
+  const { currency, free, held, frozen, isPaused, hasBank } = balance;
   const note = (
     <p>
       You have <Money amount={free} currency={currency} /> available.
@@ -40,13 +38,15 @@ function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
             <ShieldCheck size={13} /> Verified
           </Badge>
         </div>
-        {canSend && (
-          <div class="row">
-            <TaskButton task={transferMoney} icon={Send} {...inCurrency} />
-            <TaskButton task={createHold} {...inCurrency} />
-            <TaskButton task={redeemMoney} {...inCurrency} />
-          </div>
-        )}
+        <div class="row">
+          {hasBank && <BankButtons balance={balance} />}
+          {canSpend(balance) && (
+            <>
+              <TaskButton task={transferMoney} icon={Send} {...inCurrency} />
+              <TaskButton task={createHold} {...inCurrency} />
+            </>
+          )}
+        </div>
       </div>
       <dl class="figures">
         {Object.entries({ Available: free, "On hold": held, Total: free + held }).map(([label, amount]) => (
@@ -58,6 +58,7 @@ function BalanceCard({ balance }: { readonly balance: CurrencyBalance }) {
           </div>
         ))}
       </dl>
+      {hasBank && <BankTransfers balance={balance} />}
       {frozen !== undefined && (
         <Notice tone="warning" title="The issuer has frozen this balance">
           You can receive money, but you cannot spend it. Contact the issuer of {currency}.
@@ -78,11 +79,11 @@ const CSV_COLUMNS: readonly Column<CurrencyBalance>[] = [
   { header: "Frozen", cell: (it) => (it.frozen === undefined ? "No" : "Yes") },
 ];
 
-function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalance[] }) {
-  const owned = balances.filter((it) => it.free + it.held > 0 || it.frozen !== undefined);
+function BalanceCards({ balances }: { readonly balances: readonly BankBalance[] }) {
+  const owned = balances.filter((it) => it.hasBank || it.free + it.held > 0 || it.frozen !== undefined);
   if (owned.length === 0)
     return (
-      <EmptyCard icon={Wallet} title="You have no money on the ledger">
+      <EmptyCard icon={Wallet} title="You have no money yet">
         A currency's issuer credits your account after you pay in. Other participants can also send you money.
       </EmptyCard>
     );
@@ -100,7 +101,7 @@ function BalanceCards({ balances }: { readonly balances: readonly CurrencyBalanc
 function Balances({ me }: { readonly me: Me }) {
   return (
     <>
-      <Read live read={readBalances}>
+      <Read live read={readBankBalances}>
         {(it) => <BalanceCards balances={it} />}
       </Read>
       <HoldsOfOthers />
@@ -114,7 +115,7 @@ export function BalancesPage() {
   return (
     <Page
       title="Balances"
-      description="Your money on the ledger, and the payments that you have made and received."
+      description="Your money, and the payments that you have made and received."
       actions={participant && <TestMoneyButton me={participant} />}
     >
       <SignedIn to="see your balances">{(me) => <Balances me={me} />}</SignedIn>

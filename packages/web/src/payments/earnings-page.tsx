@@ -21,6 +21,7 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { countOf } from "../ui/text.ts";
+import { BankCards } from "./bank-transfers.tsx";
 import {
   DAY_MS,
   type DesignSums,
@@ -181,7 +182,7 @@ function Earnings({ me }: { readonly me: Me }) {
 export function EarningsPage() {
   return (
     <Page title="Earnings" description="The royalties and fees that your designs and kits have earned.">
-      <SignedIn to="see your earnings">{(me) => <Earnings me={me} />}</SignedIn>
+      <SignedIn to="see your earnings">{(me) => (<><BankCards /><Earnings me={me} /></>)}</SignedIn>
     </Page>
   );
 }

@@ -46,7 +46,7 @@ const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: st
   warrantorStake: ["Arbiter's fee for a warranty claim", "Returns to you unless the claim is upheld"],
   claimantStake: ["Arbiter's fee for your warranty claim", "Returns to you unless the claim is dismissed"],
   payment: ["Set aside for a payee", "Paid when the releaser decides"],
-  redemption: ["Payout to your bank", "Ends when the issuer confirms the payout"],
+  redemption: ["Withdrawal to your bank", "Ends when the bank has paid it"],
 };
 
 function Subject({ hold: { owner, record } }: { readonly hold: ProvenHold }) {

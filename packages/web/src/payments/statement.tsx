@@ -26,7 +26,7 @@ const REASONS: Readonly<Record<MovementReason, string>> = {
   hold: "Payment from a hold",
   mint: "Credited by the issuer",
   burn: "Withdrawn from circulation",
-  redemption: "Paid out to your bank",
+  redemption: "Withdrawn to your bank",
   order: "Order",
   invoice: "Invoice",
   receivable: "Sale or pledge of an invoice",
