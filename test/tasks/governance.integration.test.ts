@@ -5,7 +5,9 @@ import { registry } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import * as governance from "@touchmark/tasks/governance";
 import { expect, vi } from "vitest";
+import { PAYER_IBAN } from "../support/bank-files.ts";
 import { type Story, taskStories } from "./support/story.ts";
+import { lockWithdrawal, startBankServer } from "./support/withdrawals.ts";
 
 /** The only operator's vote passes a proposal. This checks its action, and waits until it has been executed. */
 async function enact(story: Story, task: AnyTask, action: string, replacements = {}): Promise<void> {
@@ -47,6 +49,16 @@ taskStories("governance", {
     expect(await story.example(governance.proposeVersion)).toMatchObject({
       action: expect.stringContaining("Activate ledger version 2"),
     });
+  },
+
+  async "an operator refunds a withdrawal that its issuer has abandoned"(story) {
+    await startBankServer(story);
+    const changes = await story.watchBalances("mia");
+    const { hold = "" } = await story.json(`pay withdraw 5 EUR --iban ${PAYER_IBAN} --holder Mia --as mia`);
+    await lockWithdrawal(story, hold);
+    story.advance("2h");
+    await enact(story, governance.proposeWithdrawalRefund, "Refund the locked withdrawal", { "hold1…": hold });
+    expect(await changes()).toEqual({ mia: 0 });
   },
 
   async "an operator changes roles, arbiters and validators, and overrules a registrar and a designer"(

@@ -3,7 +3,9 @@ import { holds } from "@touchmark/state";
 import { field, performTask, resolve, type Summary, TaskClient, TaskInput, task } from "@touchmark/tasks";
 import * as payments from "@touchmark/tasks/payments";
 import { expect, vi } from "vitest";
+import { ISSUER_IBAN, PAYER_IBAN } from "../support/bank-files.ts";
 import { taskStories } from "./support/story.ts";
+import { lockWithdrawal, startBankServer } from "./support/withdrawals.ts";
 
 /** It shows no summary of its own. */
 const payUnconfirmed = task({
@@ -67,24 +69,39 @@ taskStories("payments", {
     await expect(input.all()).rejects.toBe(denial);
   },
 
-  async "an issuer mints against attested reserves, burns, pays out a redemption and freezes a balance"(
+  async "an issuer mints against attested reserves, burns and freezes a balance"(
     story,
   ) {
-    const changes = await story.watchBalances("cy", "mia", "bank");
+    const changes = await story.watchBalances("cy", "bank");
     await story.example(payments.attestReserves);
     await story.example(payments.mintMoney);
     expect(await story.failure("pay currency mint cy 20000000 --as bank")).toContain("reserves cover only");
     await story.run("pay transfer bank 500 --as cy");
     await story.example(payments.burnMoney);
-    expect(await story.failure("pay redeem 1 --as mia")).toContain("needs your account details");
-    const { hold = "" } = await story.example(payments.redeemMoney);
-    expect(await story.run(`pay hold show ${hold} --as bank`)).toContain("file1");
-    await story.example(payments.honourRedemption, { "hold1…": hold });
-    expect(await changes()).toEqual({ cy: 0, mia: -10_000, bank: 0 });
+    expect(await changes()).toEqual({ cy: 0, bank: 0 });
 
     await story.example(payments.freezeBalance);
     expect(await story.failure("pay transfer cy 1 --as ben")).toContain("FROZEN");
     await story.example(payments.unfreezeBalance);
     await story.run("pay transfer cy 1 --as ben");
+  },
+
+  async "a maker withdraws twice, and the issuer marks one withdrawal as paid and refunds the other"(story) {
+    const changes = await story.watchBalances("mia");
+    const withdraw = (iban: string) => `pay withdraw 5 EUR --iban ${iban} --holder Mia --as mia`;
+    expect(await story.failure(withdraw(PAYER_IBAN))).toContain("cannot be paid in or out by bank transfer");
+    await startBankServer(story);
+    expect(await story.failure(withdraw(PAYER_IBAN.replace(/.$/, "2")))).toContain("not a valid IBAN");
+    expect(await story.failure(withdraw(ISSUER_IBAN))).toContain("Enter your own IBAN");
+    expect(await changes()).toEqual({ mia: 0 });
+
+    const { hold: paid = "" } = await story.example(payments.withdrawMoney);
+    const { hold: refunded = "" } = await story.json(withdraw(PAYER_IBAN));
+    expect(await story.failure(`pay currency honour ${paid} --as bank`)).toContain("REDEMPTION_NOT_LOCKED");
+    for (const hold of [paid, refunded]) await lockWithdrawal(story, hold);
+    expect(await story.run(`pay hold show ${paid} --as bank`)).toContain("locked");
+    await story.example(payments.honourRedemption, { "hold1…": paid });
+    await story.example(payments.refundRedemption, { "hold1…": refunded });
+    expect(await changes()).toEqual({ mia: -10_000 });
   },
 });

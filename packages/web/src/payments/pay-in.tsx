@@ -85,7 +85,7 @@ function Progress({ currency, amount, onFunded }: PayInProps) {
   return (
     <div role="status">
       {incoming.length > 0 ? (
-        <Notice>Your transfer of {money(incoming.reduce((sum, it) => sum + it))} is on its way.</Notice>
+        <Notice>Your transfer of {money(incoming.reduce((sum: number, it) => sum + it, 0))} is on its way.</Notice>
       ) : arrived > 0 ? (
         <Notice tone="success">{money(arrived)} has arrived.</Notice>
       ) : (
