@@ -280,6 +280,9 @@ importers:
       '@touchmark/integrations':
         specifier: workspace:*
         version: link:../integrations
+      '@touchmark/standards':
+        specifier: workspace:*
+        version: link:../standards
       '@touchmark/state':
         specifier: workspace:*
         version: link:../state
@@ -639,6 +642,9 @@ importers:
       standardwebhooks:
         specifier: 1.4.2
         version: 1.4.2
+      xmllint-wasm:
+        specifier: 5.3.0
+        version: 5.3.0(@types/node@24.19.2)
 
 packages:
 
@@ -3330,6 +3336,12 @@ packages:
   xml-writer@1.7.0:
     resolution: {integrity: sha512-elFVMRiV5jb59fbc87zzVa0C01QLBEWP909mRuWqFqrYC5wNTH5QW4AaKMNv7d6zAsuOulkD7wnztZNLQW0Nfg==}
     engines: {node: '>=0.4.0'}
+
+  xmllint-wasm@5.3.0:
+    resolution: {integrity: sha512-sEgRXdf2t13eYCFCURmCE6h2hwleEOIS9VL/jOh9JJJnez2YXIooi2Ghm05/JZEPXyPawN8sMASPVZlmh8Sd6A==}
+    engines: {node: '>=16'}
+    peerDependencies:
+      '@types/node': '>=16'
 
   xspattern@3.1.0:
     resolution: {integrity: sha512-rxtOX8ORJizRqswIdZ72G3thKrHd0Q+TvyUCMByc5VdjDz1nkuZKfPXM3xGdrGi0fwEy+DDJN7DqtAZ06Re4bA==}
@@ -6611,6 +6623,10 @@ snapshots:
   ws@8.23.4: {}
 
   xml-writer@1.7.0: {}
+
+  xmllint-wasm@5.3.0(@types/node@24.19.2):
+    dependencies:
+      '@types/node': 24.19.2
 
   xspattern@3.1.0:
     dependencies:
