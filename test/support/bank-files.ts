@@ -36,7 +36,15 @@ function detailXml({ amount, text, paymentId, iban = PAYER_IBAN, extra = "" }: D
 }
 
 function entryXml(entry: EntryOptions): string {
-  const { amount, ref, isDebit, isReversal = false, status = "BOOK", date = "2026-03-02", details = [entry] } = entry;
+  const {
+    amount,
+    ref,
+    isDebit,
+    isReversal = false,
+    status = "BOOK",
+    date = "2026-03-02",
+    details = [entry],
+  } = entry;
   return `<Ntry><Amt Ccy="EUR">${amount}</Amt><CdtDbtInd>${isDebit ? "DBIT" : "CRDT"}</CdtDbtInd>
     <RvslInd>${isReversal}</RvslInd><Sts>${status}</Sts><BookgDt><Dt>${date}</Dt></BookgDt>${tag("AcctSvcrRef", ref)}
     <NtryDtls>${details.map(detailXml).join("")}</NtryDtls></Ntry>`;
@@ -72,5 +80,8 @@ export function notificationXml(entries: readonly EntryOptions[]): string {
 export function statusReportXml(paymentId: string, reason: string | undefined, status = "RJCT"): string {
   const payment = `${tag("OrgnlEndToEndId", paymentId)}${tag("TxSts", status)}
     ${tag("StsRsnInf", reason && tag("Rsn", tag("Cd", reason)))}`;
-  return documentXml("pain.002.001.10", tag("CstmrPmtStsRpt", tag("OrgnlPmtInfAndSts", tag("TxInfAndSts", payment))));
+  return documentXml(
+    "pain.002.001.10",
+    tag("CstmrPmtStsRpt", tag("OrgnlPmtInfAndSts", tag("TxInfAndSts", payment))),
+  );
 }

@@ -57,7 +57,9 @@ taskStories("governance", {
     const { hold = "" } = await story.json(`pay withdraw 5 EUR --iban ${PAYER_IBAN} --holder Mia --as mia`);
     await lockWithdrawal(story, hold);
     story.advance("2h");
-    await enact(story, governance.proposeWithdrawalRefund, "Refund the locked withdrawal", { "hold1…": hold });
+    await enact(story, governance.proposeWithdrawalRefund, "Refund the locked withdrawal", {
+      "hold1…": hold,
+    });
     expect(await changes()).toEqual({ mia: 0 });
   },
 

@@ -69,9 +69,7 @@ taskStories("payments", {
     await expect(input.all()).rejects.toBe(denial);
   },
 
-  async "an issuer mints against attested reserves, burns and freezes a balance"(
-    story,
-  ) {
+  async "an issuer mints against attested reserves, burns and freezes a balance"(story) {
     const changes = await story.watchBalances("cy", "bank");
     await story.example(payments.attestReserves);
     await story.example(payments.mintMoney);

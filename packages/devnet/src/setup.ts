@@ -42,7 +42,9 @@ export async function setUp(actors: Actors): Promise<void> {
 async function mintStartingBalances(actors: Actors): Promise<void> {
   await coverWithReserves(actors, Amount.of(STARTING_BALANCE * FUNDED.length));
   await Promise.all(
-    FUNDED.map(async (name) => mint(actors, await actors.once("bank", name), actors.account(name), STARTING_BALANCE)),
+    FUNDED.map(async (name) =>
+      mint(actors, await actors.once("bank", name), actors.account(name), STARTING_BALANCE),
+    ),
   );
 }
 

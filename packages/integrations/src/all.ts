@@ -7,4 +7,11 @@ import type { Integration } from "./server/integration.ts";
 import { webhooks } from "./webhooks/integration.ts";
 
 /** The features of the integration server. */
-export const INTEGRATIONS: readonly Integration[] = [bankTransfers, epcis, invoices, ntag, passports, webhooks];
+export const INTEGRATIONS: readonly Integration[] = [
+  bankTransfers,
+  epcis,
+  invoices,
+  ntag,
+  passports,
+  webhooks,
+];

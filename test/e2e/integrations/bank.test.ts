@@ -16,7 +16,13 @@ import {
   verifyPayInDetails,
 } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { ISSUER_IBAN, notificationXml, PAYER_IBAN, PAYER_NAME, statementXml } from "../../support/bank-files.ts";
+import {
+  ISSUER_IBAN,
+  notificationXml,
+  PAYER_IBAN,
+  PAYER_NAME,
+  statementXml,
+} from "../../support/bank-files.ts";
 import { schemaErrors } from "../../support/bank-schemas.ts";
 import { privateDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
@@ -53,7 +59,10 @@ test("money goes in and out through the test bank, and the balance then equals t
   );
   expect(await free("cy")).toBe(before + 3_000);
   await eventually(async () =>
-    expect(await devnet.json("integrations bank report --as bank")).toMatchObject({ surplus: 0, entriesToReview: 0 }),
+    expect(await devnet.json("integrations bank report --as bank")).toMatchObject({
+      surplus: 0,
+      entriesToReview: 0,
+    }),
   );
 
   const received = join(devnet.home, "test-bank", "received");
@@ -66,17 +75,31 @@ test("a client rejects altered or borrowed pay-in details, and the server reject
   const [cy, ben] = [await devnet.actors.as("cy"), await devnet.actors.as("ben")];
   const url = (await bankServerOf(cy, "EUR")) ?? "";
   const json = toJson(payInRequest, { account: await cy.me(), currency: "EUR" });
-  const signed = await callServer(cy, url, { method: "POST", path: BANK_PATHS.payIn, json, response: signedPayInDetails });
+  const signed = await callServer(cy, url, {
+    method: "POST",
+    path: BANK_PATHS.payIn,
+    json,
+    response: signedPayInDetails,
+  });
   await verifyPayInDetails(cy, "EUR", signed);
   const altered = { ...signed, details: { ...signed.details, iban: PAYER_IBAN } };
-  await expect(verifyPayInDetails(cy, "EUR", altered)).rejects.toMatchObject({ code: "BANK_DETAILS_INVALID" });
-  await expect(verifyPayInDetails(ben, "EUR", signed)).rejects.toMatchObject({ code: "BANK_DETAILS_INVALID" });
+  await expect(verifyPayInDetails(cy, "EUR", altered)).rejects.toMatchObject({
+    code: "BANK_DETAILS_INVALID",
+  });
+  await expect(verifyPayInDetails(ben, "EUR", signed)).rejects.toMatchObject({
+    code: "BANK_DETAILS_INVALID",
+  });
 
   const ask = async (signer: string, time = cy.now()) => {
     const request = { currency: "EUR", time, payout: undefined };
     const signature = (await devnet.actors.signer(signer)).sign(bankRequestDigest(cy.chainId, request));
     const body = toJson(signedBankRequest, { request, key: await cy.publicKey(), signature });
-    return await callServer(cy, url, { method: "POST", path: BANK_PATHS.activity, json: body, response: bankActivity });
+    return await callServer(cy, url, {
+      method: "POST",
+      path: BANK_PATHS.activity,
+      json: body,
+      response: bankActivity,
+    });
   };
   await ask("cy");
   await expect(ask("ben")).rejects.toMatchObject({ code: "SIGNATURE_INVALID" });
@@ -85,7 +108,9 @@ test("a client rejects altered or borrowed pay-in details, and the server reject
 
 function samples(): readonly string[] {
   const names = hasSamples ? readdirSync(outsideData("bank")) : [];
-  return names.filter((it) => it.endsWith(".xml") && !it.includes("wrong")).map((it) => outsideData("bank", it));
+  return names
+    .filter((it) => it.endsWith(".xml") && !it.includes("wrong"))
+    .map((it) => outsideData("bank", it));
 }
 
 test("importing every statement twice, with kill -9 and the loss of the database in between, mints each credit once", async () => {
@@ -95,12 +120,22 @@ test("importing every statement twice, with kill -9 and the loss of the database
   onTestFinished(() => server.close());
   const text = payInReference(devnet.actors.account("ben"));
   const credits = Array.from({ length: 12 }, (_, index) => ({ amount: "1.00", ref: `R${index}`, text }));
-  const own = [statementXml(credits.slice(0, 8)), statementXml(credits.slice(4), { id: "S2" }), notificationXml(credits)];
+  const own = [
+    statementXml(credits.slice(0, 8)),
+    statementXml(credits.slice(4), { id: "S2" }),
+    notificationXml(credits),
+  ];
   const files = [...own.map((it) => scratchFile("statement.xml", it)), ...samples()];
   const [benBefore, adaBefore] = [await free("ben"), await free("ada")];
-  const review = async () => (await server.run("bank review --json")).split("\n").filter(Boolean).map((it) => JSON.parse(it));
+  const review = async () =>
+    (await server.run("bank review --json"))
+      .split("\n")
+      .filter(Boolean)
+      .map((it) => JSON.parse(it));
   const processed = () =>
-    eventually(async () => expect(JSON.parse(await server.run("bank report --json"))).toMatchObject({ entriesQueued: 0 }));
+    eventually(async () =>
+      expect(JSON.parse(await server.run("bank report --json"))).toMatchObject({ entriesQueued: 0 }),
+    );
 
   const invalid = hasSamples ? outsideData("bank", "camt053.v2.wrong.xml") : scratchFile("empty.xml", "");
   await expect(server.run(`bank import ${files.join(" ")} ${invalid}`)).rejects.toThrow(invalid);
@@ -125,5 +160,8 @@ test("importing every statement twice, with kill -9 and the loss of the database
   await server.start();
   await processed();
   expect((await review()).filter((it) => it.type === "credit")).toEqual([]);
-  expect([await free("ben"), await free("ada")]).toEqual([benBefore + 1_200, adaBefore + 885 * unmatched.length]);
+  expect([await free("ben"), await free("ada")]).toEqual([
+    benBefore + 1_200,
+    adaBefore + 885 * unmatched.length,
+  ]);
 });

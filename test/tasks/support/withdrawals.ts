@@ -16,7 +16,11 @@ export async function startBankServer(story: Story): Promise<void> {
   const directory = join(story.home, "issuer");
   const [inbox, outbox] = [join(directory, "in"), join(directory, "out")];
   const bank = { currency: "EUR", iban: ISSUER_IBAN, holder: "Issuer", inbox, outbox, "poll-interval": "1h" };
-  const config = ConfigSection.parse("bank.yaml", JSON.stringify({ port: await claimPorts(), history: "none", bank }), "");
+  const config = ConfigSection.parse(
+    "bank.yaml",
+    JSON.stringify({ port: await claimPorts(), history: "none", bank }),
+    "",
+  );
   const plan = planServer(INTEGRATIONS, config, { nodeUrl: story.url, dataDirectory: directory });
   const [{ options }, log] = [await story.as("bank"), { info: () => undefined, warn: () => undefined }];
   // Outside the story's scope, the server's waits do not move the clock.

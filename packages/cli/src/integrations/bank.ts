@@ -8,7 +8,7 @@ const importCommand = databaseCommand("integrations bank import <files...>", {
   details:
     "Importing a file again changes nothing. If one file is invalid, none is imported. `touchmark integrations serve` mints the credits.",
   examples: ["integrations bank import statement.xml --as bank"],
-  }).onOpen(async ({ cli, db, library, config }, paths: readonly string[]) => {
+}).onOpen(async ({ cli, db, library, config }, paths: readonly string[]) => {
   const account = library.requireBankSettings(config.section("bank"));
   const format = await cli.client.currency(account.currency);
   const files = paths.map((path) => ({ path, file: library.readBankPath(path) }));
@@ -43,7 +43,9 @@ const reviewCommand = databaseCommand("integrations bank review", {
     }));
   const columns = ["entry", "date", "type", "amount", "reason", "bankReference", "party", "text", "hold"];
   cli.out.list(columns, rows, "No entries need a review.");
-  const reasons = Object.entries(library.REVIEW_REASONS).filter(([name]) => rows.some((it) => it.reason === name));
+  const reasons = Object.entries(library.REVIEW_REASONS).filter(([name]) =>
+    rows.some((it) => it.reason === name),
+  );
   if (!cli.session.isCsv) cli.out.note(...reasons.map(([name, text]) => `${name}: ${text}`));
 });
 
@@ -80,7 +82,8 @@ const reportCommand = databaseCommand("integrations bank report", {
 
 const resumeCommand = databaseCommand("integrations bank resume", {
   summary: "Resume bank payments after a quorum recovery of the chain",
-  details: "The server first checks its recent mints and locks against the ledger, and repeats any that were lost.",
+  details:
+    "The server first checks its recent mints and locks against the ledger, and repeats any that were lost.",
   examples: ["integrations bank resume --as bank"],
 }).onOpen(async ({ cli, db, library }) => {
   const wasPaused = await library.resumePayments(cli.client, library.BankStore.existing(db));

@@ -13,7 +13,8 @@ const CURRENCY: Flag = ["--currency <code>", "Needed only if the network has sev
 
 const addCommand = command("pay add-money", {
   summary: "Show the bank details for adding money to your balance",
-  details: "The currency's issuer signs the details. With --json, `epcQr` is the text of a QR code for banking apps.",
+  details:
+    "The currency's issuer signs the details. With --json, `epcQr` is the text of a QR code for banking apps.",
   examples: ["pay add-money --amount 50 --as cy"],
   flags: [["--amount <amount>", "The amount that you want to transfer"], CURRENCY],
 }).onRead(async ({ client, out, session }, flags: Flags) => {

@@ -19,7 +19,10 @@ export const addHoldCommands = command("pay hold show <hold>", {
       payee: await participantName(client, owner.payee),
       releaser: await participantName(client, owner.releaser),
     }),
-    ...(owner.kind === "redemption" && { issuer: await participantName(client, owner.issuer), locked: owner.lock && formatDeadline(owner.lock.at) }),
+    ...(owner.kind === "redemption" && {
+      issuer: await participantName(client, owner.issuer),
+      locked: owner.lock && formatDeadline(owner.lock.at),
+    }),
     expires: until && formatDeadline(until),
   });
   cli.out.verification(true);

@@ -148,7 +148,15 @@ export {
   witnesses,
 } from "./trust-point.ts";
 export type { LightCrypto } from "./trusted-set.ts";
-export { designTitle, disclosureUrl, labelOf, labelSvg, passportUrl, qrPath, type UnitLabel } from "./unit-label.ts";
+export {
+  designTitle,
+  disclosureUrl,
+  labelOf,
+  labelSvg,
+  passportUrl,
+  qrPath,
+  type UnitLabel,
+} from "./unit-label.ts";
 export {
   FAULT_TEXT,
   type MeterPoint,

@@ -43,7 +43,9 @@ function entryOf({ id, time, booking: { amount, name, iban, text, paymentId } }:
   const [party, family] = amount < 0 ? ["Cdtr", "ICDT"] : ["Dbtr", "RCDT"];
   const reference = parseCreditorReference(text);
   const remittance =
-    reference === undefined ? leaf("Ustrd", text) : element("Strd", element("CdtrRefInf", leaf("Ref", reference)));
+    reference === undefined
+      ? leaf("Ustrd", text)
+      : element("Strd", element("CdtrRefInf", leaf("Ref", reference)));
   const detail = element(
     "TxDtls",
     element("Refs", leaf("EndToEndId", paymentId ?? "NOTPROVIDED")),

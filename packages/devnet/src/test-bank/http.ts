@@ -84,7 +84,11 @@ export async function serveTestBank(bank: TestBank, port: number) {
       (error: unknown): Reply => [400, { error: problemOf(error) }],
     );
     const type = typeof body === "string" ? "text/html; charset=utf-8" : "application/json";
-    response.writeHead(status, { "content-type": type, "cache-control": "no-store", "content-security-policy": POLICY });
+    response.writeHead(status, {
+      "content-type": type,
+      "cache-control": "no-store",
+      "content-security-policy": POLICY,
+    });
     response.end(typeof body === "string" ? body : JSON.stringify(body));
   };
   const server = createServer((request, response) => void respond(request, response));

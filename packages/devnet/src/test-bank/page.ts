@@ -46,7 +46,11 @@ function bookingRow({ name, text, amount }: Booking): string {
   return `<tr><td>${escaped(name)}<br><small>${escaped(text)}</small><td>${formatMoney(amount, EURO)}`;
 }
 
-export function transferPage({ balance, bookings }: TestBank["account"], fields: URLSearchParams, problem = ""): string {
+export function transferPage(
+  { balance, bookings }: TestBank["account"],
+  fields: URLSearchParams,
+  problem = "",
+): string {
   const input = (label: string, name: string, initial = "") =>
     `<label>${label}<input name="${name}" value="${escaped(fields.get(name) ?? initial)}" autocomplete="off"></label>`;
   return page(`<section>

@@ -46,7 +46,8 @@ export class TestBank {
     this.actors = actors;
     for (const name of ["inbox", "outbox", "received"]) createDirectory(this.path(name));
     createDirectory(faucetDirectory(actors.devnet));
-    if (existsSync(this.path("state.json"))) this.state = JSON.parse(readFileSync(this.path("state.json"), "utf8"));
+    if (existsSync(this.path("state.json")))
+      this.state = JSON.parse(readFileSync(this.path("state.json"), "utf8"));
     // The bank may have stopped before it delivered them, and a second copy does no harm.
     this.undelivered = this.state.statements.toReversed();
     this.timer = setInterval(() => this.poll(), POLL_MS);
@@ -118,7 +119,9 @@ export class TestBank {
   }
 
   private deliverStatements(): void {
-    const due = this.undelivered.filter((it) => Math.abs(Date.now() - Date.parse(it.time)) >= STATEMENT_DELAY_MS);
+    const due = this.undelivered.filter(
+      (it) => Math.abs(Date.now() - Date.parse(it.time)) >= STATEMENT_DELAY_MS,
+    );
     for (const it of due) writeDurably(this.path("inbox", `${it.id}-statement.xml`), camt053(it));
     this.undelivered = this.undelivered.filter((it) => !due.includes(it));
   }
@@ -136,7 +139,11 @@ export class TestBank {
     const path = this.path("outbox", name);
     const payment = readPain001(name, readFileSync(path));
     const { paymentId, iban } = payment;
-    const reason = this.state.bookedIds.includes(paymentId) ? "AM05" : iban === CLOSED_IBAN ? "AC04" : undefined;
+    const reason = this.state.bookedIds.includes(paymentId)
+      ? "AM05"
+      : iban === CLOSED_IBAN
+        ? "AC04"
+        : undefined;
     if (reason === undefined) this.book(payment, [paymentId]);
     else writeDurably(this.path("inbox", `rejected-${name}`), pain002(paymentId, reason));
     renameSync(path, this.path("received", name));

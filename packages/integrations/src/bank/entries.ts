@@ -26,7 +26,10 @@ export class EntryProcessor {
   /** How much the attested reserves still cover. */
   async available(): Promise<number> {
     const { ledger, account } = this.bank;
-    const { paused, attestedUntil, attested, supply } = must(await ledger.get(currencies, account.code), "the currency");
+    const { paused, attestedUntil, attested, supply } = must(
+      await ledger.get(currencies, account.code),
+      "the currency",
+    );
     return paused || ledger.now() > attestedUntil ? 0 : attested - supply;
   }
 
@@ -48,7 +51,8 @@ export class EntryProcessor {
       return await this.mintOnce(entry, () => this.recipientOf(entry));
     if (reason !== undefined || hold === undefined) return reason ?? "unexpected-debit";
     if (kind === "rejection") return await this.reject(hold);
-    if (kind === "debit") return this.bank.store.hasSettledDebit(hold) ? "withdrawal-mismatch" : this.burn(entry, hold);
+    if (kind === "debit")
+      return this.bank.store.hasSettledDebit(hold) ? "withdrawal-mismatch" : this.burn(entry, hold);
     // A return shows that the payment was made, even if the statement with its debit has not arrived.
     const burned = await this.burn(entry, hold);
     const withdrawal = this.bank.withdrawals.get(hold);
@@ -77,7 +81,8 @@ export class EntryProcessor {
   private async reject(id: Id<"hold">): Promise<Outcome> {
     const { bank } = this;
     const hold = await readWithdrawal(bank, id);
-    if (hold === undefined) return bank.withdrawals.get(id)?.status === "refunded" ? DONE : "withdrawal-mismatch";
+    if (hold === undefined)
+      return bank.withdrawals.get(id)?.status === "refunded" ? DONE : "withdrawal-mismatch";
     // Money that has left the account is refunded only when it comes back.
     if (bank.store.hasDebit(id)) return "withdrawal-mismatch";
     await bank.ledger.submit([op("currency.refund", { hold: id, lock: hold.lock?.id })]);
@@ -104,7 +109,10 @@ export class EntryProcessor {
   }
 
   /** BK-1: an entry is minted under its credit id. If the bank has reused that, the operator can mint it under its own. */
-  private async mintOnce(entry: Entry, recipient: () => Promise<Id<"acct"> | ReviewReason>): Promise<Outcome> {
+  private async mintOnce(
+    entry: Entry,
+    recipient: () => Promise<Id<"acct"> | ReviewReason>,
+  ): Promise<Outcome> {
     const { ledger, store, account, secret } = this.bank;
     const { id, creditId, amount, reference, assignedTo, partyAccount } = entry;
     if (amount === undefined) return "amount";
@@ -116,13 +124,15 @@ export class EntryProcessor {
         assignedTo === undefined
           ? reference === undefined || reference === payInReference(first.to)
           : equalBytes(assignedTo, first.to);
-      if (first.amount === amount && isSameRecipient && !store.isCreditTaken(entry)) return { mintedAs: creditId };
+      if (first.amount === amount && isSameRecipient && !store.isCreditTaken(entry))
+        return { mintedAs: creditId };
       if (assignedTo === undefined || entry.reason !== "reference-reused") return "reference-reused";
     }
     const to = await recipient();
     if (typeof to === "string") return to;
     const status = (await ledger.get(participants, to))?.status;
-    if (status === undefined || status === "CLOSED") return status === undefined ? "unmatched" : "account-closed";
+    if (status === undefined || status === "CLOSED")
+      return status === undefined ? "unmatched" : "account-closed";
     if (amount > (await this.available())) return "waiting";
     // A returned withdrawal is not a payment from that account.
     const payer =
@@ -130,7 +140,9 @@ export class EntryProcessor {
         ? undefined
         : toDigest(Uint8Array.from(createHmac("sha256", secret).update(partyAccount).digest()));
     const credit = { id: first === undefined ? creditId : id, payer };
-    await ledger.submit([op("currency.mint", { currency: account.code, to, amount: Amount.of(amount), credit })]);
+    await ledger.submit([
+      op("currency.mint", { currency: account.code, to, amount: Amount.of(amount), credit }),
+    ]);
     return { mintedAs: credit.id };
   }
 }

@@ -84,14 +84,17 @@ function entryOf(
   const id = digestOf("entry", account.iban, content, repeat);
   const byReference = it.bankReference === undefined ? id : digestOf("credit", account.iban, ...source);
   const amount = minorUnitsOf(it.amount, account);
-  const exact = `${value}`.padStart(BANK_DECIMALS + 1, "0").replace(new RegExp(`.{${BANK_DECIMALS}}$`), ".$&");
+  const exact = `${value}`
+    .padStart(BANK_DECIMALS + 1, "0")
+    .replace(new RegExp(`.{${BANK_DECIMALS}}$`), ".$&");
   return {
     id,
     // A withdrawal can come back only once, whatever references the bank uses.
     creditId: kind === "return" && paymentId !== undefined ? digestOf("return", paymentId) : byReference,
     kind,
     amount,
-    shownAmount: amount === undefined ? `${exact.replace(/\.?0+$/, "")} ${currency}` : formatMoney(amount, account),
+    shownAmount:
+      amount === undefined ? `${exact.replace(/\.?0+$/, "")} ${currency}` : formatMoney(amount, account),
     bookingDate: it.bookingDate,
     bankReference: it.bankReference,
     details: it.details,
@@ -131,21 +134,38 @@ function importStatement(
   });
 }
 
-function importRejection(store: BankStore, { id: paymentId, reasons, isConclusive }: Rejection): readonly boolean[] {
+function importRejection(
+  store: BankStore,
+  { id: paymentId, reasons, isConclusive }: Rejection,
+): readonly boolean[] {
   const hold = holdOfPayment(paymentId);
   if (hold === undefined) return [];
   const id = digestOf("rejection", paymentId, ...reasons);
   const isNew = store.add({
-    ...{ id, creditId: id, kind: "rejection", hold, details: 1, shownAmount: "", remittance: reasons.join(" ") },
+    ...{
+      id,
+      creditId: id,
+      kind: "rejection",
+      hold,
+      details: 1,
+      shownAmount: "",
+      remittance: reasons.join(" "),
+    },
     ...{ amount: undefined, bookingDate: undefined, bankReference: undefined, reference: undefined },
-    ...{ partyName: undefined, partyAccount: undefined, reason: isConclusive ? undefined : "rejection-unclear" },
+    ...{
+      partyName: undefined,
+      partyAccount: undefined,
+      reason: isConclusive ? undefined : "rejection-unclear",
+    },
   });
   return [isNew];
 }
 
 export function importBankFile(store: BankStore, account: ImportAccount, file: BankFile): ImportResult {
   const statements = file.kind === "pain.002" ? [] : file.statements;
-  const own = statements.filter((it) => it.account === account.iban && (it.currency ?? account.code) === account.code);
+  const own = statements.filter(
+    (it) => it.account === account.iban && (it.currency ?? account.code) === account.code,
+  );
   const results = store.db.transaction(() =>
     file.kind === "pain.002"
       ? file.rejections.flatMap((it) => importRejection(store, it))

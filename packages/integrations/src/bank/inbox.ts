@@ -48,7 +48,9 @@ export function importInbox(store: BankStore, account: BankSettings & ImportAcco
     if (otherAccounts > 0) {
       // The configuration may be wrong, so the file is kept.
       moveInto(join(inbox, REJECTED), path, name);
-      log.warn(`${name} has statements for another account or currency. It is now in ${join(inbox, REJECTED)}.`);
+      log.warn(
+        `${name} has statements for another account or currency. It is now in ${join(inbox, REJECTED)}.`,
+      );
     } else if (archive === undefined) rmSync(path);
     else moveInto(archive, path, name);
   }

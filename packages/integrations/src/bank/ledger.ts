@@ -1,7 +1,15 @@
 /** The issuer's access to the ledger. */
 import { eachPage, InputError } from "@touchmark/client";
 import type { Id, Nanos } from "@touchmark/core";
-import { type Hold, holds, type Keyspace, type Op, participants, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
+import {
+  type Hold,
+  holds,
+  type Keyspace,
+  type Op,
+  participants,
+  recoveryCount,
+  SINGLETON_KEY,
+} from "@touchmark/state";
 import { getIfReadable, type TaskClient } from "@touchmark/tasks";
 import type { BankStore } from "./store.ts";
 import { WithdrawalStore } from "./withdrawal-store.ts";

@@ -6,7 +6,17 @@
  * ledger accepts only one lock, so no marker that is created later can match it (BK-4).
  */
 import { randomBytes } from "node:crypto";
-import { closeSync, existsSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { createDirectory } from "@touchmark/client/native";
 import { bytesToHex, DIGEST_BYTES, type Digest, hexToBytes, type Id, toDigest } from "@touchmark/core";

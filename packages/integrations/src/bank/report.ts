@@ -14,7 +14,10 @@ function total(entries: readonly Entry[], includes: (entry: Entry) => boolean): 
 export async function reconcile(ledger: Pick<IssuerLedger, "get">, store: BankStore) {
   const { supply, attested } = must(await ledger.get(currencies, store.currency), "the currency");
   const [queued, inReview, { balance }] = [store.entries("new"), store.entries("review"), store];
-  const creditsNotMinted = total([...queued, ...inReview], (it) => it.kind === "credit" || it.kind === "return");
+  const creditsNotMinted = total(
+    [...queued, ...inReview],
+    (it) => it.kind === "credit" || it.kind === "return",
+  );
   const debitsNotBurned = total(queued, (it) => it.kind === "debit" && it.hold !== undefined);
   return {
     amounts: {

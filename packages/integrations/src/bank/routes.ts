@@ -64,7 +64,11 @@ async function authenticate(client: TaskClient, bank: Bank, body: Uint8Array) {
   const isSigned = portableVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
   const account = isSigned ? await readerOf(client, publicKey) : undefined;
   if (account !== undefined) return { account, payout: request.payout };
-  throw new HttpError(401, "SIGNATURE_INVALID", "Sign with your current key, or with a session that may read.");
+  throw new HttpError(
+    401,
+    "SIGNATURE_INVALID",
+    "Sign with your current key, or with a session that may read.",
+  );
 }
 
 /** It needs no signature, because the reference follows from the account's id and the rest is the same for all. */
@@ -77,7 +81,16 @@ async function payInDetails(client: TaskClient, bank: Bank, body: Uint8Array): P
   const { holder, iban, bic, testBank } = bank.account;
   const reference = payInReference(account);
   bank.store.addReference(account, reference);
-  const details = { account, currency, holder, iban, bic, reference, until: client.after(DETAILS_LIFETIME), testBank };
+  const details = {
+    account,
+    currency,
+    holder,
+    iban,
+    bic,
+    reference,
+    until: client.after(DETAILS_LIFETIME),
+    testBank,
+  };
   const signature = await (await client.signer()).sign(payInDigest(client.chainId, details));
   return toJson(signedPayInDetails, { details, signature });
 }
@@ -87,14 +100,23 @@ async function activity(client: TaskClient, bank: Bank, body: Uint8Array): Promi
   const withdrawals = bank.withdrawals.of(account, ACTIVITY_ITEMS_MAX);
   return toJson(bankActivity, {
     incoming: bank.store.incoming(payInReference(account), ACTIVITY_ITEMS_MAX).map((it) => Amount.of(it)),
-    withdrawals: withdrawals.map(({ hold, amount, requestedAt, status }) => ({ hold, amount, requestedAt, status })),
+    withdrawals: withdrawals.map(({ hold, amount, requestedAt, status }) => ({
+      hold,
+      amount,
+      requestedAt,
+      status,
+    })),
   });
 }
 
 /** A stored account has no effect until the participant's own key signs its digest (BK-3). */
 async function addPayout(client: TaskClient, bank: Bank, body: Uint8Array): Promise<Json> {
   const { account, payout } = await authenticate(client, bank, body);
-  if (payout === undefined || parseIban(payout.iban) !== payout.iban || parseHolderName(payout.holder) !== payout.holder)
+  if (
+    payout === undefined ||
+    parseIban(payout.iban) !== payout.iban ||
+    parseHolderName(payout.holder) !== payout.holder
+  )
     throw new HttpError(400, "PAYOUT_INVALID", "Send a valid IBAN without spaces, and its holder's name.");
   if (payout.iban === bank.account.iban)
     throw new HttpError(400, "PAYOUT_INVALID", "This is the account for adding money. Enter your own IBAN.");

@@ -40,7 +40,9 @@ export function requireBankSettings(config: ConfigSection): BankSettings {
     ownAccounts: (config.texts("own-accounts") ?? []).map(
       (it) => parseIban(it) ?? config.fail("own-accounts", `${it} is not a valid IBAN`),
     ),
-    pollMs: Number((config.duration("poll-interval", POLL_MIN, Duration.of(HOUR)) ?? POLL_DEFAULT) / MILLISECOND),
+    pollMs: Number(
+      (config.duration("poll-interval", POLL_MIN, Duration.of(HOUR)) ?? POLL_DEFAULT) / MILLISECOND,
+    ),
     testBank: config.url("test-bank"),
   };
   const { inbox, outbox, archive } = settings;

@@ -80,7 +80,9 @@ export class BankStore {
     this.db = db;
     this.currency = currency;
     db.define(TABLES);
-    db.run("INSERT INTO bank_state (currency) SELECT ? WHERE NOT EXISTS (SELECT * FROM bank_state)", [currency]);
+    db.run("INSERT INTO bank_state (currency) SELECT ? WHERE NOT EXISTS (SELECT * FROM bank_state)", [
+      currency,
+    ]);
     const stored = this.state()["currency"];
     if (stored !== currency)
       throw new InputError(
@@ -136,7 +138,17 @@ export class BankStore {
     ]);
     const reason = kind === "credit" && isSplitDifferently ? "reference-reused" : entry.reason;
     const values = [
-      ...[id, creditId, kind, amount, entry.shownAmount, entry.bookingDate, bankReference, details, reference],
+      ...[
+        id,
+        creditId,
+        kind,
+        amount,
+        entry.shownAmount,
+        entry.bookingDate,
+        bankReference,
+        details,
+        reference,
+      ],
       ...[entry.hold, reason, entry.partyName, entry.partyAccount, entry.remittance],
     ];
     const added = this.db.run(
@@ -167,7 +179,9 @@ export class BankStore {
     const statement = `SELECT amount FROM bank_notices WHERE reference = ?1 AND received_ms >= ?2
       UNION ALL SELECT amount FROM bank_entries
         WHERE state = 'new' AND reference = ?1 AND kind = 'credit' AND amount > 0 LIMIT ?3`;
-    return this.db.all(statement, [reference, Date.now() - NOTICE_MS, limit]).map((it) => Number(it["amount"]));
+    return this.db
+      .all(statement, [reference, Date.now() - NOTICE_MS, limit])
+      .map((it) => Number(it["amount"]));
   }
 
   /** In the order of import. */
@@ -197,7 +211,10 @@ export class BankStore {
   }
 
   sendToReview({ id }: Entry, reason: ReviewReason): void {
-    this.db.run("UPDATE bank_entries SET state = 'review', reason = ?, assigned_to = NULL WHERE id = ?", [reason, id]);
+    this.db.run("UPDATE bank_entries SET state = 'review', reason = ?, assigned_to = NULL WHERE id = ?", [
+      reason,
+      id,
+    ]);
   }
 
   /** `mintedAs` is the id that the ledger has recorded for it. */

@@ -69,12 +69,15 @@ export class WithdrawalStore {
 
   /** The total of the withdrawals that the bank has, and has neither booked nor rejected. */
   sentAmount(): number {
-    return Number(this.db.get("SELECT total(amount) AS sum FROM bank_withdrawals WHERE status = 'sent'")?.["sum"]);
+    return Number(
+      this.db.get("SELECT total(amount) AS sum FROM bank_withdrawals WHERE status = 'sent'")?.["sum"],
+    );
   }
 
   /** A return is final. The ledger's event that the withdrawal was paid can arrive after it. */
   setStatus(hold: Id<"hold">, status: WithdrawalStatus): void {
-    const statement = "UPDATE bank_withdrawals SET status = ?, needs_work = 0 WHERE hold = ? AND status <> 'returned'";
+    const statement =
+      "UPDATE bank_withdrawals SET status = ?, needs_work = 0 WHERE hold = ? AND status <> 'returned'";
     this.db.run(statement, [status, hold]);
   }
 

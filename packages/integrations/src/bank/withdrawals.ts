@@ -25,7 +25,8 @@ export function endWithdrawal(bank: Bank, hold: Id<"hold">, status: WithdrawalSt
 /** Keeps the list of withdrawals in step with a verified event. */
 export function applyEvent(bank: Bank, event: LedgerEvent, time: Nanos): void {
   const { kind, currency, hold, holder, amount } = event;
-  if (currency !== bank.account.code || !(hold instanceof Uint8Array) || !(holder instanceof Uint8Array)) return;
+  if (currency !== bank.account.code || !(hold instanceof Uint8Array) || !(holder instanceof Uint8Array))
+    return;
   const [id, outcome] = [toId("hold", hold), OUTCOMES.get(kind)];
   if (outcome !== undefined) endWithdrawal(bank, id, outcome);
   if (kind === "pay.redeeming")
@@ -51,11 +52,18 @@ async function refund(bank: Bank, hold: Id<"hold">, lock: Digest | undefined): P
   bank.log.warn(`Refunded the withdrawal ${paymentIdOf(hold)}, because the server does not have its IBAN.`);
 }
 
-async function lockWithdrawal(bank: Bank, { hold, account, status }: Withdrawal, payout: Digest): Promise<void> {
+async function lockWithdrawal(
+  bank: Bank,
+  { hold, account, status }: Withdrawal,
+  payout: Digest,
+): Promise<void> {
   // BK-7: a recovery has lost the lock of a payment that the bank already has. No marker means no second file.
   const isAtBank = status === "sent";
-  if (!isAtBank && bank.withdrawals.payout(account, payout) === undefined) return await refund(bank, hold, undefined);
-  await bank.ledger.submit([op("currency.lock", { hold, lock: isAtBank ? newLockId() : bank.outbox.reserve(hold) })]);
+  if (!isAtBank && bank.withdrawals.payout(account, payout) === undefined)
+    return await refund(bank, hold, undefined);
+  await bank.ledger.submit([
+    op("currency.lock", { hold, lock: isAtBank ? newLockId() : bank.outbox.reserve(hold) }),
+  ]);
 }
 
 export async function processWithdrawal(bank: Bank, withdrawal: Withdrawal): Promise<void> {

@@ -3,7 +3,12 @@ import { addNanos, DAY, Duration, Prng } from "@touchmark/core";
 import { inGroups } from "@touchmark/standards/bank";
 import { payerAccounts, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { notificationXml, PAYER_IBAN, PAYER_NAME, statementXml } from "../../../../test/support/bank-files.ts";
+import {
+  notificationXml,
+  PAYER_IBAN,
+  PAYER_NAME,
+  statementXml,
+} from "../../../../test/support/bank-files.ts";
 import { close } from "../../../state/test/refusals/cases.ts";
 import { amount, fundedLedger } from "../../../state/test/support/money.ts";
 import { digestOf } from "../../../state/test/support/parties.ts";
@@ -13,9 +18,15 @@ import { OWN_IBAN, TestIssuer } from "./support.ts";
 
 function setup() {
   const issuer = new TestIssuer();
-  const credit = (ref: string, more = {}) => ({ amount: "10.00", ref, text: issuer.reference("Cy"), ...more });
+  const credit = (ref: string, more = {}) => ({
+    amount: "10.00",
+    ref,
+    text: issuer.reference("Cy"),
+    ...more,
+  });
   const incoming = () => issuer.bank.store.incoming(issuer.reference("Cy"), 10);
-  const assign = (name: string) => issuer.bank.store.assign(issuer.reviewIds[0] ?? "", issuer.ledger.id(name));
+  const assign = (name: string) =>
+    issuer.bank.store.assign(issuer.reviewIds[0] ?? "", issuer.ledger.id(name));
   return { issuer, credit, incoming, assign };
 }
 
@@ -31,7 +42,10 @@ test("a credit in both camt.054 and camt.053 is minted once, and only from the s
 
 test("overlapping statements mint each credit once, and two equal payments on one day are both minted", async () => {
   const { issuer, credit } = setup();
-  await issuer.run(statementXml([credit("A"), credit("B")]), statementXml([credit("B"), credit("C")], { id: "S2" }));
+  await issuer.run(
+    statementXml([credit("A"), credit("B")]),
+    statementXml([credit("B"), credit("C")], { id: "S2" }),
+  );
   expect([issuer.free("Cy"), issuer.review]).toEqual([3_000, []]);
 });
 
@@ -53,28 +67,34 @@ test("a malformed file mints nothing, and is rejected once it has stopped changi
   expect([issuer.free("Cy"), readdirSync(issuer.path("inbox", "rejected"))]).toEqual([0, ["bad.xml"]]);
 });
 
-test.each(["before", "after"] as const)("BK-1 a crash %s the mint executes leaves one mint", async (crash) => {
-  const { issuer, credit } = setup();
-  issuer.crash = crash;
-  await expect(issuer.run(statementXml([credit("A")]))).rejects.toThrow("crashed");
-  await issuer.run();
-  expect([issuer.free("Cy"), issuer.review, issuer.bank.store.entries("new")]).toEqual([1_000, [], []]);
-});
+test.each(["before", "after"] as const)(
+  "BK-1 a crash %s the mint executes leaves one mint",
+  async (crash) => {
+    const { issuer, credit } = setup();
+    issuer.crash = crash;
+    await expect(issuer.run(statementXml([credit("A")]))).rejects.toThrow("crashed");
+    await issuer.run();
+    expect([issuer.free("Cy"), issuer.review, issuer.bank.store.entries("new")]).toEqual([1_000, [], []]);
+  },
+);
 
-test.each([1, 2, 3])("BK-1 no order of imports, crashes and lost databases mints twice (seed %i)", async (seed) => {
-  const [{ issuer, credit }, prng] = [setup(), new Prng(seed)];
-  const details = [credit("", { amount: "1" }), credit("", { amount: "2", text: issuer.reference("Max") })];
-  const [a, b, c] = [credit("A"), credit("B"), credit("C", { amount: "3", details })];
-  const files = [statementXml([a, b]), statementXml([c, b], { id: "S2" }), notificationXml([a, c])];
-  for (let step = 0; step < 12; step++) {
-    issuer.crash = prng.pick([undefined, "before", "after"] as const);
-    await issuer.run(prng.pick(files)).catch((error: Error) => expect(error.message).toBe("crashed"));
-    if (prng.chance(0.3)) issuer.loseDatabase();
-  }
-  issuer.crash = undefined;
-  await issuer.run(...files);
-  expect([issuer.free("Cy"), issuer.free("Max"), issuer.review]).toEqual([2_100, 200, []]);
-});
+test.each([1, 2, 3])(
+  "BK-1 no order of imports, crashes and lost databases mints twice (seed %i)",
+  async (seed) => {
+    const [{ issuer, credit }, prng] = [setup(), new Prng(seed)];
+    const details = [credit("", { amount: "1" }), credit("", { amount: "2", text: issuer.reference("Max") })];
+    const [a, b, c] = [credit("A"), credit("B"), credit("C", { amount: "3", details })];
+    const files = [statementXml([a, b]), statementXml([c, b], { id: "S2" }), notificationXml([a, c])];
+    for (let step = 0; step < 12; step++) {
+      issuer.crash = prng.pick([undefined, "before", "after"] as const);
+      await issuer.run(prng.pick(files)).catch((error: Error) => expect(error.message).toBe("crashed"));
+      if (prng.chance(0.3)) issuer.loseDatabase();
+    }
+    issuer.crash = undefined;
+    await issuer.run(...files);
+    expect([issuer.free("Cy"), issuer.free("Max"), issuer.review]).toEqual([2_100, 200, []]);
+  },
+);
 
 test("a reference is found in free text, and every doubtful entry waits for a review", async () => {
   const { issuer, credit } = setup();
@@ -115,7 +135,10 @@ test("a debit cannot be assigned", async () => {
 
 test("a second payment with the same bank reference is neither lost nor minted without a review", async () => {
   const { issuer, credit, assign } = setup();
-  const files = [statementXml([credit("1")]), statementXml([credit("1", { date: "2026-03-03" })], { id: "S2" })];
+  const files = [
+    statementXml([credit("1")]),
+    statementXml([credit("1", { date: "2026-03-03" })], { id: "S2" }),
+  ];
   await issuer.run(...files);
   expect([issuer.free("Cy"), issuer.review]).toEqual([1_000, ["reference-reused"]]);
   assign("Cy");
@@ -147,7 +170,13 @@ test("a credit above the attested reserves waits for a new attestation, and hold
   expect([issuer.free("Cy"), incoming()]).toEqual([1_000, [2_000_000]]);
   expect(issuer.logged.filter((it) => it.includes("attested reserves"))).toHaveLength(1);
   const until = addNanos(issuer.ledger.now, Duration.of(DAY));
-  issuer.ledger.send("Att", { kind: "currency.attest", currency: "EUR", amount: amount(3_000_000), until, digest: digestOf("report") });
+  issuer.ledger.send("Att", {
+    kind: "currency.attest",
+    currency: "EUR",
+    amount: amount(3_000_000),
+    until,
+    digest: digestOf("report"),
+  });
   await issuer.run();
   expect(issuer.free("Cy")).toBe(2_001_000);
 });
@@ -159,12 +188,15 @@ test("BK-2 payers are told apart by a digest, and their names and IBANs are eras
     credit("C", { text: issuer.reference("Moe"), iban: OWN_IBAN }),
   ];
   await issuer.run(statementXml([credit("A"), ...others, credit("D", { text: "unknown" })]));
-  const [cy, max, moe] = ["Cy", "Max", "Moe"].map((it) => issuer.ledger.view.get(payerAccounts, issuer.ledger.id(it)));
+  const [cy, max, moe] = ["Cy", "Max", "Moe"].map((it) =>
+    issuer.ledger.view.get(payerAccounts, issuer.ledger.id(it)),
+  );
   expect(cy).toEqual(max);
   expect(cy).not.toEqual(moe);
   expect(issuer.stored).toContain(PAYER_NAME);
   issuer.bank.store.dismiss(issuer.reviewIds[0] ?? "");
-  for (const text of [PAYER_NAME, PAYER_IBAN]) expect(issuer.stored + issuer.logged.join()).not.toContain(text);
+  for (const text of [PAYER_NAME, PAYER_IBAN])
+    expect(issuer.stored + issuer.logged.join()).not.toContain(text);
   expect(readdirSync(issuer.path("inbox"))).toEqual([]);
 });
 
@@ -177,7 +209,9 @@ test("the report uses the latest balance, counts unminted credits as owed, and s
     statementXml([capital], { balance: "100" }),
   );
   expect([await surplus(), issuer.review]).toEqual([0, ["unmatched"]]);
-  await issuer.run(statementXml([credit("B", { isDebit: true, isReversal: true })], { balance: "110", date: "2026-03-04" }));
+  await issuer.run(
+    statementXml([credit("B", { isDebit: true, isReversal: true })], { balance: "110", date: "2026-03-04" }),
+  );
   expect(await surplus()).toBe(-1_000);
 });
 

@@ -92,7 +92,12 @@ export class TestIssuer {
     const payout = { salt: digestOf(`salt ${this.files++}`), holder: PAYER_NAME, iban: PAYER_IBAN };
     const digest = payoutDigest("test", payout);
     this.bank.withdrawals.addPayout(this.ledger.id(sender), digest, payout);
-    const receipt = this.ledger.send("Mia", { kind: "pay.redeem", currency: "EUR", amount: amount(4_000), payout: digest });
+    const receipt = this.ledger.send("Mia", {
+      kind: "pay.redeem",
+      currency: "EUR",
+      amount: amount(4_000),
+      payout: digest,
+    });
     return toId("hold", createdId(receipt, "hold"));
   }
 
@@ -128,7 +133,14 @@ export class TestIssuer {
     const log = (message: string) => void this.logged.push(message);
     return {
       account: {
-        ...{ currency: "EUR", code: "EUR", decimals: 2, holder: "Issuer", iban: ISSUER_IBAN, ownAccounts: [OWN_IBAN] },
+        ...{
+          currency: "EUR",
+          code: "EUR",
+          decimals: 2,
+          holder: "Issuer",
+          iban: ISSUER_IBAN,
+          ownAccounts: [OWN_IBAN],
+        },
         ...{ inbox, outbox, archive: undefined, pollMs: 0, testBank: undefined },
       },
       issuer: this.ledger.id("Iss"),

@@ -2,7 +2,12 @@ import { toId } from "@touchmark/core";
 import { currencies, holds, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
 import { holdOfPayment, paymentIdOf } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
-import { PAYER_IBAN, PAYER_NAME, statementXml, statusReportXml } from "../../../../test/support/bank-files.ts";
+import {
+  PAYER_IBAN,
+  PAYER_NAME,
+  statementXml,
+  statusReportXml,
+} from "../../../../test/support/bank-files.ts";
 import { resumePayments } from "../../src/bank/ledger.ts";
 import { TestIssuer } from "./support.ts";
 
@@ -10,7 +15,8 @@ function requested(sender?: string) {
   const issuer = new TestIssuer();
   const hold = issuer.withdraw(sender);
   const paymentId = paymentIdOf(hold);
-  const entry = (ref: string, more: object) => statementXml([{ amount: "40.00", ref, paymentId, ...more }], { id: ref });
+  const entry = (ref: string, more: object) =>
+    statementXml([{ amount: "40.00", ref, paymentId, ...more }], { id: ref });
   return {
     issuer,
     hold,
@@ -19,7 +25,11 @@ function requested(sender?: string) {
     debit: entry("D", { isDebit: true }),
     returned: entry("R", { isReversal: true }),
     /** Mia's free money, the supply and the withdrawal's status. */
-    outcome: () => [issuer.free("Mia"), issuer.ledger.view.get(currencies, "EUR")?.supply, issuer.bank.withdrawals.get(hold)?.status],
+    outcome: () => [
+      issuer.free("Mia"),
+      issuer.ledger.view.get(currencies, "EUR")?.supply,
+      issuer.bank.withdrawals.get(hold)?.status,
+    ],
   };
 }
 
@@ -43,22 +53,26 @@ test("BK-4 a withdrawal is locked, written to one file, forgotten, and burned by
   const { issuer, paymentId, debit, outcome } = requested();
   await issuer.run();
   const [file, ...others] = issuer.collect();
-  for (const text of [`<EndToEndId>${paymentId}<`, 'Ccy="EUR">40.00<', PAYER_IBAN, PAYER_NAME]) expect(file).toContain(text);
+  for (const text of [`<EndToEndId>${paymentId}<`, 'Ccy="EUR">40.00<', PAYER_IBAN, PAYER_NAME])
+    expect(file).toContain(text);
   expect([others, outcome()]).toEqual([[], [6_000, 10_000, "sent"]]);
   expect(issuer.stored + issuer.logged.join()).not.toContain(PAYER_IBAN);
   await issuer.run(debit, debit);
   expect([issuer.collect(), outcome(), issuer.review]).toEqual([[], [6_000, 6_000, "paid"], []]);
 });
 
-test.each(["before", "after"] as const)("BK-4 a crash %s the lock executes leads to exactly one file", async (crash) => {
-  const { issuer } = requested();
-  issuer.crash = crash;
-  await expect(issuer.run()).rejects.toThrow("crashed");
-  expect(issuer.collect()).toEqual([]);
-  await issuer.run();
-  await issuer.run();
-  expect(issuer.collect()).toHaveLength(1);
-});
+test.each(["before", "after"] as const)(
+  "BK-4 a crash %s the lock executes leads to exactly one file",
+  async (crash) => {
+    const { issuer } = requested();
+    issuer.crash = crash;
+    await expect(issuer.run()).rejects.toThrow("crashed");
+    expect(issuer.collect()).toEqual([]);
+    await issuer.run();
+    await issuer.run();
+    expect(issuer.collect()).toHaveLength(1);
+  },
+);
 
 test.each([undefined, "before", "after"] as const)(
   "BK-4 a restored database writes no second file (crash at the lock before the backup: %s)",
@@ -116,15 +130,20 @@ test("BK-5 a confirmed rejection refunds a withdrawal, but the rejection of a se
 
 const ORDERS = ["DR", "RD", "DRJ", "RJD", "DJR", "JDR", "JRD"];
 
-test.each(ORDERS)("a debit, its return and a rejection give the money back once, in the order %s", async (order) => {
-  const { issuer, paymentId, debit, returned, outcome } = await sent();
-  const files = [...order].map((it) => ({ D: debit, R: returned })[it] ?? statusReportXml(paymentId, "AC04"));
-  for (const file of files) await issuer.run(file);
-  expect(outcome()).toEqual([10_000, 10_000, order.startsWith("J") ? "refunded" : "returned"]);
-  issuer.loseDatabase();
-  await issuer.run(...files.toReversed());
-  expect(outcome().slice(0, 2)).toEqual([10_000, 10_000]);
-});
+test.each(ORDERS)(
+  "a debit, its return and a rejection give the money back once, in the order %s",
+  async (order) => {
+    const { issuer, paymentId, debit, returned, outcome } = await sent();
+    const files = [...order].map(
+      (it) => ({ D: debit, R: returned })[it] ?? statusReportXml(paymentId, "AC04"),
+    );
+    for (const file of files) await issuer.run(file);
+    expect(outcome()).toEqual([10_000, 10_000, order.startsWith("J") ? "refunded" : "returned"]);
+    issuer.loseDatabase();
+    await issuer.run(...files.toReversed());
+    expect(outcome().slice(0, 2)).toEqual([10_000, 10_000]);
+  },
+);
 
 test("a second return, a second debit and a wrong amount change nothing", async () => {
   const { issuer, entry, debit, returned, outcome } = await sent();

@@ -32,8 +32,16 @@ describe.runIf(hasOutsideData(outsideData("bank"), "third-party bank files"))("t
   const textOf = (name: string) => readFileSync(outsideData("bank", `${name}.xml`), "utf8");
   const credit = { isCredit: true, isBooked: true, amount: { value: 885_000n, currency: "EUR" } };
   const referenced = { ...credit, bankReference: "AAAASESS-FP-CN_98765/01", bookingDate: "2014-12-31" };
-  const payer = { partyName: "NAME NAME", partyAccount: "NL56AGDH9619008421", remittance: ["4654654654654654"] };
-  const batch = { isCredit: false, isUnsplitBatch: true, amount: { value: 20_000_000_000n, currency: "SEK" } };
+  const payer = {
+    partyName: "NAME NAME",
+    partyAccount: "NL56AGDH9619008421",
+    remittance: ["4654654654654654"],
+  };
+  const batch = {
+    isCredit: false,
+    isUnsplitBatch: true,
+    amount: { value: 20_000_000_000n, currency: "SEK" },
+  };
 
   test.each([
     ["camt053.v2.minimal", [{ ...credit, ...payer, bankReference: undefined }]],
@@ -80,7 +88,14 @@ test("a batch is split only if its details add up", () => {
 
 test("amounts are exact, and are never rounded to the currency", () => {
   const amounts = ["8.85000", "8.855", "+.5", "7.", "0.10000000", "999999999999999999"];
-  expect(centsOf(statementXml(amounts.map((amount) => ({ amount }))))).toEqual([885, undefined, 50, 700, 10, undefined]);
+  expect(centsOf(statementXml(amounts.map((amount) => ({ amount }))))).toEqual([
+    885,
+    undefined,
+    50,
+    700,
+    10,
+    undefined,
+  ]);
 });
 
 test("pending entries, reversals, returns and placeholder references are recognised", () => {
@@ -100,7 +115,9 @@ test("pending entries, reversals, returns and placeholder references are recogni
 });
 
 test("a later version, a namespace prefix and an envelope are accepted", () => {
-  const document = notificationXml([{ amount: "5" }]).replace(/^<\?.*?\?>/, "").replace("001.02", "001.13");
+  const document = notificationXml([{ amount: "5" }])
+    .replace(/^<\?.*?\?>/, "")
+    .replace("001.02", "001.13");
   const prefixed = document.replaceAll(/<(\/?)(?=[A-Z])/g, "<$1n:").replace("xmlns=", "xmlns:n=");
   expect(centsOf(`<Envelope><AppHdr/>${prefixed}</Envelope>`)).toEqual([500]);
 });
@@ -143,11 +160,19 @@ test("IBANs and creditor references are checked, in any case and spacing", () =>
   const invalid = ["GB82WEST12345698765423", "GB82", "GB82-WEST12345698765432", "RF18539007547034"];
   expect(invalid.map(parseIban)).toEqual(invalid.map(() => undefined));
   expect(withCheckDigits("RF", "539007547034")).toBe("RF18539007547034");
-  expect(["RF18 5390 0754 7034", "RF19539007547034"].map(parseCreditorReference)).toEqual(["RF18539007547034", undefined]);
+  expect(["RF18 5390 0754 7034", "RF19539007547034"].map(parseCreditorReference)).toEqual([
+    "RF18539007547034",
+    undefined,
+  ]);
 });
 
 test("a holder's name cannot add a line to the QR code", () => {
-  expect(["A\nB", " ", "x".repeat(71), "A\u202eB"].map(parseHolderName)).toEqual(["A B", undefined, undefined, undefined]);
+  expect(["A\nB", " ", "x".repeat(71), "A\u202eB"].map(parseHolderName)).toEqual([
+    "A B",
+    undefined,
+    undefined,
+    undefined,
+  ]);
   expect(epcQrPayload({ holder: "A B", iban: "GB82WEST12345698765432" }, "RF18539007547034", "12.30")).toBe(
     "BCD\n002\n1\nSCT\n\nA B\nGB82WEST12345698765432\nEUR12.30\n\nRF18539007547034",
   );

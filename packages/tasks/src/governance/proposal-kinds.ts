@@ -319,7 +319,10 @@ export const proposeWithdrawalRefund = proposalTask({
         parse(text) {
           const id = idFromText("hold", text);
           if (!isRejection(id)) return id;
-          throw new InputError(`invalid id ${JSON.stringify(text)}`, "Expected an id that starts with hold1.");
+          throw new InputError(
+            `invalid id ${JSON.stringify(text)}`,
+            "Expected an id that starts with hold1.",
+          );
         },
       })
       .positional(),

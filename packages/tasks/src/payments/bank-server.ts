@@ -111,7 +111,11 @@ async function callSigned<T>(
 }
 
 /** The issuer's own report. `signer` is the participant's key, or that of a session that may read. */
-export function readBankActivity(client: TaskClient, currency: string, signer: AsyncSigner): Promise<BankActivity> {
+export function readBankActivity(
+  client: TaskClient,
+  currency: string,
+  signer: AsyncSigner,
+): Promise<BankActivity> {
   return callSigned(client, signer, { currency, payout: undefined }, [BANK_PATHS.activity, bankActivity]);
 }
 

@@ -28,7 +28,8 @@ export const withdrawMoney = task({
   name: "pay.withdraw",
   title: "Withdraw",
   summary: "Send money from your balance to a bank account",
-  details: "Only the currency's issuer receives the IBAN and the name. The ledger stores a salted digest of them.",
+  details:
+    "Only the currency's issuer receives the IBAN and the name. The ledger stores a salted digest of them.",
   examples: ['100.00 EUR --iban "DE02 1203 0000 0000 2020 51" --holder "Mia Huber" --as mia'],
   input: {
     ...MONEY_FIELDS,
@@ -48,7 +49,9 @@ export const withdrawMoney = task({
           { label: "Account holder", value: holder },
           { label: "IBAN", value: inGroups(iban) },
         ],
-        notes: ["A withdrawal cannot be cancelled. If the bank rejects it, the money returns to your balance."],
+        notes: [
+          "A withdrawal cannot be cancelled. If the bank rejects it, the money returns to your balance.",
+        ],
       });
       // The server learns the account first, so no money is held unless the server can pay it out.
       if (client.options.dryRun !== true) {
@@ -76,12 +79,14 @@ export const honourRedemption = task({
   name: "pay.currency.honour",
   title: "Mark as paid",
   summary: "Confirm that the bank has paid a withdrawal, as the issuer",
-  details: "Your server does this when a statement shows the payment's id. Use it if the bank has left the id out.",
+  details:
+    "Your server does this when a statement shows the payment's id. Use it if the bank has left the id out.",
   examples: ["hold1… --as bank"],
   input: {
     hold: field
       .record(holds, {
-        where: ({ owner }, { isMe }) => owner.kind === "redemption" && owner.lock !== undefined && isMe(owner.issuer),
+        where: ({ owner }, { isMe }) =>
+          owner.kind === "redemption" && owner.lock !== undefined && isMe(owner.issuer),
       })
       .positional(),
   },
@@ -94,7 +99,10 @@ export const honourRedemption = task({
       });
       return op("currency.honour", input);
     }),
-  report: ({ result }) => ({ message: "Marked the withdrawal as paid.", fields: { txid: bytesToHex(result.txid) } }),
+  report: ({ result }) => ({
+    message: "Marked the withdrawal as paid.",
+    fields: { txid: bytesToHex(result.txid) },
+  }),
 });
 
 export const refundRedemption = task({
@@ -111,7 +119,8 @@ export const refundRedemption = task({
   execute: (client, { hold }, run) =>
     run.submitOnly(async () => {
       const { lock, holder, left, currency } = await requireWithdrawal(client, hold);
-      const warning = "The bank may have this payment. Continue only if it has confirmed that it will not pay.";
+      const warning =
+        "The bank may have this payment. Continue only if it has confirmed that it will not pay.";
       await client.confirm({
         title: "Refund the withdrawal",
         lines: [await moneyLine(client, `Back to ${holder}`, left, currency)],
@@ -119,5 +128,8 @@ export const refundRedemption = task({
       });
       return op("currency.refund", { hold, lock });
     }),
-  report: ({ result }) => ({ message: "Refunded the withdrawal.", fields: { txid: bytesToHex(result.txid) } }),
+  report: ({ result }) => ({
+    message: "Refunded the withdrawal.",
+    fields: { txid: bytesToHex(result.txid) },
+  }),
 });

@@ -1,8 +1,4 @@
-import {
-  type CurrencyBalance,
-  createHold,
-  transferMoney,
-} from "@touchmark/tasks/payments";
+import { type CurrencyBalance, createHold, transferMoney } from "@touchmark/tasks/payments";
 import { Send, ShieldCheck, Wallet } from "lucide-preact";
 import { type Me, useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
@@ -16,7 +12,13 @@ import { Page } from "../ui/page.tsx";
 import { EmptyCard } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
-import { type BankBalance, BankButtons, BankTransfers, canSpend, readBankBalances } from "./bank-transfers.tsx";
+import {
+  type BankBalance,
+  BankButtons,
+  BankTransfers,
+  canSpend,
+  readBankBalances,
+} from "./bank-transfers.tsx";
 import { Holds, HoldsOfOthers } from "./holds.tsx";
 import { Statement } from "./statement.tsx";
 import "./payments.css";

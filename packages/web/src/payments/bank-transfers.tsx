@@ -12,12 +12,12 @@ import {
 import { Landmark, Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLiveRead } from "../account/reads.tsx";
-import { Card } from "../ui/card.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Money, moneyColumn } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
@@ -80,7 +80,9 @@ function WithdrawButton({ balance: { currency, free } }: { readonly balance: Cur
       You have <Money amount={free} currency={currency} /> available.
     </p>
   );
-  return <TaskButton task={withdrawMoney} icon={Landmark} fixed={{ currency }} currency={currency} note={note} />;
+  return (
+    <TaskButton task={withdrawMoney} icon={Landmark} fixed={{ currency }} currency={currency} note={note} />
+  );
 }
 
 export function BankButtons({ balance }: { readonly balance: CurrencyBalance }) {
@@ -113,7 +115,9 @@ export function BankTransfers({ balance: { currency, free, held } }: { readonly 
   const { incoming = [], withdrawals = [] } = valueOfLoad(load) ?? {};
   return (
     <>
-      {load.status === "failed" && <p class="muted small">The state of your bank transfers is not available now.</p>}
+      {load.status === "failed" && (
+        <p class="muted small">The state of your bank transfers is not available now.</p>
+      )}
       {incoming.map((amount) => (
         <Notice>
           Your transfer of <Money amount={amount} currency={currency} /> is on its way.

@@ -182,7 +182,14 @@ function Earnings({ me }: { readonly me: Me }) {
 export function EarningsPage() {
   return (
     <Page title="Earnings" description="The royalties and fees that your designs and kits have earned.">
-      <SignedIn to="see your earnings">{(me) => (<><BankCards /><Earnings me={me} /></>)}</SignedIn>
+      <SignedIn to="see your earnings">
+        {(me) => (
+          <>
+            <BankCards />
+            <Earnings me={me} />
+          </>
+        )}
+      </SignedIn>
     </Page>
   );
 }

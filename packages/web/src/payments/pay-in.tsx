@@ -34,7 +34,13 @@ function QrCode({ text }: { readonly text: string }) {
   );
 }
 
-function Instructions({ currency, details }: { readonly currency: string; readonly details: PayInInstructions }) {
+function Instructions({
+  currency,
+  details,
+}: {
+  readonly currency: string;
+  readonly details: PayInInstructions;
+}) {
   const { holder, iban, bic, reference, amount, epcQr, testBank } = details;
   const query = new URLSearchParams({ reference, ...(amount !== undefined && { amount }) });
   return (
@@ -60,8 +66,8 @@ function Instructions({ currency, details }: { readonly currency: string; readon
         {epcQr !== undefined && <QrCode text={epcQr} />}
       </div>
       <p class="muted small">
-        <ShieldCheck size={13} /> These details are verified. Include the reference, so that the money reaches your
-        balance.
+        <ShieldCheck size={13} /> These details are verified. Include the reference, so that the money reaches
+        your balance.
       </p>
     </>
   );
@@ -85,7 +91,9 @@ function Progress({ currency, amount, onFunded }: PayInProps) {
   return (
     <div role="status">
       {incoming.length > 0 ? (
-        <Notice>Your transfer of {money(incoming.reduce((sum: number, it) => sum + it, 0))} is on its way.</Notice>
+        <Notice>
+          Your transfer of {money(incoming.reduce((sum: number, it) => sum + it, 0))} is on its way.
+        </Notice>
       ) : arrived > 0 ? (
         <Notice tone="success">{money(arrived)} has arrived.</Notice>
       ) : (
