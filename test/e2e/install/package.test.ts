@@ -47,6 +47,17 @@ test("the installed CLI loads the gateway, its inputs and the integration server
   await touchmark("integrations serve --check --as mia");
 });
 
+test("the installed CLI and web app have the STEP reader, with its licence", async () => {
+  writeFileSync(join(directory, "empty.step"), "ISO-10303-21; END-ISO-10303-21;");
+  const line = "design create empty.step --price 0 --currency EUR --policy open --yes --as ben";
+  const args = [TOUCHMARK, ...line.split(" "), "--home", home];
+  // Only Open CASCADE can find that the file has no shape.
+  expect((await run(process.execPath, args, { cwd: directory })).stderr).toContain("has no shape");
+  const assets = readdirSync(join(directory, "node_modules/@touchmark/web/dist/assets")).join(" ");
+  for (const name of [/occt-import-js-\S+\.wasm/, /occt-import-js-\S+\.js/, /license\.occt-\S+\.txt/])
+    expect(assets).toMatch(name);
+});
+
 test("the installed node includes the licences of the packages in its bundles", () => {
   const licences = readFileSync(join(directory, "node_modules/@touchmark/node/bundles/LICENCES.md"), "utf8");
   expect(licences).toMatch(/^## @noble\/hashes .*\n\nThe MIT License/m);
