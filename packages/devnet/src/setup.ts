@@ -32,7 +32,7 @@ export async function setUp(actors: Actors): Promise<void> {
     stockSeals(actors),
     confirmPrefixes(actors),
     equip(actors),
-    ...WITH_MESSAGES.map(async (name) => setUpMessages(await actors.once(name, "messages"), {})),
+    ...WITH_MESSAGES.map(async (name) => setUpMessages(await actors.once(name, `messages of ${name}`), {})),
     addPrinter(actors, "mia", "DE-BY"),
     addPrinter(actors, "max", "NL"),
   ]);
