@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { Api, InputError } from "@touchmark/client";
 import { bytesSource, type FileInput } from "@touchmark/client/files";
@@ -39,6 +39,11 @@ export class Actors {
     const path = join(this.devnet.directory, "keys", `${name}.json`);
     if (!existsSync(path)) await writeKeyFile(path, newKey(), undefined);
     return await readKeyFile(path, () => Promise.resolve(""));
+  }
+
+  deleteKey(name: string): void {
+    rmSync(join(this.devnet.directory, "keys", `${name}.json`), { force: true });
+    for (let node = 0; node < this.devnet.validators; node++) this.clients.delete(`${name} ${node}`);
   }
 
   /** A participant's client. It reads from the given node, and submits there first. */

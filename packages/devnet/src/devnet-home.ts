@@ -137,6 +137,15 @@ export function serviceUrl(devnet: Pick<Devnet, "portBase">): string {
   return `http://127.0.0.1:${servicePort(devnet, "service")}`;
 }
 
+/** The node's address for a browser. A passkey is bound to a host name, so an IP address cannot have one. */
+export function webUrl(devnet: Pick<Devnet, "portBase">, index: number): string {
+  return apiUrl(devnet, index).replace("127.0.0.1", "localhost");
+}
+
+export function mailViewerUrl(devnet: Pick<Devnet, "portBase">): string {
+  return `http://localhost:${servicePort(devnet, "mailViewer")}`;
+}
+
 export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number): string {
   return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 3}/metrics`;
 }

@@ -10,6 +10,8 @@ export {
   ACCESS_MODES,
   type Access,
   apiUrl,
+  mailViewerUrl,
+  webUrl,
   CURRENCY,
   createDevnet,
   type Devnet,
@@ -19,6 +21,7 @@ export {
   openFollower,
 } from "./devnet-home.ts";
 export { giveMoney } from "./faucet.ts";
+export type { DevnetMail } from "./mail.ts";
 export { NodeProcesses } from "./node-processes.ts";
 export { withOperatorApis } from "./operator-apis.ts";
 export { listedParticipants } from "./participants.ts";

@@ -3,10 +3,17 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigSection } from "@touchmark/client";
 import { Journal } from "@touchmark/client/native";
+import { Duration, MINUTE } from "@touchmark/core";
 import { serverOf } from "@touchmark/tasks";
-import { setServer } from "@touchmark/tasks/identity";
+import { createSession, sessionOfKey, setServer } from "@touchmark/tasks/identity";
 import type { Actors } from "./actors.ts";
-import { apiUrl, servicePort } from "./devnet-home.ts";
+import { servicePort, webUrl } from "./devnet-home.ts";
+import { MAIL_HOST, startMail } from "./mail.ts";
+
+/** The session with which the registrar's server admits customers. */
+const ADMISSION_KEY = "registrar-server";
+/** Every request comes from the same address. */
+const CODES_PER_HOUR = 1_000;
 
 interface ServerOptions {
   /** The participant that runs the server. */
@@ -41,7 +48,30 @@ export class DevnetServers {
 
   private async startRegistrar(): Promise<void> {
     const port = servicePort(this.actors.devnet, "registrar");
-    await this.serve({ owner: "registrar", port, sections: {} });
+    const { devnet } = this.actors;
+    this.cleanups.push(await startMail(devnet));
+    await this.renewAdmissionKey();
+    const registrar = {
+      "smtp-host": MAIL_HOST,
+      "smtp-port": servicePort(devnet, "smtp"),
+      from: "Touchmark devnet <registrar@devnet.test>",
+      "app-origins": Array.from({ length: devnet.validators }, (_, index) => webUrl(devnet, index)),
+      "codes-per-client-per-hour": CODES_PER_HOUR,
+    };
+    await this.serve({ owner: "registrar", port, sections: { registrar }, key: ADMISSION_KEY });
+  }
+
+  /** A key can have only one session, so a session that ends soon is replaced together with its key. */
+  private async renewAdmissionKey(): Promise<void> {
+    const { actors } = this;
+    const client = await actors.as("registrar");
+    const validFor = await client.parameter("sessionMax");
+    const session = await sessionOfKey(client, (await actors.signer(ADMISSION_KEY)).publicKey);
+    if (session?.status === "active" && session.record.until - client.now() > validFor / 2n) return;
+    actors.deleteKey(ADMISSION_KEY);
+    const signer = await actors.signer(ADMISSION_KEY);
+    const scope = { operations: ["participant.admit"], validFor: Duration.of(validFor - MINUTE) };
+    await createSession(client, { ...scope, mayRead: true, signer });
   }
 
   private async startIssuer(): Promise<void> {
@@ -67,7 +97,7 @@ export class DevnetServers {
       "",
     );
     const dataDirectory = join(directory, "integrations", owner);
-    const plan = planServer(INTEGRATIONS, config, { nodeUrl: apiUrl(actors.devnet, 0), dataDirectory });
+    const plan = planServer(INTEGRATIONS, config, { nodeUrl: webUrl(actors.devnet, 0), dataDirectory });
     const logAt = (level: string) => (message: string) =>
       appendFileSync(join(directory, "logs", `${owner}-server.log`), `${level}  ${message}\n`);
     const log = { info: logAt("info"), warn: logAt("warn") };

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { Amount, bytesToHex, idToText } from "@touchmark/core";
 import { type Actors, accountId } from "./actors.ts";
 import type { DevnetChannel } from "./channel.ts";
-import { apiUrl, serviceUrl } from "./devnet-home.ts";
+import { apiUrl, mailViewerUrl, serviceUrl } from "./devnet-home.ts";
 import { DevnetError } from "./errors.ts";
 import { giveMoney } from "./faucet.ts";
 import { listedParticipants } from "./participants.ts";
@@ -26,6 +26,7 @@ const ROUTES: Readonly<Record<string, Handler>> = {
         seed: bytesToHex((await actors.secret(name)).bytes),
       })),
     ),
+  "GET /mail-viewer": (actors) => Promise.resolve({ url: mailViewerUrl(actors.devnet) }),
   "POST /fund": async (actors, query) => {
     await giveMoney(actors, [accountId(query.get("account") ?? "")], GIFT);
     return {};

@@ -3,6 +3,7 @@ import { epcis } from "./epcis/integration.ts";
 import { invoices } from "./invoices/integration.ts";
 import { ntag } from "./ntag/integration.ts";
 import { passports } from "./passports/integration.ts";
+import { registrar } from "./registrar/integration.ts";
 import type { Integration } from "./server/integration.ts";
 import { webhooks } from "./webhooks/integration.ts";
 
@@ -13,5 +14,6 @@ export const INTEGRATIONS: readonly Integration[] = [
   invoices,
   ntag,
   passports,
+  registrar,
   webhooks,
 ];

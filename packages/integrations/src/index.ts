@@ -6,6 +6,8 @@ export { reconcile } from "./bank/report.ts";
 export { requireBankSettings } from "./bank/settings.ts";
 export { BankStore } from "./bank/store.ts";
 export { CaptureJobs } from "./epcis/capture-jobs.ts";
+export { erasePerson } from "./registrar/erasure.ts";
+export { People } from "./registrar/people.ts";
 export { ApiKeys } from "./server/api-keys.ts";
 export { Database } from "./server/database.ts";
 export { planServer, type ServerPlan, startServer } from "./server/server.ts";

@@ -187,7 +187,7 @@ async function runDevnet(
       },
     );
     if (hasServers && exit !== true && !signal.aborted) await servers.start();
-    printWelcome(session, devnet, { selection, unit });
+    printWelcome(session, devnet, { selection, unit, hasServers: hasServers === true && exit !== true });
     if (exit !== true) await watch(session, nodes, signal);
     failed.throwIfAborted();
   } catch (error) {

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { passportUrl } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
-import { apiUrl, type Devnet, listedParticipants } from "@touchmark/devnet";
+import { apiUrl, type Devnet, listedParticipants, mailViewerUrl, webUrl } from "@touchmark/devnet";
 import { Networks } from "../session/networks.ts";
 import type { Session } from "../session/session.ts";
 import { objectOf } from "../terminal/output.ts";
@@ -30,11 +30,12 @@ interface Welcome {
   readonly selection: string | undefined;
   /** The unit that the demo made. */
   readonly unit: Id<"unit"> | undefined;
+  readonly hasServers: boolean;
 }
 
 /** Lists the participants, the first commands to try and the pages to open. */
-export function printWelcome({ out }: Session, devnet: Devnet, { selection, unit }: Welcome): void {
-  const url = apiUrl(devnet, 0);
+export function printWelcome({ out }: Session, devnet: Devnet, { selection, unit, hasServers }: Welcome): void {
+  const url = webUrl(devnet, 0);
   out.note(
     "",
     "Participants. Act as one of them with --as NAME:",
@@ -51,6 +52,7 @@ export function printWelcome({ out }: Session, devnet: Devnet, { selection, unit
     `  Marketplace  ${url}/`,
     ...(unit === undefined ? [] : [`  Passport     ${passportUrl(url, unit)}`]),
     `  Explorer     ${url}/explorer`,
+    ...(hasServers ? [`  Test mailbox ${mailViewerUrl(devnet)}/`] : []),
   );
   if (devnet.access === "members")
     out.note("", "Private records need sign-in: pass --as NAME when you read.");

@@ -5,8 +5,10 @@ import { addParticipantCommands } from "./participant.ts";
 import { addParticipantKeyCommands } from "./participant-keys.ts";
 import { addSessionCommands } from "./session.ts";
 import { addStaffCommands } from "./staff.ts";
+import { addSignUpCommands } from "./sign-up.ts";
 
 export const addCommands = commands(
+  addSignUpCommands,
   addParticipantCommands,
   addParticipantKeyCommands,
   addAccountCommands,

@@ -20,7 +20,7 @@ import { printKeyRequest } from "./key-request-output.ts";
 const FALLBACK_KEY_NAME = "me";
 
 /** Turns "Dana Müller" into `dana-muller`. */
-function keyNameOf(name: string): string {
+export function keyNameOf(name: string): string {
   const words = name
     .normalize("NFKD")
     .replaceAll(/\p{M}/gu, "")

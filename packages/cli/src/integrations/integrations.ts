@@ -7,6 +7,7 @@ import { command, commands } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { collect } from "../terminal/flags.ts";
 import { addBankCommands } from "./bank.ts";
+import { eraseCommand } from "./erase.ts";
 import { databaseCommand, INTEGRATION_FLAGS, type IntegrationFlags, loadIntegrations } from "./settings.ts";
 import { addWebhookCommands } from "./webhook.ts";
 
@@ -109,4 +110,5 @@ export const addIntegrationCommands = commands(
   revokeCommand,
   addWebhookCommands,
   addBankCommands,
+  eraseCommand,
 );

@@ -27,6 +27,7 @@ const NOUN_GROUPS: readonly string[] = [
   "order",
   "participant",
   "participant approval",
+  "participant application",
   "participant credential",
   "participant delegation",
   "participant notification",

@@ -17,3 +17,4 @@ export {
   type WebCryptoKey,
   webCryptoSigner,
 } from "./web-crypto-signer.ts";
+export { credentialIdSchema, unwrapKey, type WrappedKey, wrapKey, wrappedKeySchema } from "./wrapped-key.ts";

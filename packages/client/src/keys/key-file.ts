@@ -113,7 +113,7 @@ export function isKeyFileEncrypted({ secret }: KeyFile): boolean {
   return secret.scheme === ENCRYPTED;
 }
 
-export function publicKeyOfFile({ publicKey }: KeyFile): Uint8Array {
+export function publicKeyOfFile({ publicKey }: Pick<KeyFile, "publicKey">): Uint8Array {
   return bytesOf(publicKey);
 }
 

@@ -1,5 +1,6 @@
 import { equalBytes, type Hasher, type Id } from "@touchmark/core";
 import { type Keyspace, nameKey, type Participant, participantNames, participants } from "@touchmark/state";
+import { looksLikeHandle, participantLabel } from "../text/participant-label.ts";
 import { shortId } from "../text/short-id.ts";
 
 /** Words of printable ASCII characters, with single spaces between them. */
@@ -12,10 +13,11 @@ export async function provenName(
   id: Id<"acct">,
 ): Promise<string> {
   const record = await get(participants, id);
-  if (record?.name === undefined) return shortId("acct", id);
+  if (record?.name === undefined) return participantLabel(id, record);
   const holders = await get(participantNames, nameKey(chain, record.name));
   const isUnique = holders?.count === 1 && equalBytes(holders.first, id);
-  return isUnique && PLAIN_NAME.test(record.name) ? record.name : `${record.name} (${shortId("acct", id)})`;
+  const isClear = PLAIN_NAME.test(record.name) && !looksLikeHandle(record.name);
+  return isUnique && isClear ? record.name : `${record.name} (${shortId("acct", id)})`;
 }
 
 /** A passport has this in place of a private person's name, handle and id. */

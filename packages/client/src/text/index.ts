@@ -38,6 +38,7 @@ export {
   opFromTexts,
 } from "./operation-text.ts";
 export { formatParameter, parseParameter } from "./parameter-text.ts";
+export { looksLikeHandle, participantLabel } from "./participant-label.ts";
 export { entityOfId, entityOfKind, isAccessError, type Units, unitsOf } from "./record-fields.ts";
 export { shortId, shortIdText } from "./short-id.ts";
 export {

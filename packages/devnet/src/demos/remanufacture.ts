@@ -21,7 +21,7 @@ import {
   returnCore,
   ruleOnWarrantyClaim,
 } from "@touchmark/tasks/service";
-import { apiUrl, CURRENCY } from "../devnet-home.ts";
+import { webUrl, CURRENCY } from "../devnet-home.ts";
 import { handOverLot, MATERIAL } from "../equipment.ts";
 import { fund } from "../faucet.ts";
 import { watchBalances } from "./balances.ts";
@@ -86,7 +86,7 @@ export async function runRemanufactureDemo(demo: Demo): Promise<void> {
   out.note(
     "",
     "Passports:",
-    ...[spare, made].map((it) => `  ${apiUrl(actors.devnet, 0)}/p/${idToText("unit", it)}`),
+    ...[spare, made].map((it) => `  ${webUrl(actors.devnet, 0)}/p/${idToText("unit", it)}`),
   );
 }
 

@@ -12,7 +12,7 @@ import {
 } from "@touchmark/client";
 import { equalBytes, type Height, type Id, idToText } from "@touchmark/core";
 import { type SunKeys, type TagReading, verifyTapUrl } from "@touchmark/standards";
-import { participants, seals, sealUids } from "@touchmark/state";
+import { isCustomer, participants, seals, sealUids } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";
@@ -133,7 +133,7 @@ export class TapVerifier {
     if (requester === undefined && purpose.kind === "check" && includes(verifiers, by)) return;
     const isNamed = requester !== undefined && equalBytes(requester.participant, by);
     const record = isNamed ? await client.get(participants, by) : undefined;
-    const mayAct = record?.status === "VERIFIED" || record?.status === "UNVERIFIED";
+    const mayAct = record !== undefined && (isCustomer(record) || record.status === "UNVERIFIED");
     if (mayAct && isTapSignedBy(client.chainId, seal, tap, record.key)) return;
     throw new HttpError(
       403,

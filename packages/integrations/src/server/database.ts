@@ -16,10 +16,10 @@ export class Database {
   private readonly connection: DatabaseSync;
   private readonly prepared = new Map<string, StatementSync>();
 
-  constructor(directory: string) {
+  constructor(directory: string, fileName = "integrations.sqlite") {
     // The database holds private events and webhook secrets.
     mkdirSync(directory, { recursive: true, mode: OWNER_ONLY });
-    this.connection = new DatabaseSync(join(directory, "integrations.sqlite"), { timeout: BUSY_TIMEOUT_MS });
+    this.connection = new DatabaseSync(join(directory, fileName), { timeout: BUSY_TIMEOUT_MS });
     this.connection.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA foreign_keys = ON");
     this.connection.exec("PRAGMA secure_delete = ON");
   }

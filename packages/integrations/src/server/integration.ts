@@ -59,6 +59,8 @@ export interface ServerContext {
   /** Like `client`, with options such as an idempotency key or a timeout. */
   clientWith(options: Partial<TaskClientOptions>): TaskClient;
   route(route: Route): void;
+  /** Releases a resource after the listener and the background tasks have stopped. */
+  onStop(release: () => void): void;
   /** Runs a task until the signal is aborted. A task that throws is logged, shown by `/health` and restarted. */
   background(name: string, task: (signal: AbortSignal) => Promise<void>): void;
 }

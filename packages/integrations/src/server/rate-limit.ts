@@ -6,7 +6,7 @@ const ADDRESSES_MAX = 100_000;
 /** A subscriber usually controls a whole IPv6 /64 network. */
 const IPV6_PREFIX_BYTES = 8;
 
-function networkOf(address: string): string {
+export function networkOf(address: string): string {
   if (!ipaddr.isValid(address)) return "invalid";
   return ipaddr.process(address).toByteArray().slice(0, IPV6_PREFIX_BYTES).join(".");
 }

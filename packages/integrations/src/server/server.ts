@@ -112,6 +112,7 @@ export async function startServer(
       ...{ settings, db, log, organisation, client, clientWith },
       events: new EventLog(db),
       route: (route) => http.add(route),
+      onStop: (release) => void cleanups.unshift(release),
       background: (name, task) => background.start(name, task),
     };
     addCore(context, background, organisation, header.height);

@@ -76,6 +76,8 @@ const NON_DELEGABLE_OPERATIONS: ReadonlySet<string> = new Set([
 
 /** L-8: sessions and delegations cannot manage keys or take part in governance, whatever their scope. */
 export function isDelegable(operation: string): boolean {
+  // I-16: the new account has no authority, and the ledger limits the rate.
+  if (operation === "participant.admit") return true;
   return !NON_DELEGABLE_GROUPS.test(operation) && !NON_DELEGABLE_OPERATIONS.has(operation);
 }
 

@@ -127,6 +127,33 @@ export function isCustomer({ status }: Pick<Participant, "status">): boolean {
   return status === "VERIFIED" || status === "ADMITTED";
 }
 
+/** I-17: the highest values that these parameters have for an admitted customer. */
+export const CUSTOMER_LIMITS = {
+  dailyBudgetMiB: 24,
+  stateQuotaMiB: 8,
+  storageQuotaMiB: 512,
+  openObjectsMax: 200,
+} as const;
+
+/** I-17: the limit that applies to the participant if the parameter has this value. */
+export function limitFor(
+  participant: Participant | undefined,
+  name: keyof typeof CUSTOMER_LIMITS,
+  value: number,
+): number {
+  const isAdmitted = (participant?.suspendedFrom ?? participant?.status) === "ADMITTED";
+  return isAdmitted ? Math.min(value, CUSTOMER_LIMITS[name]) : value;
+}
+
+/** I-16: for each registrar, the time at which its recent admissions stop counting against its rate. */
+export const admissionUsage = keyspace(
+  "admissionUsage",
+  730,
+  acct,
+  Nanos.schema,
+  keyParties("The registrar", (id) => [id]),
+);
+
 const accountUsageSchema = tuple({
   /** The number of unfinished records (lots, holds, orders and so on), limited by `openObjectsMax`. */
   openObjects: countSchema,
@@ -389,6 +416,7 @@ export const identityManifest = {
     participants,
     participantNames,
     accountUsage,
+    admissionUsage,
     keys,
     machines,
     publicMachines,
@@ -418,6 +446,11 @@ export const identityManifest = {
     CONSENT_UNPROVEN: [103, "The other party's consent is invalid", "Ask that party to sign a new consent."],
     KEY_MISMATCH: [104, "Key differs from the one on record", "Read the record and use the key it names."],
     MACHINE_BUSY: [105, "Machine has open jobs", "Close or abort the machine's jobs first."],
+    ADMISSION_LIMIT: [
+      2600,
+      "The registrar has admitted too many customers",
+      "Try again later, or propose a higher value of the parameter admissionsPerHour.",
+    ],
     STILL_OPEN: [
       106,
       "Account is still in use",

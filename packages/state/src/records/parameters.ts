@@ -86,6 +86,8 @@ export const PARAMETERS = {
   recoveryCooldown: duration(25, 30n * DAY, [DAY, 180n * DAY]),
   sessionMax: duration(26, 90n * DAY, [HOUR, 365n * DAY]),
   calibrationMax: duration(27, 730n * DAY, [DAY, 1_460n * DAY]),
+  /** I-16: how many customers one registrar can admit. 0 disables admission. */
+  admissionsPerHour: count(39, 100, [0, 100_000]),
   // Certification: 40 to 49.
   programmeMax: duration(40, 730n * DAY, [DAY, 1_460n * DAY]),
   applicationTerm: duration(41, 90n * DAY, [DAY, 365n * DAY]),

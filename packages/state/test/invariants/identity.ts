@@ -139,6 +139,9 @@ function participantViolations(scan: Scan, id: Id<"acct">, participant: Particip
   return labelled("participant", id, [
     !ownKeys.every((key) => isRegisteredTo(scan, key, "participant", id)) &&
       "one of its keys is not registered to it",
+    (participant.suspendedFrom ?? participant.status) === "ADMITTED" &&
+      (roles.size > 0 || participant.memberSince !== undefined || participant.name !== undefined) &&
+      "is only admitted, but has a role, a vote or a name",
     roles.size !== participant.roles.length && "has a duplicate role",
     !registrars.every((other) => other === undefined || isKnown(other)) &&
       "refers to a registrar that does not exist",

@@ -1,6 +1,8 @@
 import { DAY, Nanos, SECOND, toId } from "@touchmark/core";
 import { consentDigest } from "../../src/modules/identity/participants.ts";
+import { admissionUsage } from "../../src/records/identity.ts";
 import {
+  admission,
   code,
   later,
   newKey,
@@ -104,6 +106,16 @@ const LIFECYCLE = casesOf(setup, {
     ROLE_MISSING: (it) => code(it, "Cy", registration(it, "Pia", "Cy")),
     NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", registration(it, "Pia", "Reg"))],
     ...keyRefusals((it, key) => code(it, "Reg", { ...registration(it, "Pia", "Reg"), key })),
+  },
+  "participant.admit": {
+    ok: (it) => code(it, "Reg", admission(it, "Pia")),
+    ROLE_MISSING: (it) => code(it, "Cy", admission(it, "Pia")),
+    NOT_VERIFIED: (it) => [unverify(it, "Reg"), code(it, "Reg", admission(it, "Pia"))],
+    ADMISSION_LIMIT: (it) => [
+      it.plant(admissionUsage, it.id("Reg"), later(it, DAY)),
+      code(it, "Reg", admission(it, "Pia")),
+    ],
+    ...keyRefusals((it, key) => code(it, "Reg", { ...admission(it, "Pia"), key })),
   },
   "participant.verify": {
     ok: (it) => [unverify(it, "Mia"), code(it, "Reg", verify(it))],

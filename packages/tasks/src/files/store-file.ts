@@ -18,6 +18,8 @@ import {
   type FileRecord,
   files,
   keys,
+  limitFor,
+  participants,
   storageUsage,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -134,9 +136,15 @@ function checkSize(name: string, size: number): void {
     );
 }
 
+/** The bytes of files that the caller may store. */
+export async function storageQuotaOf(client: TaskClient): Promise<number> {
+  const me = await client.require(participants, await client.me());
+  return limitFor(me, "storageQuotaMiB", await client.parameter("storageQuotaMiB")) * MIB;
+}
+
 async function checkQuota(client: TaskClient, name: string, size: number): Promise<void> {
   const used = (await client.get(storageUsage, await client.me())) ?? 0;
-  const left = (await client.parameter("storageQuotaMiB")) * MIB - used;
+  const left = (await storageQuotaOf(client)) - used;
   const needed = Math.max(size, FILE_CHARGE_BYTES_MIN);
   if (needed <= left) return;
   throw new InputError(

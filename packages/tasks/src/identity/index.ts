@@ -12,4 +12,13 @@ export * from "./registration.ts";
 export { describeScope, operationNamed, type ScopeInput } from "./scopes.ts";
 export * from "./servers.ts";
 export * from "./sessions.ts";
+
+
 export * from "./staff.ts";
+
+
+export * from "./applications.ts";
+export * from "./personal-data.ts";
+export * from "./registrar-api.ts";
+export * from "./sign-up.ts";
+

@@ -7,6 +7,7 @@ import {
   CLIENT_LEVEL_MAX,
   dailyBudgetOf,
   levelAt,
+  limitFor,
   participants,
   stateUsage,
   storageLimits,
@@ -38,7 +39,7 @@ export async function readLedgerStorage(client: TaskClient, account: Id<"acct">)
       Math.round((PERCENT * Number(levelAt(emptyAt, client.now()))) / Number(CLIENT_LEVEL_MAX)),
     );
   };
-  const [{ status }, raised, stateBytes = 0, dailyBudgetMiB, stateQuotaMiB, key, sessions, machines] =
+  const [record, raised, stateBytes = 0, dailyBudgetMiB, stateQuotaMiB, key, sessions, machines] =
     await Promise.all([
       client.require(participants, account),
       client.get(storageLimits, account),
@@ -49,10 +50,12 @@ export async function readLedgerStorage(client: TaskClient, account: Id<"acct">)
       usedPercentOf("session"),
       usedPercentOf("machine"),
     ]);
+  const bytesOf = (name: "dailyBudgetMiB" | "stateQuotaMiB", value: number) =>
+    Math.max(limitFor(record, name, value), raised?.[name] ?? 0) * MIB;
   return {
     stateBytes,
-    stateQuotaBytes: Math.max(stateQuotaMiB, raised?.stateQuotaMiB ?? 0) * MIB,
-    dailyBudgetBytes: dailyBudgetOf(status, Math.max(dailyBudgetMiB, raised?.dailyBudgetMiB ?? 0) * MIB),
+    stateQuotaBytes: bytesOf("stateQuotaMiB", stateQuotaMiB),
+    dailyBudgetBytes: dailyBudgetOf(record.status, bytesOf("dailyBudgetMiB", dailyBudgetMiB)),
     usedPercent: { key, sessions, machines },
   };
 }

@@ -3,7 +3,14 @@
 import { InputError, op } from "@touchmark/client";
 import { timeToText } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { hasRole, type Participant, participants, type Role, TRADING_ROLES } from "@touchmark/state";
+import {
+  hasRole,
+  isCustomer,
+  type Participant,
+  participants,
+  type Role,
+  TRADING_ROLES,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { viewerHasRole } from "../records/checks.ts";
@@ -113,7 +120,7 @@ export const suspendParticipant = task({
   details: "The suspension lasts for the period in the parameter suspensionTerm.",
   examples: ["dana --as registrar"],
   input: {
-    participant: managedParticipant((it, { isMe }) => it.status === "VERIFIED" && isMe(it.registrar)),
+    participant: managedParticipant((it, { isMe }) => isCustomer(it) && isMe(it.registrar)),
   },
   execute: (client, { participant }, run) =>
     run.submitOnly(async () => {
@@ -156,9 +163,11 @@ export const reinstateParticipant = task({
 export const verifyParticipant = task({
   name: "participant.verify",
   title: "Verify",
-  summary: "Verify a participant that registered itself, as a registrar",
+  summary: "Verify a customer or a participant that registered itself, as a registrar",
+  details:
+    "A verified participant can vote and claim rewards. Check that the person has no other verified account.",
   examples: ["acct1… --as registrar"],
-  input: { participant: managedParticipant((it) => it.status === "UNVERIFIED") },
+  input: { participant: managedParticipant((it) => it.status === "UNVERIFIED" || it.status === "ADMITTED") },
   inbox: ["participant.verify"],
   execute: (_, input, run) => run.submitOnly(() => op("participant.verify", input)),
   report: async ({ client, input }) => `Verified ${await participantName(client, input.participant)}.`,

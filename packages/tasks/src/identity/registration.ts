@@ -2,13 +2,14 @@
 
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { shortId } from "@touchmark/client/text";
+import { looksLikeHandle, shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText, portableHasher, utf8ToBytes } from "@touchmark/core";
-import { hasRole, nameKey, participantNames, participants, TRADING_ROLES } from "@touchmark/state";
+import { hasRole, nameKey, participantNames, participants, type Role, TRADING_ROLES } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles, requireUnusedKey } from "./checks.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
@@ -43,15 +44,8 @@ export async function requestRegistration(
   client: TaskClient,
   input: RegistrationInput,
 ): Promise<KeyRequestOf<"registration">> {
-  const [name, country] = [input.name.trim(), input.country.toUpperCase()];
+  const { name, country } = checkProfile(input);
   const { legal = name } = input;
-  requireLength("name", name, NAME_BYTES_MAX);
-  requireClearName(name);
-  if (!/^[A-Z]{2}$/.test(country))
-    throw new InputError(
-      `invalid country ${JSON.stringify(input.country)}`,
-      "Use a two-letter code, such as DE.",
-    );
   const legalId = typeof legal === "string" ? legal : undefined;
   if (legalId !== undefined) requireLength("register number", legalId, LEGAL_ID_BYTES_MAX);
   const legalDigest = typeof legal === "string" ? legalDigestOf(country, legal) : legal;
@@ -70,6 +64,20 @@ export async function requestRegistration(
     key: signer.publicKey,
     proof,
   };
+}
+
+type Profile = Pick<RegistrationInput, "name" | "country">;
+
+/** Returns the name and the country in their stored form. */
+export function checkProfile(input: Profile): Profile {
+  const [name, country] = [input.name.trim(), input.country.toUpperCase()];
+  requireLength("name", name, NAME_BYTES_MAX);
+  requireClearName(name);
+  if (/^[A-Z]{2}$/.test(country)) return { name, country };
+  throw new InputError(
+    `invalid country ${JSON.stringify(input.country)}`,
+    "Use a two-letter code, such as DE.",
+  );
 }
 
 function requireLength(label: string, value: string, max: number): void {
@@ -100,57 +108,66 @@ interface Approval {
   /** The digest of the applicant's legal document, if the request has no register number. */
   readonly legalDigest?: Digest | undefined;
   readonly allowsSameName?: boolean | undefined;
+  readonly roles?: readonly Role[] | undefined;
+}
+
+export const APPROVAL_FIELDS = {
+  roles: roleField(
+    "Roles to grant",
+    `Any of ${[...TRADING_ROLES].join(", ")}. A customer needs no role`,
+    TRADING_ROLES,
+  )
+    .list()
+    .optional()
+    .flag("role"),
+  allowsSameName: field
+    .flag(
+      "Allow the same name",
+      "Approve even if another participant has this name. Neither can be found by name again",
+    )
+    .flag("allow-same-name"),
+};
+
+/** The steps that register an applicant and grant its roles. */
+export async function registerApplicant(client: TaskClient, run: Run, input: Approval) {
+  const { key, proof, legalDigest, name, country, legalId = "see the document" } = input.request;
+  const roles = [...new Set(input.roles)];
+  requireTradingRoles(roles, "grant");
+  const registered = await run.submit("register", async () => {
+    await checkApproval(client, input);
+    await client.confirm({
+      title: `Register ${name} as a verified participant`,
+      lines: [
+        { label: "Country", value: country },
+        { label: "Legal entity", value: legalId },
+        { label: "Roles", value: roles.join(", ") || "none" },
+      ],
+      notes: ["You vouch that the request comes from this legal entity."],
+    });
+    return op("participant.register", { key, proof, legalDigest, name, country });
+  });
+  const participant = registered.id("acct", "participant.registered", "participant");
+  if (roles.length > 0)
+    await run.submit("grant", () =>
+      roles.map((role) => op("participant.grant", { participant, role, until: undefined })),
+    );
+  return { participant };
 }
 
 export const approveRegistration = task({
   name: "participant.approve",
-  title: "Approve the application",
-  summary: "Register and verify an applicant, as a registrar",
+  title: "Approve a request file",
+  summary: "Register and verify an applicant who sent a request file, as a registrar",
   examples: ["dana.json --role designer --as registrar"],
   input: {
     request: keyRequestField("registration", "Application", "The file that the applicant sent"),
-    roles: roleField(
-      "Roles to grant",
-      `Any of ${[...TRADING_ROLES].join(", ")}. A customer needs no role`,
-      TRADING_ROLES,
-    )
-      .list()
-      .optional()
-      .flag("role"),
+    ...APPROVAL_FIELDS,
     legal: field
       .file("Legal document", "The applicant's legal document, if the request was made with one")
       .optional(),
-    allowsSameName: field
-      .flag(
-        "Allow the same name",
-        "Approve even if another participant has this name. Neither can be found by name again",
-      )
-      .flag("allow-same-name"),
   },
-  async execute(client, input, run) {
-    const { key, proof, legalDigest, name, country, legalId = "see the document" } = input.request;
-    const roles = [...new Set(input.roles)];
-    requireTradingRoles(roles, "grant");
-    const registered = await run.submit("register", async () => {
-      await checkApproval(client, { ...input, legalDigest: input.legal?.digest });
-      await client.confirm({
-        title: `Register ${name} as a verified participant`,
-        lines: [
-          { label: "Country", value: country },
-          { label: "Legal entity", value: legalId },
-          { label: "Roles", value: roles.join(", ") || "none" },
-        ],
-        notes: ["You vouch that the request comes from this legal entity."],
-      });
-      return op("participant.register", { key, proof, legalDigest, name, country });
-    });
-    const participant = registered.id("acct", "participant.registered", "participant");
-    if (roles.length > 0)
-      await run.submit("grant", () =>
-        roles.map((role) => op("participant.grant", { participant, role, until: undefined })),
-      );
-    return { participant };
-  },
+  execute: (client, input, run) =>
+    registerApplicant(client, run, { ...input, legalDigest: input.legal?.digest }),
   report({ input, shown, result }) {
     const participant = idToText("acct", result.participant);
     return {
@@ -164,6 +181,7 @@ export const approveRegistration = task({
 /** Names that a reader could mistake for another participant's name or id. */
 const MISLEADING_NAMES = [
   [/[\p{C}\p{Zl}\p{Zp}]|^\s|\s$|\s\s/u, "has invisible characters or extra spaces"],
+  [{ test: looksLikeHandle }, "looks like the handle of a private customer"],
   [/acct1[0-9a-z]{4}/i, "contains an account id"],
   [
     /\p{sc=Latn}[\p{sc=Cyrl}\p{sc=Grek}]|[\p{sc=Cyrl}\p{sc=Grek}]\p{sc=Latn}/u,

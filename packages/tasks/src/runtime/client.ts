@@ -247,6 +247,12 @@ export class TaskClient {
     return "signer" in key ? await key.signer() : key;
   }
 
+  /** The key for a message that a session must not sign. A browser asks the user to unlock it. */
+  async participantSigner(): Promise<AsyncSigner> {
+    const step = { ops: [], signer: undefined, refusal: undefined, isAuthorization: true };
+    return (await this.options.review?.(step)) ?? (await this.signer());
+  }
+
   async publicKey(): Promise<Uint8Array> {
     const key = this.requireKey();
     return "signer" in key ? await key.publicKey() : key.publicKey;

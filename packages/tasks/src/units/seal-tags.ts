@@ -130,8 +130,7 @@ async function unitOfSeal(client: TaskClient, seal: Id<"seal">, expected: "BOUND
 
 async function submitSignedTap(client: TaskClient, { seal, url }: SealTap, purpose: ProofPurpose) {
   client.stopDryRunBefore("send the tap to its verifier");
-  const step = { ops: [], signer: undefined, refusal: undefined, isAuthorization: true };
-  const signer = (await client.options.review?.(step)) ?? (await client.signer());
+  const signer = await client.participantSigner();
   const statement = { url, salt: newTapSalt(), purpose };
   const signature = await signer.sign(tapDigest(client.chainId, seal, statement));
   const requester = { participant: await client.me(), signature };

@@ -6,7 +6,7 @@ import type { TaskClient } from "@touchmark/tasks";
 import { chainText, currentChain, isInChannel } from "../network/chains.ts";
 import { ledgerRevision } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
-import { type AccountKey, anonymousClient, type Connection, connect, nameOfHolder } from "./connection.ts";
+import { type AccountKey, anonymousClient, type Connection, connect, ownNameOf } from "./connection.ts";
 import { devnetSigner, loadDevnetParticipants } from "./devnet-participants.ts";
 import { storedKey, storedKeys, watchStoredKeys } from "./stored-keys.ts";
 
@@ -29,8 +29,8 @@ const visitor = computed(() => anonymousClient(currentChain()));
 
 const me = computed((): Me | undefined => {
   if (connection.value === undefined) return undefined;
-  const { id, record, key, client } = connection.value;
-  const name = key.kind === "devnet" ? key.name : nameOfHolder(connection.value);
+  const { id, record, client } = connection.value;
+  const name = ownNameOf(connection.value);
   const roles = record.roles.filter(({ until }) => until === undefined || client.now() <= until);
   return {
     id,

@@ -11,10 +11,10 @@ import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
 import { readModelInWorker } from "../viewer/examine-model.ts";
 import { useConnection } from "./account.ts";
-import { type Connection, connect, nodeApi, tokensOf } from "./connection.ts";
+import { type Connection, connect, nodeApi, ownNameOf, tokensOf } from "./connection.ts";
 import { ownerOn } from "./database.ts";
 import { databaseSpool } from "./spool.ts";
-import { sessionSigner, unlockKey } from "./stored-keys.ts";
+import { sessionSigner, storedKey, unlockMethodsOf, unlockStoredKey } from "./stored-keys.ts";
 import { type Review, type StepChain, type TaskKeys, TaskSigner } from "./task-signer.ts";
 
 export interface Action<T> {
@@ -25,6 +25,8 @@ export interface Action<T> {
   /** Parse the form here too, so that an `InputError` appears in the dialog. */
   readonly run: (client: TaskClient) => Promise<T>;
   readonly onDone?: ((result: T) => void) | undefined;
+  /** Skips the review. Only for signing in, when the user has just unlocked the key for that purpose. */
+  readonly isApproved?: boolean | undefined;
 }
 
 export type ActionStep =
@@ -68,10 +70,17 @@ export function reportInterruptedAction(): void {
 
 function keysOf({ chain, key, client }: Connection, unlocked: AsyncSigner | undefined): TaskKeys {
   if (key.kind === "devnet")
-    return { unlocked: key.signer, unlock: async () => key.signer, session: async () => undefined };
+    return {
+      unlocked: key.signer,
+      methods: undefined,
+      unlock: async () => key.signer,
+      session: async () => undefined,
+    };
+  const locked = storedKey(key.file.publicKey) ?? key;
   return {
     unlocked,
-    unlock: async (passphrase) => signerOf(await unlockKey(key.file, passphrase)),
+    methods: unlockMethodsOf(locked),
+    unlock: async (passphrase) => signerOf(await unlockStoredKey(locked, passphrase)),
     async session() {
       const { sessionOfKey } = await import("@touchmark/tasks/identity");
       const signer = sessionSigner(key.file.publicKey, chain);
@@ -85,14 +94,16 @@ function keysOf({ chain, key, client }: Connection, unlocked: AsyncSigner | unde
 class Task {
   private readonly title: string;
   private readonly actor: string;
+  private readonly isApproved: boolean;
   private readonly stopped = new AbortController();
   private signed: readonly Op[] = [];
   private isAsking = false;
   /** By chain id. */
   private readonly clients = new Map<string, TaskClient>();
 
-  constructor(title: string, actor: string) {
+  constructor({ title, isApproved = false }: Pick<Action<unknown>, "title" | "isApproved">, actor: string) {
     this.title = title;
+    this.isApproved = isApproved;
     this.actor = actor;
   }
 
@@ -112,6 +123,7 @@ class Task {
 
   private async ask(review: Review, chain: Chain): Promise<boolean> {
     if (this.stopped.signal.aborted) return false;
+    if (this.isApproved && review.passphrase === undefined) return true;
     this.isAsking = true;
     const isApproved = await new Promise<boolean>((answer) =>
       this.show({ kind: "review", review, chain, answer }),
@@ -210,10 +222,13 @@ class Task {
 /** Runs an action for a participant, who need not be the tab's current one. It never throws. */
 export async function runAction<T>(
   connection: Connection | undefined,
-  { title, success, run, onDone }: Action<T>,
+  { success, run, onDone, ...action }: Action<T>,
   unlocked?: AsyncSigner,
 ): Promise<void> {
-  const task = new Task(title, connection?.record.name ?? "you");
+  const task = new Task(
+    action,
+    connection === undefined ? "you" : (connection.record.name ?? ownNameOf(connection)),
+  );
   try {
     if (connection === undefined)
       throw new InputError("you are not signed in", "Sign in, then try again.", "SIGN_IN_REQUIRED");

@@ -1,17 +1,17 @@
 /** Connects a participant's key to a chain's node. */
 import { Api, ApiError, InputError, type TokenSource } from "@touchmark/client";
-import { type AsyncSigner, type KeyFile, publicKeyOfFile } from "@touchmark/client/keys";
-import { shortId } from "@touchmark/client/text";
+import { type AsyncSigner, publicKeyOfFile } from "@touchmark/client/keys";
+import { participantLabel } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import { keys, type Participant, participants } from "@touchmark/state";
 import { requireChannelId, TaskClient } from "@touchmark/tasks";
 import { type Chain, currentChain } from "../network/chains.ts";
-import { ownerOn } from "./database.ts";
+import { ownerOn, type StoredKey } from "./database.ts";
 import { runStore } from "./run-store.ts";
 import { sessionSigner, signInOf, storedKey } from "./stored-keys.ts";
 
 export type AccountKey =
-  | { readonly kind: "stored"; readonly file: KeyFile }
+  | { readonly kind: "stored"; readonly file: StoredKey["file"] }
   | { readonly kind: "devnet"; readonly name: string; readonly signer: Signer };
 
 export interface Holder {
@@ -70,7 +70,14 @@ export async function findHolder(client: TaskClient, publicKey: Uint8Array): Pro
 }
 
 export function nameOfHolder({ id, record }: Holder): string {
-  return record.name ?? shortId("acct", id);
+  return participantLabel(id, record);
+}
+
+/** What the app calls its own user. A private person's name is known only to this browser. */
+export function ownNameOf(connection: Connection): string {
+  const { key, record } = connection;
+  if (key.kind === "devnet") return key.name;
+  return record.name ?? storedKey(key.file.publicKey)?.name ?? nameOfHolder(connection);
 }
 
 /** A client that can look up a key. Undefined if a channel's node does not let the key sign in. */

@@ -3,8 +3,7 @@
  * Its channels share the database, because a member uses the same key in them.
  */
 import type { OutboxEntry } from "@touchmark/client";
-import type { KeyFile, WebCryptoKey } from "@touchmark/client/keys";
-import type { Role } from "@touchmark/state";
+import type { KeyFile, WebCryptoKey, WrappedKey } from "@touchmark/client/keys";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import { network } from "../network/network.ts";
 
@@ -19,20 +18,15 @@ export interface SignIn {
 
 /** Its own participant and session are those on the chain of the node that served the app. */
 export interface StoredKey extends SignIn {
-  /** Always encrypted. */
-  readonly file: KeyFile;
+  /** Always encrypted. It is a key file if the key has a passphrase. */
+  readonly file: KeyFile | WrappedKey;
+  readonly passkey?: WrappedKey | undefined;
   readonly name: string;
-  readonly application?: Application | undefined;
+  /** The id of the registrar that has not decided on the key's application yet. */
+  readonly waitsFor?: string | undefined;
   readonly hasBackup: boolean;
   /** By chain id. */
   readonly channels?: Readonly<Record<string, SignIn>> | undefined;
-}
-
-export interface Application {
-  /** The signed request as JSON, in the format of `touchmark participant request`. */
-  readonly request: string;
-  /** The roles that the applicant would like. They are not signed. */
-  readonly roles: readonly Role[];
 }
 
 /** `owner` comes from `ownerOn`. */

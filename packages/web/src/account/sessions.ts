@@ -1,7 +1,9 @@
 /** Starts and ends this browser's session. */
 import { buildTransaction, InputError, ignoreDenial, op } from "@touchmark/client";
 import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
-import { idToText } from "@touchmark/core";
+import { parseMoney } from "@touchmark/client/text";
+import { DAY, Duration, HOUR, idToText } from "@touchmark/core";
+import { currencies } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   createSession,
@@ -11,7 +13,7 @@ import {
   sessionOfKey,
 } from "@touchmark/tasks/identity";
 import { currentChain, isInChannel } from "../network/chains.ts";
-import { switchTo } from "./account.ts";
+import { currentClient, switchTo } from "./account.ts";
 import { runAction } from "./action.tsx";
 import { type Connection, connect } from "./connection.ts";
 import type { StoredKey } from "./database.ts";
@@ -28,6 +30,28 @@ import {
 export type SessionLimits = Pick<ScopeInput, "limits" | "validFor">;
 
 const DAILY_WORK = "Daily work: designs, files, orders, quotes, production and payments";
+
+/** The first length that the network allows is the default. */
+const LENGTHS = [
+  { value: "week", label: "7 days", duration: 7n * DAY },
+  { value: "day", label: "1 day", duration: DAY },
+  { value: "hour", label: "1 hour", duration: HOUR },
+  { value: "month", label: "30 days", duration: 30n * DAY },
+];
+export const DEFAULT_LIMIT = "500";
+/** A scope has at most this many spending limits (L-8). */
+const CURRENCIES_MAX = 16;
+
+export async function readSessionChoices(client: TaskClient) {
+  const [longest, { items }] = await Promise.all([
+    client.parameter("sessionMax"),
+    client.api.list(currencies, { limit: CURRENCIES_MAX }),
+  ]);
+  return {
+    lengths: LENGTHS.filter((it) => it.duration <= longest),
+    formats: await Promise.all(items.map((it) => client.currency(it.id))),
+  };
+}
 
 function unsupported(): never {
   throw new InputError(
@@ -47,10 +71,14 @@ interface SignInOptions {
   readonly limits: SessionLimits | undefined;
   readonly unlocked: AsyncSigner | undefined;
   readonly onDone: (() => void) | undefined;
+  readonly isApproved?: boolean;
 }
 
 /** Signs in, and replaces the key's previous session. */
-export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: SignInOptions): Promise<void> {
+export async function signIn(
+  stored: StoredKey,
+  { limits, unlocked, onDone, isApproved }: SignInOptions,
+): Promise<void> {
   const key = { kind: "stored", file: stored.file } as const;
   const connection = await connect(key, currentChain(), unlocked);
   if (connection === undefined)
@@ -72,7 +100,7 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
     await keepMessageKey(client, connection);
     await revokeStoredSession(client, stored);
     await updateSignIn(stored, connection.chain, { session, participant: idToText("acct", connection.id) });
-    if (connection.chain.channel === undefined) await updateKey(stored, { application: undefined });
+    if (connection.chain.channel === undefined) await updateKey(stored, { waitsFor: undefined });
     // A new connection has no token of the previous session.
     return await connect(key);
   };
@@ -81,7 +109,22 @@ export async function signIn(stored: StoredKey, { limits, unlocked, onDone }: Si
     switchTo(next);
     onDone?.();
   };
-  await runAction(connection, { title: "Sign in", success, run, onDone: finish }, unlocked);
+  await runAction(connection, { title: "Sign in", success, run, onDone: finish, isApproved }, unlocked);
+}
+
+/** Signs in with the default session and no review, after the user has unlocked the key in order to sign in. */
+export async function signInWithDefaults(
+  stored: StoredKey,
+  unlocked: AsyncSigner,
+  onDone: (() => void) | undefined,
+): Promise<void> {
+  const {
+    lengths: [length],
+    formats,
+  } = await readSessionChoices(currentClient());
+  const amounts = formats.map((it) => ({ currency: it.code, amount: parseMoney(DEFAULT_LIMIT, it) }));
+  const limits = length && { validFor: Duration.of(length.duration), limits: amounts };
+  await signIn(stored, { limits, unlocked, onDone, isApproved: true });
 }
 
 /** The revocation ends the session's access to a channel's node, so its outcome cannot be proven. */

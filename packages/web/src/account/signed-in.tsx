@@ -19,14 +19,14 @@ export function SignedIn({ to, children }: SignedInProps) {
   const actions = (
     <>
       <ButtonLink variant="primary" href="/join">
-        Join the network
+        Create an account
       </ButtonLink>
       <ButtonLink href={signInLink()}>Sign in</ButtonLink>
     </>
   );
   return (
     <EmptyCard icon={KeyRound} title={`Sign in to ${to}`} actions={actions}>
-      Your key stays in this browser.
+      A new account needs only an email address.
     </EmptyCard>
   );
 }

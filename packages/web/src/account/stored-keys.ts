@@ -2,7 +2,7 @@
 import { signal } from "@preact/signals";
 import { InputError } from "@touchmark/client";
 import { type AsyncSigner, decryptKeyFile, type KeyFile, webCryptoSigner } from "@touchmark/client/keys";
-import type { SecretKey } from "@touchmark/core";
+import { must, type SecretKey } from "@touchmark/core";
 import { type Chain, servedChain } from "../network/chains.ts";
 import { DURABLE, database, ownerOn, type SignIn, type StoredKey, startingWith } from "./database.ts";
 
@@ -134,4 +134,24 @@ export async function unlockKey(file: KeyFile, passphrase: string): Promise<Secr
     );
   if (secret === "KEY_FILE_FORMAT") throw new InputError("the key is damaged", "Use another backup.", secret);
   return secret;
+}
+
+type LockedKey = Pick<StoredKey, "file" | "passkey">;
+
+export interface UnlockMethods {
+  readonly hasPasskey: boolean;
+  readonly hasPassphrase: boolean;
+}
+
+export function unlockMethodsOf({ file, passkey }: LockedKey): UnlockMethods {
+  return { hasPasskey: passkey !== undefined, hasPassphrase: "secret" in file };
+}
+
+/** Without a passphrase, it asks for the passkey. */
+export async function unlockStoredKey(
+  { file, passkey }: LockedKey,
+  passphrase: string | undefined,
+): Promise<SecretKey> {
+  if (passphrase !== undefined && "secret" in file) return await unlockKey(file, passphrase);
+  return await (await import("./passkeys.ts")).unlockWithPasskey(must(passkey, "a passkey"));
 }

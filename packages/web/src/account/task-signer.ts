@@ -4,8 +4,9 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import type { Op } from "@touchmark/state";
 import type { StepToSign, Summary } from "@touchmark/tasks";
 import type { SessionState } from "@touchmark/tasks/identity";
+import type { UnlockMethods } from "./stored-keys.ts";
 
-/** Why a step needs the passphrase. */
+/** Why a step needs the passphrase or the passkey. */
 export type PassphraseReason = "noSession" | "outOfScope" | "overLimit";
 
 export interface Review {
@@ -14,14 +15,20 @@ export interface Review {
   readonly signedBy: "session" | "participant" | "machine";
   /** If it is present, `unlock` must succeed before the user can agree. */
   readonly passphrase?:
-    | { readonly reason: PassphraseReason; readonly unlock: (passphrase: string) => Promise<void> }
+    | {
+        readonly reason: PassphraseReason;
+        readonly methods: UnlockMethods | undefined;
+        readonly unlock: (passphrase: string | undefined) => Promise<void>;
+      }
     | undefined;
 }
 
 export interface TaskKeys {
   /** The participant's key, if it needs no passphrase. */
   readonly unlocked: AsyncSigner | undefined;
-  unlock(passphrase: string): Promise<AsyncSigner>;
+  readonly methods: UnlockMethods | undefined;
+  /** Without a passphrase, it asks for the passkey. */
+  unlock(passphrase: string | undefined): Promise<AsyncSigner>;
   /** This browser's session, with its current state. */
   session(): Promise<{ readonly signer: AsyncSigner; readonly state: SessionState } | undefined>;
 }
@@ -99,9 +106,9 @@ export class TaskSigner {
   }
 
   private needsPassphrase(reason: PassphraseReason): Choice {
-    const unlock = async (passphrase: string): Promise<void> => {
+    const unlock = async (passphrase: string | undefined): Promise<void> => {
       this.participantKey = await this.keys.unlock(passphrase);
     };
-    return { signedBy: "participant", passphrase: { reason, unlock } };
+    return { signedBy: "participant", passphrase: { reason, methods: this.keys.methods, unlock } };
   }
 }

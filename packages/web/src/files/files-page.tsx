@@ -2,7 +2,14 @@ import { formatSize, shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { storageUsage } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { createFile, type FileRef, listFilesOf, reencryptFile, rekeyFile } from "@touchmark/tasks/files";
+import {
+  createFile,
+  type FileRef,
+  listFilesOf,
+  reencryptFile,
+  rekeyFile,
+  storageQuotaOf,
+} from "@touchmark/tasks/files";
 import { Files, Upload } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { type Me, useMe } from "../account/account.ts";
@@ -19,8 +26,6 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Tabs, useViews } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
-
-const MIB = 1_048_576;
 
 interface View {
   readonly name: string;
@@ -78,14 +83,13 @@ const COLUMNS: readonly Column<FileRef>[] = [
 ];
 
 function StorageUse({ me }: { readonly me: Me }) {
-  const read = (client: TaskClient) =>
-    Promise.all([client.get(storageUsage, me.id), client.parameter("storageQuotaMiB")]);
+  const read = (client: TaskClient) => Promise.all([client.get(storageUsage, me.id), storageQuotaOf(client)]);
   return (
     <Loaded load={useLiveRead(read)} inline>
       {([used = 0, quota]) => (
         <p class="muted small">
-          You use {formatSize(used)} of your {formatSize(quota * MIB)}. This node lists the files, and each
-          file's page verifies its record.
+          You use {formatSize(used)} of your {formatSize(quota)}. This node lists the files, and each file's
+          page verifies its record.
         </p>
       )}
     </Loaded>

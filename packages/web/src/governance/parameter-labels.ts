@@ -58,6 +58,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   storageQuotaMiB: { group: "designs", label: "Storage for each participant", unit: "mebibytes" },
   machineStorageMiB: { group: "designs", label: "Storage for each machine", unit: "mebibytes" },
   challengeTerm: { group: "designs", label: "Time to challenge a file" },
+  admissionsPerHour: { group: "accounts", label: "Customers that a registrar can admit per hour" },
   calibrationMax: { group: "production", label: "Longest calibration" },
   programmeMax: { group: "production", label: "Longest certification programme" },
   applicationTerm: { group: "production", label: "Time to decide a programme application" },

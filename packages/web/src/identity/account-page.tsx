@@ -1,20 +1,23 @@
 import { shortIdText } from "@touchmark/client/text";
 import { bytesToHex } from "@touchmark/core";
 import { createSession, setRecoveryKey } from "@touchmark/tasks/identity";
-import { Download } from "lucide-preact";
 import { type Me, useConnection } from "../account/account.ts";
+import type { Connection } from "../account/connection.ts";
 import type { StoredKey } from "../account/database.ts";
 import { SignedIn } from "../account/signed-in.tsx";
 import { signInOf, storedKey } from "../account/stored-keys.ts";
+import { isInChannel } from "../network/chains.ts";
 import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
-import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
+import { BackupButton } from "./backup-button.tsx";
 import { countryName } from "./countries.ts";
-import { downloadBackup, Fingerprint } from "./key-parts.tsx";
+import { Fingerprint } from "./key-parts.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";
+import { AddPasskeyButton } from "./passkey-controls.tsx";
+import { PersonalDataCard } from "./personal-data-card.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
 import { RoleBadges } from "./roles.tsx";
 import { RotateKeyButton } from "./rotate-key.tsx";
@@ -23,27 +26,21 @@ import { SessionList } from "./session-list.tsx";
 import { StorageCard } from "./storage-card.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
 
-function KeyCards({ stored }: { readonly stored: StoredKey }) {
+function KeyCards({ stored, connection }: { readonly stored: StoredKey; readonly connection: Connection }) {
   return (
     <>
       <Card
-        title="New session"
-        description="It replaces this browser's session, with a new expiry and spending limit."
-      >
-        <SessionForm stored={stored} submitLabel="Start a new session" />
-      </Card>
-      <Card
-        title="Participant key"
-        description="It is in this browser, encrypted with your passphrase. Votes, sessions and transfers of ownership need it."
+        title="Passkey and backup"
+        description="Your account's key is in this browser, locked with your passkey or passphrase. Another device needs the passkey or a backup."
       >
         <div class="row">
-          <Button icon={Download} onClick={() => downloadBackup(stored)}>
-            Download a backup
-          </Button>
+          {!isInChannel() && <AddPasskeyButton stored={stored} connection={connection} />}
+          <BackupButton stored={stored} />
           <RotateKeyButton stored={stored} />
           <RemoveKeyButton stored={stored} />
         </div>
       </Card>
+      {!isInChannel() && <PersonalDataCard stored={stored} connection={connection} />}
     </>
   );
 }
@@ -65,7 +62,8 @@ function Account({ me }: { readonly me: Me }) {
         title="Profile"
         actions={<TestMoneyButton me={me} />}
         details={[
-          ["Name", <ParticipantLink id={me.id} />],
+          ["Name", record.name === undefined && <bdi>{me.name}</bdi>],
+          ["Public name", <ParticipantLink id={me.id} />],
           ["Status", <ParticipantBadge status={record.status} />],
           ["Country", countryName(record.country)],
           ["Roles", <RoleBadges roles={me.roles} />],
@@ -74,13 +72,21 @@ function Account({ me }: { readonly me: Me }) {
           ["Key fingerprint", <Fingerprint publicKey={bytesToHex(record.key)} />],
         ]}
       />
+      {stored && <KeyCards stored={stored} connection={connection} />}
       <Card
         title="Sessions"
         description="Temporary keys that sign daily work for you. Each one is verified, but the node could leave one out of the list."
       >
         <SessionList ownKey={signInOf(stored, chain).session?.publicKey} />
       </Card>
-      {stored && <KeyCards stored={stored} />}
+      {stored && (
+        <Card
+          title="New session"
+          description="It replaces this browser's session, with a new expiry and spending limit."
+        >
+          <SessionForm stored={stored} submitLabel="Start a new session" />
+        </Card>
+      )}
       <Card
         title="Other keys"
         description="A recovery key can replace a lost or stolen key. A session key lets a script or a device act within limits."

@@ -1,111 +1,95 @@
-/** A registrar checks an application and approves it. */
+/** A registrar checks the applications on its server, and decides on them. */
 
-import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
-import type { TaskClient } from "@touchmark/tasks";
+import { InputError } from "@touchmark/client";
+import { bytesToHex } from "@touchmark/core";
 import {
-  approveRegistration,
-  checkApproval,
-  type KeyRequestOf,
-  verifyKeyRequest,
+  applicationId,
+  approveApplication,
+  listApplications,
+  type QueuedApplication,
+  rejectApplication,
 } from "@touchmark/tasks/identity";
+import { Inbox, RefreshCw } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { findHolder } from "../account/connection.ts";
-import type { Application } from "../account/database.ts";
-import { Read } from "../account/reads.tsx";
-import { storedKey } from "../account/stored-keys.ts";
-import { ParticipantLink } from "../records/links.tsx";
-import { useStartTask } from "../tasks/task-controls.tsx";
-import { ButtonLink } from "../ui/button.tsx";
-import { Details } from "../ui/details.tsx";
-import { Form } from "../ui/forms/form.tsx";
-import { Notice } from "../ui/notice.tsx";
-import { requestOf } from "./application-link.ts";
+import type { Connection } from "../account/connection.ts";
+import { useRead } from "../account/reads.tsx";
+import { sessionSigner } from "../account/stored-keys.ts";
+import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Empty, Loaded } from "../ui/states.tsx";
+import { Time } from "../ui/time.tsx";
 import { countryName } from "./countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
 import { RolesField } from "./roles.tsx";
 
-type Request = KeyRequestOf<"registration">;
-
-interface Checked {
-  readonly request: Request;
-  /** Set once the key belongs to the participant that the application describes. */
-  readonly approvedAs: Id<"acct"> | undefined;
-}
-
-async function check(client: TaskClient, application: Application): Promise<Checked> {
-  const request = requestOf(application);
-  verifyKeyRequest(client, request);
-  const holder = await findHolder(client, request.key);
-  const isApproved = holder !== undefined && equalBytes(holder.record.legalDigest, request.legalDigest);
-  if (!isApproved) await checkApproval(client, { request });
-  return { request, approvedAs: isApproved ? holder.id : undefined };
-}
-
-function Approved({ request, participant }: { readonly request: Request; readonly participant: Id<"acct"> }) {
-  const stored = storedKey(bytesToHex(request.key));
-  return (
-    <>
-      <Notice tone="success" title="This application is approved">
-        <ParticipantLink id={participant} /> is a participant. You can change the roles in the list below.
-      </Notice>
-      {stored !== undefined && stored.participant === undefined && (
-        <div>
-          <ButtonLink variant="primary" href="/join">
-            Continue as {stored.name}
-          </ButtonLink>
-        </div>
-      )}
-    </>
-  );
-}
-
-function ApprovalForm({
-  request,
+function Review({
   application,
+  onDone,
 }: {
-  readonly request: Request;
-  readonly application: Application;
+  readonly application: QueuedApplication;
+  readonly onDone: () => void;
 }) {
+  const { name, country, legalId, email, key, receivedAt } = application;
   const [roles, setRoles] = useState(application.roles);
-  const { name, country, legalId, key } = request;
-  const start = useStartTask();
+  const [start, fixed] = [useStartTask(), { application: applicationId(application) }];
   return (
-    <Form
-      submitLabel="Approve"
-      onSubmit={() => start(approveRegistration, {}, { provide: () => ({ request, roles }) })}
+    <Card
+      title={<bdi>{name}</bdi>}
+      description="Only the email address is confirmed. Check the business, and confirm the fingerprint with it in a way that you trust, such as a phone call."
+      details={[
+        ["Email address", email],
+        ["Country", countryName(country)],
+        ["Register number", legalId === name ? "None given" : <bdi>{legalId}</bdi>],
+        ["Key fingerprint", <Fingerprint publicKey={bytesToHex(key)} />],
+        ["Received", <Time value={receivedAt} />],
+      ]}
     >
-      <Details
-        items={[
-          ["Name", <bdi>{name}</bdi>],
-          ["Country", countryName(country)],
-          ["Register number", legalId === name ? "None given" : <bdi>{legalId}</bdi>],
-          ["Key fingerprint", <Fingerprint publicKey={bytesToHex(key)} />],
-        ]}
-      />
-      <Notice title="Check who sent it">
-        The signature is valid, so these details come from the holder of the key. Anyone can create a key.
-        Confirm the fingerprint with the applicant in a way that you trust, such as a phone call.
-      </Notice>
       <RolesField
         label="Roles to grant"
-        hint="The roles that the link asks for are selected. You decide which to grant."
+        hint="The roles that the applicant asked for are selected. You decide which to grant."
         value={roles}
         onChange={setRoles}
       />
-    </Form>
+      <div class="row">
+        <Button
+          variant="primary"
+          onClick={() => start(approveApplication, fixed, { provide: () => ({ roles }), onDone })}
+        >
+          Approve
+        </Button>
+        <TaskButton task={rejectApplication} fixed={fixed} onDone={onDone}>
+          Reject
+        </TaskButton>
+      </div>
+    </Card>
   );
 }
 
-export function ApplicationReview({ application }: { readonly application: Application }) {
+async function readApplications({ client, key, chain }: Connection): Promise<readonly QueuedApplication[]> {
+  const signer = key.kind === "devnet" ? key.signer : sessionSigner(key.file.publicKey, chain);
+  if (signer !== undefined) return await listApplications(client, signer);
+  throw new InputError("the list of applications needs a session", "Start one on your account page.");
+}
+
+export function ApplicationQueue({ connection }: { readonly connection: Connection }) {
+  const load = useRead(() => readApplications(connection));
+  const refresh = (
+    <Button small icon={RefreshCw} onClick={load.reload}>
+      Refresh
+    </Button>
+  );
   return (
-    <Read live read={(client) => check(client, application)} inputs={[application]}>
-      {({ request, approvedAs }) =>
-        approvedAs === undefined ? (
-          <ApprovalForm request={request} application={application} />
+    <Loaded load={load}>
+      {(applications) =>
+        applications.length === 0 ? (
+          <Card title="Waiting for review" actions={refresh}>
+            <Empty icon={Inbox} title="No application is waiting" />
+          </Card>
         ) : (
-          <Approved request={request} participant={approvedAs} />
+          applications.map((it) => <Review key={bytesToHex(it.key)} application={it} onDone={load.reload} />)
         )
       }
-    </Read>
+    </Loaded>
   );
 }

@@ -1,23 +1,31 @@
 /** A channel's node shows nothing before sign-in, so the key is unlocked before the session is chosen. */
 import { InputError } from "@touchmark/client";
-import { type AsyncSigner, type KeyFile, signerOf } from "@touchmark/client/keys";
+import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { idToText } from "@touchmark/core";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { type Connection, connect, nameOfHolder } from "../account/connection.ts";
 import type { StoredKey } from "../account/database.ts";
-import { saveKey, storedKey, storedKeys, unlockKey, updateSignIn } from "../account/stored-keys.ts";
+import {
+  saveKey,
+  storedKey,
+  storedKeys,
+  unlockMethodsOf,
+  unlockStoredKey,
+  updateSignIn,
+} from "../account/stored-keys.ts";
+import { useUnlockFields } from "../account/unlock-fields.tsx";
 import { chainText, currentChain } from "../network/chains.ts";
 import { Card } from "../ui/card.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { useBackupFields } from "./backup-fields.tsx";
-import { PassphraseField, SecureContext } from "./key-parts.tsx";
+import { SecureContext } from "./key-parts.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
 import { SessionForm } from "./session-form.tsx";
 
 interface UnlockedKey {
-  readonly file: KeyFile;
+  readonly file: StoredKey["file"];
   readonly unlocked: AsyncSigner;
 }
 
@@ -69,9 +77,9 @@ function StoredKeyCard({
   readonly stored: StoredKey;
   readonly onAdmitted: OnAdmitted;
 }) {
-  const [passphrase, setPassphrase] = useState({ text: "", repeated: "" });
+  const { fields, passphrase } = useUnlockFields(unlockMethodsOf(stored));
   const { file, name } = stored;
-  const unlock = async () => ({ file, unlocked: signerOf(await unlockKey(file, passphrase.text)) });
+  const unlock = async () => ({ file, unlocked: signerOf(await unlockStoredKey(stored, passphrase)) });
   return (
     <Card
       title={`Continue as ${name}`}
@@ -79,7 +87,7 @@ function StoredKeyCard({
       actions={<RemoveKeyButton stored={stored} />}
     >
       <UnlockForm unlock={unlock} onAdmitted={onAdmitted}>
-        <PassphraseField value={passphrase} onChange={setPassphrase} />
+        {fields}
       </UnlockForm>
     </Card>
   );

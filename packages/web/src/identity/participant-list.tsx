@@ -1,4 +1,4 @@
-import { shortId } from "@touchmark/client/text";
+import { participantLabel } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Participant, participants, type Role } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
@@ -38,7 +38,7 @@ async function readAll({ api }: TaskClient): Promise<readonly Row[]> {
 }
 
 function nameOf({ id, record }: Row): string {
-  return record.name ?? shortId("acct", id);
+  return participantLabel(id, record);
 }
 
 function rolesOf({ record }: Row): readonly Role[] {
@@ -48,6 +48,7 @@ function rolesOf({ record }: Row): readonly Role[] {
 const STATUS_TASKS = {
   UNVERIFIED: verifyParticipant,
   VERIFIED: suspendParticipant,
+  ADMITTED: suspendParticipant,
   SUSPENDED: reinstateParticipant,
 };
 
@@ -60,6 +61,9 @@ function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
     <div class="row">
       {(isMine || status === "UNVERIFIED") && (
         <TaskButton small variant="quiet" label={`${task.title} ${nameOf(row)}`} task={task} fixed={fixed} />
+      )}
+      {status === "ADMITTED" && (
+        <TaskButton small label={`Verify ${nameOf(row)}`} task={verifyParticipant} fixed={fixed} />
       )}
       {status === "VERIFIED" && (
         <TaskButton small label={`Roles of ${nameOf(row)}`} task={[grantRoles, revokeRoles]} fixed={fixed}>

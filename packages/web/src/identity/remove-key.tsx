@@ -1,4 +1,4 @@
-import { Download, Trash2 } from "lucide-preact";
+import { Trash2 } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useConnection } from "../account/account.ts";
 import type { StoredKey } from "../account/database.ts";
@@ -8,7 +8,7 @@ import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Checkbox } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
-import { downloadBackup } from "./key-parts.tsx";
+import { BackupButton } from "./backup-button.tsx";
 
 export function RemoveKeyButton({ stored }: { readonly stored: StoredKey }) {
   const connection = useConnection();
@@ -31,19 +31,17 @@ export function RemoveKeyButton({ stored }: { readonly stored: StoredKey }) {
       </Button>
       {isOpen && (
         <Dialog title={`Remove the key of ${stored.name}?`} onClose={close}>
+          <div>
+            <BackupButton stored={stored} />
+          </div>
           <Form submitLabel="Remove the key" variant="danger" onCancel={close} onSubmit={remove}>
             <p>
-              You will need the backup and its passphrase to sign in again. The backup does not contain
-              unfinished tasks or the secrets of sealed bids, so reveal your bids first. Machine keys and
-              chips stay in this browser until you clear its data.
+              You will need your passkey, or the backup and its passphrase, to sign in again. The backup does
+              not contain unfinished tasks or the secrets of sealed bids, so reveal your bids first. Machine
+              keys and chips stay in this browser until you clear its data.
             </p>
-            <div>
-              <Button icon={Download} onClick={() => downloadBackup(stored)}>
-                Download a backup
-              </Button>
-            </div>
             <Checkbox
-              label="I have a backup, or no longer need this key"
+              label="I have a passkey or a backup, or no longer need this key"
               required
               value={isSure}
               onChange={setSure}

@@ -15,7 +15,7 @@ export function RestoreForm({ onDone }: { readonly onDone: () => void }) {
     const { file, unlocked } = await backup.unlock();
     const holder = await findHolder(client, publicKeyOfFile(file));
     const known = storedKey(file.publicKey);
-    const name = (holder && nameOfHolder(holder)) ?? known?.name ?? "New participant";
+    const name = holder?.record.name ?? known?.name ?? (holder && nameOfHolder(holder)) ?? "New participant";
     const restored = { file, name, participant: holder && idToText("acct", holder.id), hasBackup: true };
     await saveKey(restored);
     if (holder !== undefined) return { stored: { ...known, ...restored }, unlocked };

@@ -32,7 +32,7 @@ export function RotateKeyButton({ stored }: { readonly stored: StoredKey }) {
     <NewKeyButton
       task={rotateKey}
       fileName={`${fileNameOf(stored.name)}-new.json`}
-      note="The file is the backup of your new key. This browser keeps both keys, and you sign with the old key's passphrase. Repeat this with the same file on each of your other chains."
+      note="The file is the backup of your new key. This browser keeps both keys, and you sign with the old key. Add a new passkey afterwards. Repeat this with the same file on each of your other chains."
       keep={keep}
       onDone={signInAgain}
     >

@@ -1,42 +1,20 @@
 /** The user chooses how long a session lasts and how much it may spend. */
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { parseMoney } from "@touchmark/client/text";
-import { DAY, Duration, HOUR } from "@touchmark/core";
-import { currencies } from "@touchmark/state";
+import { Duration } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import type { StoredKey } from "../account/database.ts";
-import { type SessionLimits, signIn } from "../account/sessions.ts";
+import { DEFAULT_LIMIT, readSessionChoices, type SessionLimits, signIn } from "../account/sessions.ts";
 import { currentChain } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
 import { DecimalField, Select } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Loaded } from "../ui/states.tsx";
 
-/** The first length that the network allows is the default. */
-const LENGTHS = [
-  { value: "week", label: "7 days", duration: 7n * DAY },
-  { value: "day", label: "1 day", duration: DAY },
-  { value: "hour", label: "1 hour", duration: HOUR },
-  { value: "month", label: "30 days", duration: 30n * DAY },
-];
 const NO_SESSION = { value: "none", label: "No session" };
-const DEFAULT_LIMIT = "500";
-/** A scope has at most this many spending limits (L-8). */
-const CURRENCIES_MAX = 16;
-
-async function readChoices(client: TaskClient) {
-  const [longest, { items }] = await Promise.all([
-    client.parameter("sessionMax"),
-    client.api.list(currencies, { limit: CURRENCIES_MAX }),
-  ]);
-  return {
-    lengths: LENGTHS.filter((it) => it.duration <= longest),
-    formats: await Promise.all(items.map((it) => client.currency(it.id))),
-  };
-}
 
 interface SessionFormProps {
   /** The key, or a function that stores and unlocks it when the form is submitted. */
@@ -51,7 +29,7 @@ interface SessionFormProps {
   readonly children?: ComponentChildren;
 }
 
-function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readChoices>>) {
+function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readSessionChoices>>) {
   const { stored, submitLabel = "Sign in", onDone, children, lengths, formats } = props;
   const [length, setLength] = useState(lengths[0]?.value ?? NO_SESSION.value);
   const [amounts, setAmounts] = useState<Readonly<Record<string, string>>>({});
@@ -79,8 +57,8 @@ function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readChoices>
           label="Session length"
           hint={
             duration === undefined
-              ? "Every task will ask for your passphrase."
-              : "Daily work needs no passphrase for this long."
+              ? "Every task will ask for your passkey or passphrase."
+              : "Daily work needs no passkey or passphrase for this long."
           }
           // In members mode, the session also signs in to the node.
           options={currentChain().access === "members" ? lengths : [...lengths, NO_SESSION]}
@@ -105,6 +83,6 @@ function Fields(props: SessionFormProps & Awaited<ReturnType<typeof readChoices>
 export function SessionForm(props: SessionFormProps) {
   const own = useClient();
   const { client = own } = props;
-  const choices = useLoad(() => readChoices(client), [client]);
+  const choices = useLoad(() => readSessionChoices(client), [client]);
   return <Loaded load={choices}>{(it) => <Fields {...props} {...it} />}</Loaded>;
 }

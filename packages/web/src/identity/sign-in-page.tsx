@@ -13,6 +13,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { ChannelSignIn } from "./channel-sign-in.tsx";
 import { SecureContext } from "./key-parts.tsx";
+import { PasskeySignIn } from "./passkey-controls.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
 import { RestoreForm } from "./restore-form.tsx";
 import { SessionForm } from "./session-form.tsx";
@@ -56,17 +57,16 @@ export function SignInPage() {
   const registered = storedKeys.value.filter((it) => !isApplicant(it));
   const isApplying = registered.length < storedKeys.value.length;
   return (
-    <Page
-      narrow
-      title="Sign in"
-      description="Touchmark has no passwords on a server. You sign in with your own key."
-    >
+    <Page narrow title="Sign in">
       <SecureContext>
         {isApplying && (
           <Notice>
             This browser has an application. <a href="/join">See its status</a>.
           </Notice>
         )}
+        <Card key="passkey" title="Passkey">
+          <PasskeySignIn onDone={leave} />
+        </Card>
         {registered.map((stored) => (
           <StoredKeyCard key={stored.file.publicKey} stored={stored} onDone={leave} />
         ))}
@@ -74,8 +74,8 @@ export function SignInPage() {
           <RestoreForm onDone={leave} />
         </Card>
         <p class="muted small">
-          New here? <a href="/join">Join the network</a>. If you have lost your key or passphrase, ask your
-          registrar to recover your account.
+          New here? <a href="/join">Create an account</a>. If you have lost your passkey and your backup, ask
+          your registrar to recover your account.
         </p>
       </SecureContext>
     </Page>

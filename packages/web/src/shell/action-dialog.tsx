@@ -5,10 +5,11 @@ import type { Op } from "@touchmark/state";
 import type { Progress, Summary } from "@touchmark/tasks";
 import { KeyRound } from "lucide-preact";
 import type { ComponentChildren } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useRef } from "preact/hooks";
 import { useMe } from "../account/account.ts";
 import { type ActionStep, closeAction, reportInterruptedAction, shownAction } from "../account/action.tsx";
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
+import { useUnlockFields } from "../account/unlock-fields.tsx";
 import { chainText, savedChannels } from "../network/chains.ts";
 import { OperationView } from "../records/operation-view.tsx";
 import { FixButton } from "../tasks/suggestions.tsx";
@@ -17,7 +18,6 @@ import { CodeText } from "../ui/code-text.tsx";
 import { Details } from "../ui/details.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
-import { TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { ErrorNotice, Spinner } from "../ui/states.tsx";
@@ -26,8 +26,7 @@ import "./action-dialog.css";
 
 const PASSPHRASE_REASONS: Readonly<Record<PassphraseReason, string>> = {
   noSession: "It unlocks your participant key for this task only.",
-  outOfScope:
-    "Your session may not sign this. The passphrase unlocks your participant key for this task only.",
+  outOfScope: "Your session may not sign this. Your participant key is unlocked for this task only.",
   overLimit:
     "This is above your session's spending limit, so nothing was paid. Your participant key can sign it.",
 };
@@ -96,9 +95,9 @@ function ReviewStep({
 }: Extract<ActionStep, { readonly kind: "review" }> & { readonly actor: string }) {
   const { summaries, ops, signedBy, passphrase } = review;
   const isVerified = useMe()?.isVerified ?? false;
-  const [text, setText] = useState("");
+  const unlocking = useUnlockFields(passphrase?.methods, passphrase && PASSPHRASE_REASONS[passphrase.reason]);
   const sign = async () => {
-    await passphrase?.unlock(text);
+    await passphrase?.unlock(unlocking.passphrase);
     answer(true);
   };
   return (
@@ -114,18 +113,7 @@ function ReviewStep({
       <SignedDetails label="What you sign now" ops={ops} isOpen={summaries.length === 0 && isVerified}>
         You sign with {SIGNERS[signedBy]}.
       </SignedDetails>
-      {passphrase && (
-        <TextField
-          label="Passphrase"
-          type="password"
-          autoComplete="current-password"
-          required
-          value={text}
-          onChange={setText}
-          hint={PASSPHRASE_REASONS[passphrase.reason]}
-        />
-      )}
-
+      {unlocking.fields}
       <p class="with-icon muted small">
         <KeyRound size={16} />
         <span>

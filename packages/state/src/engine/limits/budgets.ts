@@ -7,7 +7,7 @@
 import { binary, boolean, DAY, HOUR, type Id, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema } from "../../records/fields.ts";
-import { acct, type Participant, participants } from "../../records/identity.ts";
+import { acct, limitFor, type Participant, participants } from "../../records/identity.ts";
 import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/parameters.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties } from "../../store/visibility.ts";
@@ -76,7 +76,8 @@ export const storageLimits = keyspace(
 /** A participant's daily budget or state quota, in bytes. */
 export function storageLimitOf(state: StateView, account: Id<"acct"> | undefined, name: LimitName): number {
   const { number, defaultValue } = PARAMETERS[name];
-  const general = Number(state.get(parameters, number)?.value ?? defaultValue);
+  const value = Number(state.get(parameters, number)?.value ?? defaultValue);
+  const general = limitFor(account && state.get(participants, account), name, value);
   const raised = account === undefined ? undefined : state.get(storageLimits, account);
   return Math.max(general, raised?.[name] ?? 0) * MIB;
 }
@@ -115,10 +116,10 @@ function blockOverhead(state: StateView): number {
 }
 
 export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Array): Allowance {
-  // Anyone can create accounts that no registrar has verified, so they share the budget of unregistered keys.
-  const wasVerified =
-    charged !== undefined && state.get(participants, charged.account)?.memberSince !== undefined;
-  const payer = wasVerified ? charged : undefined;
+  // Anyone can create accounts that no registrar has accepted, so they share the budget of unregistered keys.
+  const participant = charged && state.get(participants, charged.account);
+  const wasAccepted = participant?.memberSince !== undefined || participant?.registrar !== undefined;
+  const payer = wasAccepted ? charged : undefined;
   const bytesPerDay = bytesPerDayOf(state, payer);
   const regular: Budget[] = [{ id: { payer, isReserve: false, key: undefined }, bytesPerDay }];
   // ADR 39: one stolen key must not be able to stop the others.

@@ -40,11 +40,11 @@ import {
   subjectOwner,
   VERSION_IMAGES_MAX,
 } from "../../records/files.ts";
-import { acct } from "../../records/identity.ts";
+import { acct, limitFor } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { keepGrantees } from "../file-lifecycle/grants.ts";
-import { requireVerified } from "../identity/guards.ts";
+import { requireCustomer, requireVerified } from "../identity/guards.ts";
 import { CUSTODY_CODES, putCustody } from "./custody.ts";
 import { requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
 
@@ -105,15 +105,15 @@ export const register = operation({
   name: "file.register",
   number: 1100,
   fields: registrationFields,
-  who: "Any verified participant",
+  who: "Any verified participant or admitted customer",
   description:
     "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian, and a copy of the key for its owner.",
   codes: ["STORAGE_QUOTA", ...CUSTODY_CODES],
   events: [registered],
   run(ctx, fields) {
     const { size } = fields;
-    requireVerified(ctx, ctx.acting);
-    const quota = ctx.parameter("storageQuotaMiB") * MIB;
+    const owner = requireCustomer(ctx, ctx.acting);
+    const quota = limitFor(owner, "storageQuotaMiB", ctx.parameter("storageQuotaMiB")) * MIB;
     check(addToCounter(ctx, storageUsage, ctx.acting, chargeFor(size)) <= quota, "STORAGE_QUOTA", {
       size,
       quota,

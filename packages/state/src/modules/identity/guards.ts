@@ -16,6 +16,7 @@ import {
   delegations,
   hasRole,
   isCustomer,
+  limitFor,
   type Machine,
   machines,
   type Participant,
@@ -53,7 +54,7 @@ export function requireVerified(ctx: Context, id: Id<"acct">): Participant {
   return participant;
 }
 
-/** Returns the participant if it is verified or admitted. Use it for what a private customer may do. */
+/** I-17: returns the participant if it is verified or admitted. Use it for what a private customer may do. */
 export function requireCustomer(ctx: Context, id: Id<"acct">): Participant {
   const participant = ctx.require(participants, id);
   check(isCustomer(participant), "NOT_VERIFIED");
@@ -62,8 +63,8 @@ export function requireCustomer(ctx: Context, id: Id<"acct">): Participant {
 
 /** Counts one more unfinished record, such as a lot or a hold, against the `openObjectsMax` limit. */
 export function openObject(ctx: Context, id: Id<"acct">): void {
-  requireNotClosed(ctx, id);
-  check(usageOf(ctx, id).openObjects < ctx.parameter("openObjectsMax"), "TOO_MANY_OPEN");
+  const max = limitFor(requireNotClosed(ctx, id), "openObjectsMax", ctx.parameter("openObjectsMax"));
+  check(usageOf(ctx, id).openObjects < max, "TOO_MANY_OPEN");
   changeUsage(ctx, id, "openObjects", 1);
 }
 

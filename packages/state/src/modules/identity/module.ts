@@ -1,6 +1,7 @@
 import type { Module } from "../../engine/module.ts";
 import * as approvals from "./approvals.ts";
 import * as credentials from "./credentials.ts";
+import { admitCustomer } from "./customers.ts";
 import * as delegations from "./delegations.ts";
 import * as equipment from "./equipment.ts";
 import { reportCondition } from "./machine-conditions.ts";
@@ -16,6 +17,7 @@ export const identityModule = {
   name: "identity",
   operations: {
     "participant.register": participants.registerParticipant,
+    "participant.admit": admitCustomer,
     "participant.verify": participants.verifyParticipant,
     "participant.grant": participants.grantRole,
     "participant.withdraw": participants.withdrawRole,

@@ -31,6 +31,7 @@ import {
   acct,
   type GrantedRole,
   hasRole,
+  isCustomer,
   newParticipant,
   type Participant,
   participants,
@@ -109,13 +110,15 @@ export const verifyParticipant = operation({
   fields: { participant: acct },
   who: "A registrar",
   description:
-    "Verify a self-registered participant and become its registrar. You must be independent of the participant.",
+    "Verify a self-registered participant or an admitted customer, and become its registrar. You must be independent of the participant.",
   events: [participantVerified],
   by: ["key"],
   run(ctx, { participant: id }) {
     const registrar = requireRole(ctx, ctx.acting, "registrar");
     const { status, legalDigest, name } = ctx.require(participants, id);
-    check(status === "UNVERIFIED", "WRONG_STATUS", { expected: "UNVERIFIED" });
+    check(status === "UNVERIFIED" || status === "ADMITTED", "WRONG_STATUS", {
+      expected: "UNVERIFIED or ADMITTED",
+    });
     requireIndependent(ctx, ctx.acting, id);
     // The independence check ignores unverified legal digests, so compare this one directly.
     check(!equalBytes(legalDigest, registrar.legalDigest), "NOT_INDEPENDENT");
@@ -383,8 +386,8 @@ function imposeSuspension(
   by: Id<"acct"> | undefined,
 ): void {
   const { status } = ctx.require(participants, id);
-  check(status === "VERIFIED" || status === "UNVERIFIED", "WRONG_STATUS", {
-    expected: "VERIFIED or UNVERIFIED",
+  check(status === "VERIFIED" || status === "UNVERIFIED" || status === "ADMITTED", "WRONG_STATUS", {
+    expected: "VERIFIED or UNVERIFIED or ADMITTED",
   });
   updateParticipant(ctx, id, { status: "SUSPENDED", suspendedFrom: status, suspendedUntil: until });
   revokeSessions(ctx, id);
@@ -397,13 +400,13 @@ export const suspendParticipant = operation({
   fields: { participant: acct },
   who: "The participant's registrar",
   description:
-    "Suspend a verified participant for the period in the `suspensionTerm` parameter and revoke its sessions. You cannot suspend it again until the same period has passed after the scheduled end.",
+    "Suspend a verified or admitted participant for the period in the `suspensionTerm` parameter and revoke its sessions. You cannot suspend it again until the same period has passed after the scheduled end.",
   codes: ["COOLDOWN"],
   events: [participantSuspended],
   by: ["key"],
   run(ctx, { participant: id }) {
     const { status, suspensionBarredUntil } = requireActingRegistrarOf(ctx, id);
-    check(status === "VERIFIED", "WRONG_STATUS", { expected: "VERIFIED" });
+    check(isCustomer({ status }), "WRONG_STATUS", { expected: "VERIFIED or ADMITTED" });
     // Otherwise back-to-back suspensions would amount to an indefinite one without a proposal.
     const isCooledDown = suspensionBarredUntil === undefined || ctx.now > suspensionBarredUntil;
     check(isCooledDown, "COOLDOWN");

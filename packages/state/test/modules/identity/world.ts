@@ -36,6 +36,13 @@ export function registration(ledger: Ledger, name: string, registrar: string | u
   return { kind: "participant.register", key, proof, legalDigest, name, country: "DE" } as const;
 }
 
+/** The admission of a customer by Reg. */
+export function admission(ledger: Ledger, name: string, digest = digestOf(`salted data of ${name}`)) {
+  const binding = firstKeyBinding({ legalDigest: digest, name: undefined, country: "DE" }, ledger.id("Reg"));
+  const proof = proofOf(ledger, "participant", name, binding);
+  return { kind: "participant.admit", key: keyOf(name), proof, digest, country: "DE" } as const;
+}
+
 /** The `key` and `proof` fields of a new key for an existing participant. */
 export function newKey(ledger: Ledger, account: Id<"acct">, key: string) {
   return { key: keyOf(key), proof: proofOf(ledger, "participant", key, account) };

@@ -55,6 +55,14 @@ function registration(world: World): WalkAction {
   return isSelfRegistration ? { sender: key, op } : world.by(registrar, op);
 }
 
+function admission(world: World): WalkAction | undefined {
+  if (world.all(participants).length > PARTICIPANTS_MAX) return undefined;
+  const [registrar, digest, country] = [world.withRole("registrar"), world.digest(), "DE"];
+  const binding = firstKeyBinding({ legalDigest: digest, name: undefined, country }, registrar);
+  const { key, proof } = world.provePossession(world.newKey(), "participant", binding);
+  return world.by(registrar, { kind: "participant.admit", key, proof, digest, country });
+}
+
 function pickParticipant(
   world: World,
   matches: (it: Participant, id: Id<"acct">) => boolean,
@@ -310,12 +318,13 @@ function isSuspendable(world: World, it: Participant, id: Id<"acct">): boolean {
 export const identityActions: ActionTable<keyof (typeof identityModule)["operations"]> = {
   ...machineActions,
   "participant.register": [2, registration],
+  "participant.admit": [1, admission],
   "participant.verify": [
     2,
     (world) =>
       byRegistrar(
         world,
-        pickParticipant(world, (it) => it.status === "UNVERIFIED"),
+        pickParticipant(world, (it) => it.status === "UNVERIFIED" || it.status === "ADMITTED"),
         (participant) => ({ kind: "participant.verify", participant }),
       ),
   ],

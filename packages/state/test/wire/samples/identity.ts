@@ -25,6 +25,7 @@ const condition = { level: "fault", code: "E7", text: "Spindle overload", observ
 export const identitySamples: Samples = {
   operations: [
     { kind: "participant.register", key, proof, ...registered },
+    { kind: "participant.admit", key, proof, digest, country: "DE" },
     { kind: "participant.verify", participant: ada },
     { kind: "participant.grant", participant: ada, role: "maker", until },
     { kind: "participant.withdraw", participant: ada, role: "maker" },

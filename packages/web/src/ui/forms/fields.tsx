@@ -47,6 +47,7 @@ export interface ValueProps<T> extends FieldProps {
 /** Preact's types accept a union of attribute objects, but not one object with a union as its `type`. */
 const INPUT_TYPES = {
   text: { type: "text" },
+  email: { type: "email" },
   password: { type: "password" },
   search: { type: "search" },
   date: { type: "date" },

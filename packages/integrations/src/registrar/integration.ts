@@ -1,0 +1,152 @@
+/** I-18: a registrar's applications, email confirmation, passkeys and personal data. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { InputError } from "@touchmark/client";
+import { publicKeyOfFile } from "@touchmark/client/keys";
+import { MILLISECOND, Nanos } from "@touchmark/core";
+import { isCustomer, participants } from "@touchmark/state";
+import { requireOwnRole } from "@touchmark/tasks";
+import {
+  OPEN_ROUTES,
+  operationNamed,
+  PASSKEYS_MAX,
+  SIGNED_ROUTES,
+  sessionOfKey,
+} from "@touchmark/tasks/identity";
+import { HttpError } from "../server/http-error.ts";
+import type { Integration, ServerContext } from "../server/integration.ts";
+import { Applications } from "./applications.ts";
+import { CODE_VALID_MINUTES, EmailCodes } from "./email-codes.ts";
+import { erasePerson } from "./erasure.ts";
+import { smtpMailer } from "./mailer.ts";
+import { Passkeys } from "./passkeys.ts";
+import { People } from "./people.ts";
+import type { Registrar } from "./registrar.ts";
+import {
+  accountOfKey,
+  addOpenRoute,
+  addSignedRoute,
+  requireRegistrarKey,
+  requireRegistrarReader,
+} from "./routes.ts";
+import { readRegistrarSettings } from "./settings.ts";
+
+const MAINTENANCE_INTERVAL_MS = 15_000;
+
+function timeOf(ms: number): Nanos {
+  return Nanos.of(BigInt(ms) * MILLISECOND);
+}
+
+/** A server on the internet must not hold a key that can verify participants, grant roles or start recoveries. */
+async function requireAdmissionKey({ client }: ServerContext): Promise<void> {
+  await requireOwnRole(client, "registrar");
+  const session = await sessionOfKey(client, await client.publicKey());
+  const [only, other] = session?.record.ops ?? [];
+  if (only === operationNamed("participant.admit") && other === undefined) return;
+  throw new InputError(
+    "the registrar's server needs a session key that can only admit customers",
+    "Create one with `touchmark participant session create server --allow participant.admit --read --expires 90d`, and pass --as server.",
+    "NOT_PERMITTED",
+  );
+}
+
+function addSignUpRoutes({ server, settings, codes, mailer }: Registrar, applications: Applications): void {
+  const { admitsCustomers, origins, codesPerClientPerHour: max } = settings;
+  addOpenRoute(server, OPEN_ROUTES.policy, () => ({ admitsCustomers, origins }));
+  addOpenRoute(server, OPEN_ROUTES.sendCode, async ({ email }, { request }) => {
+    const { ticket, code } = codes.issue(email, { ip: request.ip, max }, Date.now());
+    // The mail has no text that the caller chose, so it cannot carry spam.
+    const text = `Your code is ${code}. It is valid for ${CODE_VALID_MINUTES} minutes.\n\nEnter it only at ${origins[0]} or in the touchmark command. If you did not ask for it, ignore this email.`;
+    await mailer.send({ to: email, subject: `Your Touchmark code is ${code}`, text });
+    return { ticket };
+  });
+  addOpenRoute(server, OPEN_ROUTES.checkCode, (confirmation) => {
+    applications.checkCode(confirmation);
+    return {};
+  });
+  addSignedRoute(server, SIGNED_ROUTES.apply, async (it, key) => ({
+    account: await applications.apply(it, key),
+  }));
+}
+
+function addReviewRoutes({ server, people }: Registrar, applications: Applications): void {
+  addSignedRoute(server, SIGNED_ROUTES.applications, async (_, signer) => {
+    await requireRegistrarReader(server, signer);
+    await applications.advanceAll("business");
+    const items = people.waiting("business").flatMap(({ key, email, details, receivedAtMs }) => {
+      if (details.kind !== "business") return [];
+      const { kind: _kind, ...fields } = details;
+      return [{ key, email, receivedAt: timeOf(receivedAtMs), ...fields }];
+    });
+    return { items };
+  });
+  addSignedRoute(server, SIGNED_ROUTES.reject, async ({ key, reason }, signer) => {
+    await requireRegistrarKey(server, signer);
+    return { isNotified: await applications.reject(key, reason) };
+  });
+}
+
+function addPasskeyRoutes({ server, people, passkeys }: Registrar): void {
+  addOpenRoute(server, OPEN_ROUTES.challenge, () => ({ challenge: passkeys.newChallenge(Date.now()) }));
+  addOpenRoute(server, OPEN_ROUTES.releaseKey, async (assertion) => {
+    const { wrapped, account } = await passkeys.authenticate(assertion, Date.now());
+    return { wrapped, name: people.find({ key: publicKeyOfFile(wrapped), account })?.details.name };
+  });
+  addSignedRoute(server, SIGNED_ROUTES.addPasskey, async (passkey, key) => {
+    const account = await accountOfKey(server, key);
+    if (account === undefined || !isCustomer(await server.client.require(participants, account)))
+      throw new HttpError(403, "NOT_VERIFIED", "Only an admitted or verified participant can add a passkey.");
+    people.addPasskey({ ...(await passkeys.verifyNew(passkey, key)), account }, PASSKEYS_MAX);
+    return {};
+  });
+}
+
+function addPersonalDataRoutes({ server, people }: Registrar): void {
+  addSignedRoute(server, SIGNED_ROUTES.exportData, async (_, key) => {
+    const subject = { key, account: await accountOfKey(server, key) };
+    const found = people.find(subject);
+    return {
+      person: found && { email: found.email, receivedAt: timeOf(found.receivedAtMs), details: found.details },
+      passkeys: people.passkeysOf(subject).map((it) => it.wrapped),
+    };
+  });
+  addSignedRoute(server, SIGNED_ROUTES.erase, async (_, key) => {
+    erasePerson(people, { key, account: await accountOfKey(server, key) });
+    return {};
+  });
+}
+
+/** Finishes whatever a crash, an outage or the ledger's rate limit interrupted. */
+async function maintain({ people, codes }: Registrar, applications: Applications, signal: AbortSignal) {
+  while (!signal.aborted) {
+    people.finishErasures();
+    codes.prune(Date.now());
+    await applications.advanceAll("business");
+    // The pause also follows a failure, because each refused admission uses up some of the key's budget.
+    await applications
+      .advanceAll("customer")
+      .finally(() => sleep(MAINTENANCE_INTERVAL_MS, undefined, { signal }).catch(() => undefined));
+  }
+}
+
+export const registrar: Integration = {
+  name: "registrar",
+  scopes: {},
+  configure(config, serverSettings) {
+    if (config.keys().length === 0) return () => undefined;
+    const settings = readRegistrarSettings(config, serverSettings);
+    return async (server) => {
+      await requireAdmissionKey(server);
+      const mailer = await smtpMailer(settings.smtp);
+      const people = new People(serverSettings.dataDirectory);
+      server.onStop(() => people.db.close());
+      const [codes, passkeys] = [new EmailCodes(people.db), new Passkeys(people, settings.origins)];
+      const parts = { server, settings, people, codes, passkeys, mailer };
+      const applications = new Applications(parts);
+      addSignUpRoutes(parts, applications);
+      addReviewRoutes(parts, applications);
+      addPasskeyRoutes(parts);
+      addPersonalDataRoutes(parts);
+      server.background("applications", (signal) => maintain(parts, applications, signal));
+    };
+  },
+};

@@ -1,0 +1,49 @@
+/** I-16: a registrar admits private customers, usually with a session key on its integration server. */
+
+import { digestSchema, HOUR, Nanos } from "@touchmark/core";
+import { levelAt } from "../../engine/limits/budgets.ts";
+import { type Context, chainDigest, operation } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { countryCode } from "../../records/fields.ts";
+import { admissionUsage, newParticipant, participants, publicKey } from "../../records/identity.ts";
+import { requireRole } from "./guards.ts";
+import { claimKey, firstKeyBinding, proofSchema } from "./key-registry.ts";
+import { participantRegistered } from "./participants.ts";
+
+/** A leaky bucket that holds one hour's admissions. All keys of a registrar share it. */
+function countAdmission(ctx: Context): void {
+  const max = ctx.parameter("admissionsPerHour");
+  check(max > 0, "ADMISSION_LIMIT", { max });
+  const level = levelAt(ctx.get(admissionUsage, ctx.acting), ctx.now) + HOUR / BigInt(max);
+  check(level <= HOUR, "ADMISSION_LIMIT", { max });
+  ctx.put(admissionUsage, ctx.acting, Nanos.of(ctx.now + level));
+}
+
+export const admitCustomer = operation({
+  name: "participant.admit",
+  number: 2600,
+  fields: { key: publicKey, proof: proofSchema, digest: digestSchema, country: countryCode },
+  who: "A registrar, with its key or a session",
+  description:
+    "Admit a private customer with a new key and a proof of possession. `digest` is a salted digest of the personal data. The account has no name and small quotas. The `admissionsPerHour` parameter limits each registrar.",
+  codes: ["ADMISSION_LIMIT"],
+  events: [participantRegistered],
+  by: ["key", "session"],
+  run(ctx, { key, proof, digest, country }) {
+    const by = ctx.acting;
+    requireRole(ctx, by, "registrar");
+    countAdmission(ctx);
+    const id = ctx.newId("acct");
+    const binding = firstKeyBinding({ legalDigest: digest, name: undefined, country }, by);
+    claimKey(ctx, { algorithm: "ed25519", key, record: { kind: "participant", id }, binding, proof });
+    // Hashed again, so that an account that is verified later cannot have the legal digest of a business.
+    const profile = {
+      key,
+      legalDigest: chainDigest(ctx.chain, "customer", digest),
+      name: undefined,
+      country,
+    };
+    ctx.put(participants, id, newParticipant({ ...profile, status: "ADMITTED", registrar: by }));
+    ctx.emit(participantRegistered, { participant: id, ...profile, by });
+  },
+});

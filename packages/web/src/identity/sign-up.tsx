@@ -1,0 +1,263 @@
+/** Creates an account in place, and signs in: an email code first, then a passkey or a passphrase. */
+import { InputError } from "@touchmark/client";
+import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
+import { idToText, type SecretKey } from "@touchmark/core";
+import type { Role } from "@touchmark/state";
+import { participantName, type TaskClient } from "@touchmark/tasks";
+import {
+  checkSignUp,
+  confirmEmail,
+  type EmailConfirmation,
+  listRegistrarServers,
+  type NewPasskey,
+  type RegistrarServer,
+  type SentCode,
+  type SignUpProfile,
+  sendEmailCode,
+  signUp,
+} from "@touchmark/tasks/identity";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { useClient } from "../account/account.ts";
+import type { StoredKey } from "../account/database.ts";
+import { createPasskey, NO_PRF } from "../account/passkeys.ts";
+import { Read } from "../account/reads.tsx";
+import { signInWithDefaults } from "../account/sessions.ts";
+import { saveKey, updateKey } from "../account/stored-keys.ts";
+import { callDevnet, isDevnet } from "../network/devnet.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { Button } from "../ui/button.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
+import { Form } from "../ui/forms/form.tsx";
+import { useForm } from "../ui/forms/use-form.ts";
+import { Notice } from "../ui/notice.tsx";
+import { countryOptions } from "./countries.ts";
+import { checkedPassphrase, downloadBackup, NewPassphraseFields, SecureContext } from "./key-parts.tsx";
+import { acceptsPasskeys, HostNote } from "./passkey-controls.tsx";
+import { RolesField } from "./roles.tsx";
+
+interface SignUpProps {
+  /** If the page has already asked for the name or the country, this form does not. */
+  readonly name?: string | undefined;
+  readonly country?: string | undefined;
+  /** Applies for review, with a public name. */
+  readonly isBusiness?: boolean;
+  /** Called once the new account is signed in. */
+  readonly onDone?: (() => void) | undefined;
+}
+
+interface NamedServer extends RegistrarServer {
+  readonly name: string;
+}
+
+interface Started {
+  readonly server: RegistrarServer;
+  readonly profile: SignUpProfile;
+  readonly sent: SentCode;
+}
+
+/** What an attempt has achieved, so that a retry makes neither a second key nor a second passkey. */
+interface Progress {
+  confirmation?: EmailConfirmation;
+  key?: { readonly secret: SecretKey; readonly stored: StoredKey; readonly passkey: NewPasskey | undefined };
+}
+
+/** The key is stored before any server learns of it. */
+async function createKey({ server, profile, sent }: Started, passphrase: string | undefined) {
+  const secret = newKey();
+  const owner = { registrar: server.participant, label: sent.email };
+  const passkey = passphrase === undefined ? await createPasskey(secret, owner) : undefined;
+  const file = passkey?.wrapped ?? (await encryptKeyFile(secret, passphrase));
+  const stored = { file, passkey: passkey?.wrapped, name: profile.name.trim(), hasBackup: false };
+  await saveKey(stored);
+  return { secret, stored, passkey };
+}
+
+function TestMailboxLink() {
+  const viewer = valueOfLoad(useLoad(() => callDevnet<{ url: string }>("GET", "/mail-viewer"), []));
+  return (
+    <Notice>
+      This test network sends no real email. Your code is in the{" "}
+      <a href={viewer?.url} target="_blank" rel="noreferrer">
+        test mailbox
+      </a>
+      .
+    </Notice>
+  );
+}
+
+interface CodeStepProps extends Pick<SignUpProps, "onDone"> {
+  readonly started: Started;
+  readonly onBack: () => void;
+}
+
+function useCreateAccount({ started, onDone }: CodeStepProps) {
+  const [client, progress] = [useClient(), useRef<Progress>({}).current];
+  const [isWaiting, setWaiting] = useState(false);
+  const create = async (code: string, passphrase: string | undefined): Promise<void> => {
+    const { server, profile, sent } = started;
+    progress.confirmation ??= await confirmEmail(client, server, sent, code);
+    progress.key ??= await createKey(started, passphrase);
+    const [{ secret, stored, passkey }, { confirmation }] = [progress.key, progress];
+    const signer = signerOf(secret);
+    const account = await signUp(client, { ...profile, server, confirmation, signer, passkey });
+    if (passkey === undefined) await downloadBackup(stored);
+    if (account !== undefined) return await signInWithDefaults(stored, signer, onDone);
+    await updateKey(stored, { waitsFor: idToText("acct", server.participant) });
+    setWaiting(true);
+  };
+  return { create, isWaiting };
+}
+
+function CodeStep(props: CodeStepProps) {
+  const { server, sent } = props.started;
+  const [draft, bind] = useForm({ code: "", passphrase: { text: "", repeated: "" } });
+  const [usesPasskey, setUsesPasskey] = useState(acceptsPasskeys(server));
+  const { create, isWaiting } = useCreateAccount(props);
+  const step = useRef<HTMLDivElement>(null);
+  // This step replaces the button that had the focus.
+  useEffect(() => step.current?.querySelector("input")?.focus(), []);
+  const submit = () =>
+    create(draft.code, usesPasskey ? undefined : checkedPassphrase(draft.passphrase)).catch(
+      (error: unknown) => {
+        if (error instanceof InputError && error.code === NO_PRF) setUsesPasskey(false);
+        throw error;
+      },
+    );
+  if (isWaiting)
+    return (
+      <Notice title="Your account is not ready yet">
+        We will email {sent.email} as soon as you can sign in.
+      </Notice>
+    );
+  return (
+    <div ref={step} class="stack">
+      <Form
+        submitLabel={usesPasskey ? "Create account with a passkey" : "Create account and download the backup"}
+        busyLabel="Creating your account…"
+        onSubmit={submit}
+      >
+        {isDevnet() && <TestMailboxLink />}
+        <TextField
+          label="Code from the email"
+          hint={`We sent it to ${sent.email}.`}
+          inputMode="numeric"
+          autoComplete="one-time-code"
+          required
+          {...bind("code")}
+        />
+        {!usesPasskey && <NewPassphraseFields {...bind("passphrase")} />}
+        <p class="muted small">
+          {usesPasskey
+            ? "A passkey signs you in with your fingerprint, face or PIN, also on your other devices. "
+            : "Keep the backup file. You need it and the passphrase on another device. "}
+          <HostNote />
+        </p>
+      </Form>
+      <div class="row">
+        {acceptsPasskeys(server) && (
+          <Button small variant="quiet" onClick={() => setUsesPasskey(!usesPasskey)}>
+            {usesPasskey ? "Use a passphrase instead" : "Use a passkey instead"}
+          </Button>
+        )}
+        <Button small variant="quiet" onClick={props.onBack}>
+          Get a new code
+        </Button>
+      </div>
+    </div>
+  );
+}
+
+function Steps({
+  servers,
+  ...props
+}: SignUpProps & { readonly servers: readonly [NamedServer, ...NamedServer[]] }) {
+  const [client, { isBusiness = false }] = [useClient(), props];
+  const countries = useMemo(() => [{ value: "", label: "Choose a country" }, ...countryOptions()], []);
+  const roles: readonly Role[] = [];
+  const [draft, bind] = useForm({
+    name: "",
+    email: "",
+    country: "",
+    legalId: "",
+    url: servers[0].url,
+    roles,
+  });
+  const [started, setStarted] = useState<Started>();
+  const server = servers.find((it) => it.url === draft.url) ?? servers[0];
+  const send = async (): Promise<void> => {
+    const business = isBusiness
+      ? { legalId: draft.legalId.trim() || undefined, roles: draft.roles }
+      : undefined;
+    const profile = { name: props.name ?? draft.name, country: props.country ?? draft.country, business };
+    if (profile.name.trim() === "") throw new InputError("your name is missing", "Enter it above.");
+    await checkSignUp(client, profile);
+    setStarted({ server, profile, sent: await sendEmailCode(client, server, draft.email) });
+  };
+  if (started !== undefined)
+    return <CodeStep started={started} onDone={props.onDone} onBack={() => setStarted(undefined)} />;
+  return (
+    <Form submitLabel="Email me a code" busyLabel="Sending…" onSubmit={send}>
+      {props.name === undefined && (
+        <TextField
+          label={isBusiness ? "Business name" : "Your name"}
+          autoComplete={isBusiness ? "organization" : "name"}
+          required
+          {...bind("name")}
+        />
+      )}
+      <TextField label="Email address" type="email" autoComplete="email" required {...bind("email")} />
+      {props.country === undefined && (
+        <Select label="Country" required options={countries} {...bind("country")} />
+      )}
+      {isBusiness && (
+        <>
+          <TextField label="Register number" hint="Optional." example="HRB 12345" {...bind("legalId")} />
+          <RolesField
+            label="Roles to ask for"
+            hint="You need no role to order products."
+            {...bind("roles")}
+          />
+        </>
+      )}
+      {servers.length > 1 && (
+        <Select
+          label="Registrar"
+          options={servers.map((it) => ({ value: it.url, label: it.name }))}
+          {...bind("url")}
+        />
+      )}
+      <p class="muted small">
+        {isBusiness
+          ? `The registrar (${server.name}) checks your application. Your business name and country become public and permanent.`
+          : `Only the registrar (${server.name}) keeps your name and email address, and you can erase them at any time. Your country is public.`}
+      </p>
+    </Form>
+  );
+}
+
+async function readServers(client: TaskClient, isBusiness: boolean): Promise<readonly NamedServer[]> {
+  const open = (await listRegistrarServers(client)).filter((it) => isBusiness || it.admitsCustomers);
+  const sorted = open.toSorted((a, b) => Number(acceptsPasskeys(b)) - Number(acceptsPasskeys(a)));
+  return await Promise.all(
+    sorted.map(async (it) => ({ ...it, name: await participantName(client, it.participant) })),
+  );
+}
+
+export function SignUp(props: SignUpProps) {
+  const { isBusiness = false } = props;
+  return (
+    <SecureContext>
+      <Read read={(client) => readServers(client, isBusiness)} inputs={[isBusiness]}>
+        {([first, ...others]) =>
+          first === undefined ? (
+            <Notice tone="warning" title="New accounts cannot be created right now">
+              No registrar's server is answering. Try again later.
+            </Notice>
+          ) : (
+            <Steps {...props} servers={[first, ...others]} />
+          )
+        }
+      </Read>
+    </SecureContext>
+  );
+}
