@@ -10,15 +10,15 @@ export {
   ACCESS_MODES,
   type Access,
   apiUrl,
-  mailViewerUrl,
-  webUrl,
   CURRENCY,
   createDevnet,
   type Devnet,
   existingDevnet,
+  mailViewerUrl,
   nodeHome,
   openDevnet,
   openFollower,
+  webUrl,
 } from "./devnet-home.ts";
 export { giveMoney } from "./faucet.ts";
 export type { DevnetMail } from "./mail.ts";

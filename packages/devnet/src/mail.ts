@@ -37,10 +37,18 @@ function pageOf(mails: readonly DevnetMail[]): string {
 ${articles.join("") || "<p>No email yet.</p>"}</main></html>`;
 }
 
-function respond(mails: readonly DevnetMail[], { url = "", headers }: IncomingMessage, response: ServerResponse) {
+function respond(
+  mails: readonly DevnetMail[],
+  { url = "", headers }: IncomingMessage,
+  response: ServerResponse,
+) {
   const send = (status: number, type: string, body: string): void => {
     const policy = "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'";
-    response.writeHead(status, { "content-type": type, "cache-control": "no-store", "content-security-policy": policy });
+    response.writeHead(status, {
+      "content-type": type,
+      "cache-control": "no-store",
+      "content-security-policy": policy,
+    });
     response.end(body);
   };
   // Every website can reach a loopback port by DNS rebinding.
@@ -52,7 +60,10 @@ function respond(mails: readonly DevnetMail[], { url = "", headers }: IncomingMe
 
 /** The mail stays in memory, so that the devnet's directory never holds an address. Returns the stop function. */
 export async function startMail(devnet: Devnet): Promise<() => void> {
-  const [{ SMTPServer }, { default: PostalMime }] = await Promise.all([import("smtp-server"), import("postal-mime")]);
+  const [{ SMTPServer }, { default: PostalMime }] = await Promise.all([
+    import("smtp-server"),
+    import("postal-mime"),
+  ]);
   /** The newest first. */
   const mails: DevnetMail[] = [];
   const receive = async (raw: Buffer, to: string): Promise<void> => {
@@ -83,7 +94,11 @@ export async function startMail(devnet: Devnet): Promise<() => void> {
   ]).catch((error: unknown) => {
     stop();
     const advice = "Stop the program that uses the port, or create a devnet with another --port-base.";
-    throw new DevnetError("DEVNET_PORT", `cannot start the test mailbox at ${mailViewerUrl(devnet)}: ${error}`, advice);
+    throw new DevnetError(
+      "DEVNET_PORT",
+      `cannot start the test mailbox at ${mailViewerUrl(devnet)}: ${error}`,
+      advice,
+    );
   });
   return stop;
 }

@@ -26,6 +26,7 @@ function start({ status = "active", agrees = true, unlocks = true }: Options = {
   const state = { id: toId("sess", new Uint8Array(20)), record, status };
   const keys = {
     unlocked: undefined,
+    methods: { hasPasskey: false, hasPassphrase: true },
     unlock: async () => PARTICIPANT,
     session: async () => ({ signer: SESSION, state }),
   };

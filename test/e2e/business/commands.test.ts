@@ -156,7 +156,7 @@ test("a second demo adds no duplicates, and keeps the user's changes to its desi
   await devnet.stop();
   const output = await devnet.start("--demo");
   expect(output).toMatch(/^RECORDS VERIFIED, .*Verified all \d+ events/ms);
-  expect(output).toContain(`Passport     ${url}/p/unit1`);
+  expect(output).toContain(`Passport     ${url.replace("127.0.0.1", "localhost")}/p/unit1`);
   expect(await titles()).toEqual(before);
   expect(await devnet.json("design show 'Long cabinet hinge'")).toMatchObject({ record: { seq: 2 } });
 });

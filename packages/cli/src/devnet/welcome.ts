@@ -34,7 +34,11 @@ interface Welcome {
 }
 
 /** Lists the participants, the first commands to try and the pages to open. */
-export function printWelcome({ out }: Session, devnet: Devnet, { selection, unit, hasServers }: Welcome): void {
+export function printWelcome(
+  { out }: Session,
+  devnet: Devnet,
+  { selection, unit, hasServers }: Welcome,
+): void {
   const url = webUrl(devnet, 0);
   out.note(
     "",

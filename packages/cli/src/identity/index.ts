@@ -4,8 +4,8 @@ import { addDelegationCommands } from "./delegation.ts";
 import { addParticipantCommands } from "./participant.ts";
 import { addParticipantKeyCommands } from "./participant-keys.ts";
 import { addSessionCommands } from "./session.ts";
-import { addStaffCommands } from "./staff.ts";
 import { addSignUpCommands } from "./sign-up.ts";
+import { addStaffCommands } from "./staff.ts";
 
 export const addCommands = commands(
   addSignUpCommands,

@@ -42,15 +42,26 @@ function profileOf({ name, country, role = [], legalId }: SignUpFlags): SignUpPr
   const roles = [...TRADING_ROLES].filter((it) => role.includes(it));
   const unknown = role.find((it) => !roles.some((known) => known === it));
   if (unknown !== undefined)
-    throw usageError(`you cannot apply for the role ${unknown}`, `Choose from ${[...TRADING_ROLES].join(", ")}.`);
-  return { name, country, business: roles.length > 0 || legalId !== undefined ? { legalId, roles } : undefined };
+    throw usageError(
+      `you cannot apply for the role ${unknown}`,
+      `Choose from ${[...TRADING_ROLES].join(", ")}.`,
+    );
+  return {
+    name,
+    country,
+    business: roles.length > 0 || legalId !== undefined ? { legalId, roles } : undefined,
+  };
 }
 
 async function sentCodeOf(cli: Invocation, server: RegistrarServer, flags: SignUpFlags): Promise<SentCode> {
-  if (flags.ticket === undefined && flags.code === undefined) return await sendEmailCode(cli.client, server, flags.email);
+  if (flags.ticket === undefined && flags.code === undefined)
+    return await sendEmailCode(cli.client, server, flags.email);
   const ticket = hexToBytes(flags.ticket ?? "");
   if (ticket?.length === TICKET_BYTES) return { email: parseEmail(flags.email), ticket };
-  throw usageError("the ticket is missing or invalid", "Run the command without --ticket and --code to get both.");
+  throw usageError(
+    "the ticket is missing or invalid",
+    "Run the command without --ticket and --code to get both.",
+  );
 }
 
 const signUpCommand = command("participant sign-up", {
@@ -108,7 +119,11 @@ const listCommand = command("participant application list", {
     const [roles, received] = [it.roles.join(" "), timeToText(it.receivedAt)];
     return { id: applicationId(it), name, country, legalId, roles, email, received };
   });
-  cli.out.list(["id", "name", "country", "legalId", "roles", "email", "received"], rows, "No application waits.");
+  cli.out.list(
+    ["id", "name", "country", "legalId", "roles", "email", "received"],
+    rows,
+    "No application waits.",
+  );
 });
 
 const exportCommand = command("participant export", {

@@ -21,7 +21,7 @@ import {
   returnCore,
   ruleOnWarrantyClaim,
 } from "@touchmark/tasks/service";
-import { webUrl, CURRENCY } from "../devnet-home.ts";
+import { CURRENCY, webUrl } from "../devnet-home.ts";
 import { handOverLot, MATERIAL } from "../equipment.ts";
 import { fund } from "../faucet.ts";
 import { watchBalances } from "./balances.ts";

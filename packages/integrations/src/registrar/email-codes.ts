@@ -63,8 +63,8 @@ export class EmailCodes {
       );
     const ticket = Uint8Array.from(randomBytes(TICKET_BYTES));
     const code = `${randomInt(10 ** CODE_DIGITS)}`.padStart(CODE_DIGITS, "0");
-    const values = [ticket, mailbox, client, digestOf(ticket, code, email), ATTEMPTS_MAX, nowMs];
-    this.db.run("INSERT INTO email_codes VALUES (?, ?, ?, ?, ?, ?)", values);
+    const row = [ticket, mailbox, client, digestOf(ticket, code, email), ATTEMPTS_MAX, nowMs];
+    this.db.run("INSERT INTO email_codes VALUES (?, ?, ?, ?, ?, ?)", row);
     return { email, ticket, code };
   }
 

@@ -137,8 +137,9 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: {
       UNVERIFIED: ["VERIFIED", "SUSPENDED", "CLOSED"],
+      ADMITTED: ["VERIFIED", "SUSPENDED", "CLOSED"],
       VERIFIED: ["SUSPENDED", "CLOSED"],
-      SUSPENDED: ["UNVERIFIED", "VERIFIED"],
+      SUSPENDED: ["UNVERIFIED", "VERIFIED", "ADMITTED"],
       CLOSED: [],
       FUND: [],
     },

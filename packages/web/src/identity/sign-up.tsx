@@ -74,10 +74,11 @@ async function createKey({ server, profile, sent }: Started, passphrase: string 
 
 function TestMailboxLink() {
   const viewer = valueOfLoad(useLoad(() => callDevnet<{ url: string }>("GET", "/mail-viewer"), []));
+  if (viewer === undefined) return null;
   return (
     <Notice>
       This test network sends no real email. Your code is in the{" "}
-      <a href={viewer?.url} target="_blank" rel="noreferrer">
+      <a href={viewer.url} target="_blank" rel="noreferrer">
         test mailbox
       </a>
       .
@@ -95,9 +96,10 @@ function useCreateAccount({ started, onDone }: CodeStepProps) {
   const [isWaiting, setWaiting] = useState(false);
   const create = async (code: string, passphrase: string | undefined): Promise<void> => {
     const { server, profile, sent } = started;
-    progress.confirmation ??= await confirmEmail(client, server, sent, code);
+    const confirmation = progress.confirmation ?? (await confirmEmail(client, server, sent, code));
+    progress.confirmation = confirmation;
     progress.key ??= await createKey(started, passphrase);
-    const [{ secret, stored, passkey }, { confirmation }] = [progress.key, progress];
+    const { secret, stored, passkey } = progress.key;
     const signer = signerOf(secret);
     const account = await signUp(client, { ...profile, server, confirmation, signer, passkey });
     if (passkey === undefined) await downloadBackup(stored);

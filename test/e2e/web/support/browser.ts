@@ -45,7 +45,8 @@ function watchForProblems(context: BrowserContext): void {
   });
   context.on("request", (it) => {
     const { protocol, hostname } = new URL(it.url());
-    if (protocol.startsWith("http") && hostname !== "127.0.0.1") problems.push(`request to ${it.url()}`);
+    if (protocol.startsWith("http") && !["127.0.0.1", "localhost"].includes(hostname))
+      problems.push(`request to ${it.url()}`);
   });
 }
 
