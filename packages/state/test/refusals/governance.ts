@@ -1,4 +1,4 @@
-import { DAY, Duration, Height, HOUR, type Id, must, type Nanos, toId, toId } from "@touchmark/core";
+import { DAY, Duration, Height, HOUR, type Id, must, type Nanos, toId } from "@touchmark/core";
 import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
 import { type Action, ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
 import { balances, currencies, type HoldOwner, holds } from "../../src/records/payments.ts";

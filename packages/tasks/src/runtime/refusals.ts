@@ -3,8 +3,8 @@
 import { ApiError, ClientError, InputError, type Suggestion, type TransactionError } from "@touchmark/client";
 import { provenName } from "@touchmark/client/light";
 import { shortIdText } from "@touchmark/client/text";
-import { fromBech32m, type Id, idFromText, isRejection, Nanos } from "@touchmark/core";
-import { channelLink, currencies, registry, SINGLETON_KEY, TRADING_ROLES } from "@touchmark/state";
+import { equalBytes, fromBech32m, type Id, idFromText, isRejection, Nanos } from "@touchmark/core";
+import { channelLink, currencies, registry, SINGLETON_KEY, servers, TRADING_ROLES } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { formatDeadline } from "./summary.ts";
 
@@ -128,12 +128,13 @@ function missingRole(participant: string, role: string): Explanation {
 /** `needed` and `free` are formatted amounts. */
 export async function missingFunds(client: TaskClient, currency: string, needed: string, free: string) {
   const { issuer, bridged } = await client.require(currencies, currency);
+  const hasBank = (await client.get(servers, SINGLETON_KEY))?.some((it) => equalBytes(it.participant, issuer));
   const source = bridged
     ? "Deposit more to the channel."
-    : `Ask the currency's issuer, ${await nameOf(client, issuer)}, for more.`;
+    : hasBank ? "Add money by bank transfer." : `Ask the currency's issuer, ${await nameOf(client, issuer)}, for more.`;
   return {
     reason: `this needs ${needed}, but you have ${free} free`,
     advice: `${source} Money on hold cannot be spent.`,
-    fix: bridged ? { task: "channel.deposit" } : undefined,
+    fix: bridged ? { task: "channel.deposit" } : hasBank ? { task: "pay.add-money" } : undefined,
   };
 }
