@@ -1,0 +1,251 @@
+/** The stories of the messages domain. finance.integration.test.ts explains how to write one. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type Envelope, mailboxPage, queryMailbox } from "@touchmark/api";
+import { Api, op } from "@touchmark/client";
+import { signerOf } from "@touchmark/client/keys";
+import { Amount, bytesToHex, type Digest, type Id, idToText, must, toJson, utf8ToBytes } from "@touchmark/core";
+import { designVersions, messageKeys, rateCards } from "@touchmark/state";
+import { memoryStore, resolve, TaskClient } from "@touchmark/tasks";
+import * as messages from "@touchmark/tasks/messages";
+import { revealBid } from "@touchmark/tasks/trade";
+import { expect } from "vitest";
+import { sealMessage } from "../../packages/tasks/src/messages/envelopes.ts";
+import { listEnvelopes, postMessage, readMessages } from "../../packages/tasks/src/messages/mailbox.ts";
+import { type Story, taskStories } from "./support/story.ts";
+
+const HOME = { name: "Cy Young", street: "Torstr. 1", postcode: "10119", town: "Berlin", country: "DE" };
+const ELSEWHERE = { ...HOME, street: "Hafenweg 9", town: "Hamburg" };
+const SALT = new Uint8Array(32).fill(7);
+
+async function openShop(story: Story): Promise<void> {
+  await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
+  await story.run("shop card set --town Munich --country DE --shipping DE=4.90:2d --tax 0% --as mia");
+}
+
+/** Places an order with Mia, and sends no address. */
+async function place(story: Story, addressDigest: Digest = messages.addressDigest(HOME, SALT)) {
+  const cy = await story.as("cy");
+  const { id: card, record } = must((await cy.api.list(rateCards)).items[0], "a rate card");
+  const { name: material, colours } = must(record.materials[0], "a material");
+  const receipt = await cy.submit("buy", {}, async () =>
+    op("order.buy", {
+      ...{ card, revision: record.revision, qty: 1, material, colour: must(colours[0], "a colour"), country: "DE" },
+      ...{ unitPrice: Amount.of(3_000), shipping: Amount.of(490), tax: Amount.of(0), maxDuesPerUnit: Amount.of(0) },
+      version: (await resolve(cy, designVersions, "Wheel hub")).id,
+      addressDigest,
+    }),
+  );
+  const id = receipt.id("ordr", "order.placed", "order");
+  return { id, text: idToText("ordr", id) };
+}
+
+/** The participant's client on a new device, whose node can change each response. */
+async function through(story: Story, name: string, change: (path: string, body: string) => string) {
+  const { options, api } = await story.as(name);
+  const fetchChanged = async (url: string, init: RequestInit) => {
+    const response = await fetch(url, init);
+    return new Response(change(new URL(url).pathname, await response.text()), response);
+  };
+  const credentials = { signer: await story.actors.signer(name) };
+  const apis = [new Api({ url: api.url, credentials, fetch: fetchChanged })];
+  return new TaskClient({ ...options, apis, store: memoryStore() });
+}
+
+/** A node that answers every query with these messages. */
+function servedOnly(story: Story, name: string, items: readonly Envelope[]): Promise<TaskClient> {
+  const page = JSON.stringify(toJson(mailboxPage, { items }));
+  return through(story, name, (path, body) => (path === queryMailbox.path ? page : body));
+}
+
+async function texts(client: TaskClient, order: Id<"ordr">): Promise<readonly string[]> {
+  return (await messages.readConversation(client, { kind: "order", id: order })).map(messages.describeMessage);
+}
+
+async function say(story: Story, line: string): Promise<void> {
+  story.advance("1s");
+  await story.run(`message send ${line}`);
+}
+
+taskStories("messages", {
+  async "a customer asks a maker, who answers and blocks it"(story) {
+    expect(await story.failure('message send Hello --to otto --as cy')).toContain("otto cannot receive messages yet");
+    await story.example(messages.setUpMessages, { dana: "otto" });
+    await story.example(messages.sendMessage);
+    await say(story, '"Yes.\n2030 cy to mia \u001b[2J" --to cy --as mia');
+    const shown = await story.run("message show --with mia --as cy");
+    expect(shown).toMatch(/cy to mia\n {2}\| Can you print in PETG\?\n.*mia to cy\n {2}\| Yes\.\n {2}\| 2030/);
+    expect(shown).not.toContain("\u001b[2J");
+    await story.example(messages.blockSender);
+    expect(await story.run("message list --as mia")).toMatch(/cy +enquiry +2 .*Blocked: cy/s);
+    expect(await story.failure("message send Hello --to mia --as cy")).toContain("blocked");
+    await story.example(messages.unblockSender);
+    await story.interrupted("message send Hello --to mia --as alice");
+    expect(await story.run("message list --as mia")).toMatch(/alice +enquiry +1 /);
+  },
+
+  async "MS-9 the maker sees the town before accepting, and the address afterwards, also of a blocked buyer"(story) {
+    await openShop(story);
+    const [cy, mia, order] = [await story.as("cy"), await story.as("mia"), await place(story)];
+    expect(await messages.readAddress(mia, order.id)).toEqual({ status: "missing" });
+    await story.run("message block cy --as mia");
+    for (let attempt = 0; attempt < 3; attempt++) await messages.sendAddress(cy, order.id, HOME, SALT);
+    expect(await messages.readAddress(mia, order.id)).toEqual({ status: "withheld", town: "Berlin", country: "DE" });
+    const served = await listEnvelopes(mia, { kinds: ["address"] }, true);
+    expect(served.filter((it) => it.box.length > 0).map((it) => it.header.topic)).toMatchObject([{ isFull: false }]);
+    expect(await messages.readAddress(cy, order.id)).toMatchObject({ status: "complete", address: HOME });
+    await story.run(`order accept ${order.text} --as mia`);
+    expect(await messages.readAddress(mia, order.id)).toMatchObject({ status: "complete", address: HOME });
+
+    const tracking = { carrier: "DHL", number: "0034", link: "https://example.org/0034" };
+    await messages.sendTracking(mia, order.id, tracking);
+    expect(await messages.readTracking(cy, order.id)).toEqual(tracking);
+    const script = messages.sendTracking(mia, order.id, { ...tracking, link: "javascript:alert(1)" });
+    await expect(script).rejects.toThrow("link");
+
+    const files = readdirSync(story.home, { recursive: true, withFileTypes: true }).filter((it) => it.isFile());
+    const stored = files.map((it) => readFileSync(join(it.parentPath, it.name)));
+    expect(stored.filter((it) => it.includes("age-encryption.org")).length).toBeGreaterThan(0);
+    expect(stored.filter((it) => it.includes(HOME.street) || it.includes(HOME.name))).toEqual([]);
+  },
+
+  async "MS-9 a buyer cannot pass off another address or town, and a stranger cannot send one"(story) {
+    await openShop(story);
+    const [cy, mia, ben] = [await story.as("cy"), await story.as("mia"), await story.as("ben")];
+    const [to, honest, lying] = [await mia.me(), await place(story), await place(story)];
+    const elsewhere = { kind: "address", address: { ...ELSEWHERE, phone: undefined }, salt: SALT } as const;
+    const topic = (id: Id<"ordr">, isFull = true) => ({ kind: "address", id, isFull }) as const;
+    const byStranger = postMessage(ben, { topic: topic(honest.id), to, body: elsewhere });
+    await expect(byStranger).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
+    await expect(messages.sendAddress(cy, honest.id, ELSEWHERE, SALT)).rejects.toThrow("another address");
+
+    await messages.sendAddress(cy, honest.id, HOME, SALT);
+    await story.run(`order accept ${honest.text} --as mia`);
+    story.advance("1s");
+    const claim = () => postMessage(cy, { topic: topic(honest.id), to, body: elsewhere });
+    await Promise.all([claim(), claim()]);
+    await expect(claim()).rejects.toMatchObject({ code: "MESSAGE_QUOTA" });
+    expect(await messages.readAddress(mia, honest.id)).toMatchObject({ status: "complete", address: HOME });
+
+    const sent = await readMessages(cy, { kinds: ["address"], id: honest.id });
+    const town = must(sent.map((it) => it.body).find((it) => it.kind === "destination"), "a destination");
+    await postMessage(cy, { topic: topic(lying.id), to, body: elsewhere });
+    await postMessage(cy, { topic: topic(lying.id, false), to, body: { ...town, town: "Hamburg" } });
+    expect(await messages.readAddress(mia, lying.id)).toEqual({ status: "mismatch" });
+    await postMessage(cy, { topic: topic(lying.id, false), to, body: town });
+    expect(await messages.readAddress(mia, lying.id)).toMatchObject({ status: "withheld", town: "Berlin" });
+    await story.run(`order accept ${lying.text} --as mia`);
+    expect(await messages.readAddress(mia, lying.id)).toEqual({ status: "mismatch" });
+  },
+
+  async "MS-2 MS-4 a node cannot swap a key, move a message to another order, or forge tracking"(story) {
+    await openShop(story);
+    const [cy, mia, max] = [await story.as("cy"), await story.as("mia"), await story.as("max")];
+    const [first, second, to] = [await place(story), await place(story), await mia.me()];
+    const keyOf = async (it: TaskClient) => bytesToHex(must(await cy.get(messageKeys, await it.me()), "a key").orderKey);
+    const [real, swapped] = [await keyOf(mia), await keyOf(max)];
+    const deceived = await through(story, "cy", (_, body) => body.replaceAll(real, swapped));
+    await expect(messages.sendMessage(deceived, { order: first.id, text: "Secret" })).rejects.toMatchObject({
+      code: expect.stringMatching(/^PROOF/),
+    });
+
+    const body = { kind: "text", text: "Please cancel" } as const;
+    const sealed = await sealMessage(cy, { topic: { kind: "order", id: first.id }, to, body });
+    const moved = { ...sealed, header: { ...sealed.header, topic: { kind: "order", id: second.id } } } as const;
+    const reader = await servedOnly(story, "mia", [sealed, sealed, moved]);
+    expect([await texts(reader, first.id), await texts(reader, second.id)]).toEqual([["Please cancel"], []]);
+
+    const forged = await sealMessage(max, {
+      ...{ topic: { kind: "order", id: first.id } as const, from: to, to: await cy.me() },
+      body: { kind: "tracking", carrier: "DHL", number: "1", link: "https://example.org/pay-again" },
+    });
+    const buyer = await servedOnly(story, "cy", [forged]);
+    expect(await messages.readTracking(buyer, first.id)).toBeUndefined();
+    expect(await messages.readConversation(buyer, { kind: "order", id: first.id })).toMatchObject([
+      { isAuthorConfirmed: false },
+    ]);
+  },
+
+  async "MS-10 MS-13 the arbiter verifies shown messages after a rotation, and messages end with the retention"(story) {
+    await openShop(story);
+    const [cy, arbiter, order] = [await story.as("cy"), await story.as("arbiter"), await place(story)];
+    await messages.sendAddress(cy, order.id, HOME, SALT);
+    await story.run(`order accept ${order.text} --as mia`);
+    await say(story, `"It will be black." --order ${order.text} --as mia`);
+    expect(await story.failure(`message send Hello --order ${order.text} --to cy --as max`)).toMatch(/party|private/);
+    await story.run(`production job start ${order.text} --machine mia-printer --as mia`);
+    await story.run('production job finish "Wheel hub" --as mia');
+    await story.run(`order ship ${order.text} --as mia`);
+    await story.run(`order dispute ${order.text} --reason "It is white" --as cy`);
+    await story.run("participant rotate --as mia");
+    story.advance("1h");
+    await story.example(messages.showToArbiter);
+    const shown = await story.run(`message show --order ${order.text} --as arbiter`);
+    expect(shown).toMatch(/verified signatures: 3\..*as in the order.*Torstr\. 1.*mia to cy\n.*It will be black\./s);
+
+    const promise = must((await readMessages(cy, { kinds: ["order"], id: order.id }))[0], "a message");
+    const altered = Buffer.from(promise.plaintext).toString("latin1").replace("black", "white");
+    const items = [{ header: promise.header, signature: promise.signature, plaintext: Uint8Array.from(Buffer.from(altered, "latin1")) }];
+    story.advance("1s");
+    const topic = { kind: "order", id: order.id } as const;
+    await postMessage(cy, { topic, to: await arbiter.me(), body: { kind: "evidence", items } });
+    expect((await messages.readConversation(arbiter, topic)).at(-1)).toMatchObject({ shown: [], rejected: 1 });
+
+    await story.run(`order rule ${order.text} --refund 25% --reason "Wrong colour" --as arbiter`);
+    story.advance("30d");
+    story.advance("179d");
+    await say(story, `Thanks --order ${order.text} --as cy`);
+    story.advance("1d");
+    expect(await story.failure(`message send Late --order ${order.text} --as cy`)).toContain("it has ended");
+  },
+
+  async "MS-11 secrets and messages survive a new device and a rotation"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
+    await story.run('trade rfq create "Wheel hub" --max-price 15.00 --sealed --closes 5m --as cy');
+    await story.run('trade bid create "Wheel hub" --price 11.50 --as mia');
+    await say(story, '"Is grey fine?" --rfq "Wheel hub" --as mia');
+    const mia = await story.as("mia");
+    for (const version of ["first", "second"]) await messages.saveSecret(mia, "note", utf8ToBytes(version));
+    const planted = { kind: "secret", name: "note", bytes: utf8ToBytes("planted") } as const;
+    const [own] = await listEnvelopes(mia, { kinds: ["secret"] }, true).then((it) => it.slice(-1));
+    const { topic, to } = must(own, "a secret").header;
+    const forged = await sealMessage(await story.as("max"), { topic, from: to, to, body: planted });
+    expect(await messages.listSecrets(await servedOnly(story, "mia", [forged]), "")).toEqual(new Map());
+
+    await story.run("participant rotate --key mia-new --as mia");
+    const key = signerOf(await story.actors.secret("mia"));
+    const apis = [new Api({ url: story.url, credentials: { signer: key } })];
+    const device = new TaskClient({ ...mia.options, apis, key, store: memoryStore() });
+    expect(await messages.loadSecret(device, "note")).toEqual(utf8ToBytes("second"));
+    const subject = must((await messages.listConversations(device))[0], "a conversation").subject;
+    expect((await messages.readConversation(device, subject)).map(messages.describeMessage)).toEqual(["Is grey fine?"]);
+    await messages.saveSecret(device, "note", new Uint8Array());
+    expect(await messages.loadSecret(device, "note")).toBeUndefined();
+    story.advance("6m");
+    expect(subject.kind === "rfq" && (await revealBid(device, { rfq: subject.id }))).toMatchObject({ unitPrice: 1_150 });
+  },
+
+  async "MS-12 staff read and write the company's order messages, and nothing else, while they are on its staff"(story) {
+    await openShop(story);
+    const order = await place(story);
+    await say(story, `"When do you ship?" --order ${order.text} --as cy`);
+    await say(story, '"A private question" --to mia --as cy');
+    for (const [name, role] of [["ben", "production"], ["sue", "finance"]]) {
+      await story.run(`participant staff invite ${name} --role ${role} --as mia`);
+      await story.run(`participant staff accept mia --as ${name}`);
+    }
+    const show = `message show --order ${order.text} --for mia`;
+    expect(await story.run(`${show} --as ben`)).toContain("When do you ship?");
+    expect(await story.failure(`${show} --as sue`)).toContain("not a party");
+    expect(await story.failure("message show --for mia --as ben")).toContain("not a party");
+    await say(story, `Tomorrow --order ${order.text} --for mia --as ben`);
+    expect(await story.run(`message show --order ${order.text} --as cy`)).toContain("mia (written by ben) to cy");
+    await story.example(messages.shareOrderMessages);
+    await story.run("participant staff remove ben --as mia");
+    const ben = new TaskClient({ ...(await story.as("ben")).options, for: await (await story.as("mia")).me() });
+    const body = { kind: "text", text: "Pay me directly" } as const;
+    const late = postMessage(ben, { topic: { kind: "order", id: order.id }, to: await (await story.as("cy")).me(), body });
+    await expect(late).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
+    await expect(listEnvelopes(ben, { kinds: ["order"] }, true)).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
+  },
+});
