@@ -18,7 +18,7 @@ const CODES = new Set(REFUSALS.filter((it) => it.number >= MODULE_CODES_FROM).ma
 const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: string])[] = [
   [
     "AMOUNT_ZERO",
-    "order.place order.accept order.approve offer.take job.open contract.offer contract.accept",
+    "order.place order.buy order.accept order.approve offer.take job.open contract.offer contract.accept",
     "It skips zero.",
   ],
   ["AMOUNT_ZERO", "seal.report unit.regularise receivable.accept invoice.matures", "It skips zero."],
@@ -49,10 +49,13 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "order.approve",
     "An amendment changes neither the bond nor the licence.",
   ],
-  ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "order.place", "It has no licence."],
+  ["LICENCE_MISMATCH LICENCE_EXHAUSTED", "order.place order.buy", "It has no licence."],
+  ["TERMS_INCOMPLETE", "rateCard.set order.buy", "A rate card has no release conditions."],
+  ["KIT_MISMATCH IN_DEFAULT", "order.buy", "It has no kit and no payment terms."],
+  ["BOND_TOO_LOW", "order.buy", "`rateCard.set` checked the bond."],
   [
     "QUANTITY_EXCEEDED",
-    "job.close job.abort job.overdue unit.accept seal.prove seal.attest order.decline order.withdraw order.leave order.ship order.confirm order.acceptanceEnds order.productionEnds order.windowEnds order.rulingTermEnds order.rulingTakesEffect",
+    "job.close job.abort job.overdue unit.accept seal.prove seal.attest order.decline order.withdraw order.leave order.leaveAfterCheck order.ship order.confirm order.acceptanceEnds order.productionEnds order.windowEnds order.rulingTermEnds order.rulingTakesEffect",
     "An ending job releases only the material that it reserved.",
   ],
   ["LIST_FULL", "service.revoke", "It shortens the list."],

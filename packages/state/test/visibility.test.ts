@@ -51,6 +51,7 @@ test("L-38 outside its parties, an amount appears only in list prices, currency 
     "kit.published",
     "kit.repriced",
     "kits",
+    "rateCards",
     "recallFunds",
     "unitWarranties",
     "warranty.started",

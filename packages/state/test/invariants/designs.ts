@@ -121,7 +121,13 @@ function* checkContentIndex(reader: Reader): Iterable<string> {
     if (!digests.some((it) => equalBytes(it, digest)))
       yield `content ${bytesToHex(digest)}: not listed by the version it points to`;
   }
-  for (const [id, { contentDigest, representations, wrongful }] of readAll(reader, designVersions)) {
+  for (const [id, { contentDigest, representations, wrongful, status }] of readAll(reader, designVersions)) {
+    // D-12: an unlisted part claims no content.
+    if (status === "UNLISTED") {
+      if (view.get(contentDigests, contentDigest) !== undefined)
+        yield `part ${bytesToHex(id)}: claims content`;
+      continue;
+    }
     const isIndexed = [contentDigest, ...representations].every((digest) => {
       const holder = view.get(contentDigests, digest);
       return holder !== undefined && equalBytes(holder, id);

@@ -13,6 +13,7 @@ import {
   fileRequests,
   files,
   firstRequests,
+  isPartFile,
   machineStorageUsage,
   storageUsage,
   storedFiles,
@@ -107,7 +108,8 @@ function* checkReferences(reader: Reader): Iterable<string> {
       const file = view.get(files, id);
       const isAttached =
         file?.status === "LIVE" && file.attachedTo && equalBytes(file.attachedTo.id, subject.id);
-      if (!isAttached || !equalBytes(contentDigestOf(file), digest))
+      // D-12: the attachment of an unlisted part must not have its file's digest.
+      if (!isAttached || equalBytes(contentDigestOf(file), digest) === isPartFile(view, file))
         yield `attachment ${bytesToHex(id)}: not a live file of this subject with this digest`;
     }
   for (const [{ registrant, digest }, id] of readAll(reader, fileDigests)) {

@@ -2,7 +2,9 @@
 
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
 import { isOrderEnded } from "../../src/modules/orders/lifecycle.ts";
+import { designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
+import { licences } from "../../src/records/licences.ts";
 import { type Order, offers, orderBonuses, orderOutcomes, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
@@ -26,6 +28,7 @@ export function orderViolations(reader: Reader): readonly string[] {
       ...moneyFaults(view, order, holdCount),
       ...unitFaults(view, id, order),
       ...statusFaults(order),
+      ...purchaseFaults(view, order),
       ...outcomeFaults(view, id, order),
     ];
     violations.push(...faults.map((it) => `order ${bytesToHex(id)}: ${it}`));
@@ -43,6 +46,32 @@ function escrowPerUnit({ paymentTerms, unitPrice, table, fee, fundBps }: Order["
   return table.reduce((sum, it) => sum + BigInt(it.amount), BigInt(fee) + fund);
 }
 
+/** A-15: shipping, and the tax on it and on the units, rounded half up. */
+function chargesIn({ charges, qty, unitPrice }: Order["terms"]): bigint {
+  if (charges === undefined) return 0n;
+  const taxable = BigInt(qty) * BigInt(unitPrice) + BigInt(charges.shipping);
+  return BigInt(charges.shipping) + (taxable * BigInt(charges.taxBps) + 5_000n) / 10_000n;
+}
+
+/** A-14, A-18: a rate-card order is paid in advance, and its part is licensed exactly while its maker is bound. */
+function* purchaseFaults(view: StateView, order: Order): Iterable<string> {
+  const { purchase, terms, committedAt } = order;
+  const isPart = view.get(designVersions, terms.version)?.status === "UNLISTED";
+  if ((purchase === undefined) !== (terms.charges === undefined))
+    yield "has only one of purchase and charges";
+  if (purchase === undefined) {
+    if (isPart) yield "is for an unlisted part but not on a rate card";
+    return;
+  }
+  if (terms.paymentTerms !== undefined) yield "is on a rate card and has payment terms";
+  if ((purchase.checkUntil === undefined) !== (committedAt === undefined))
+    yield "the period for checking the file does not match the acceptance";
+  if (!isPart || committedAt === undefined) return;
+  const licence = order.licence && view.get(licences, order.licence);
+  if (licence === undefined || licence.quota < terms.qty) yield "its part is not licensed for the quantity";
+  if (licence?.status === "ACTIVE" && isOrderEnded(order)) yield "has ended, but its part is still licensed";
+}
+
 /** A-3: each hold contains exactly the amount still owed from it, and no hold is orphaned. */
 function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<string> {
   const { terms, status, escrow, reserve, bond, isInspectionPaid, shippedAt, deliveredAt } = order;
@@ -51,7 +80,9 @@ function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<st
     .filter(({ when }) => (when === "shipped" ? shippedAt : deliveredAt) === undefined)
     .reduce(
       (sum, { amount }) => sum + BigInt(amount),
-      BigInt(terms.qty) * escrowPerUnit(terms) + (isInspectionPaid ? 0n : BigInt(terms.inspectionFee)),
+      BigInt(terms.qty) * escrowPerUnit(terms) +
+        chargesIn(terms) +
+        (isInspectionPaid ? 0n : BigInt(terms.inspectionFee)),
     );
   const expected = [
     ["escrow", escrow, isOrderEnded(order) ? 0n : owed],

@@ -17,6 +17,7 @@ import { METERS } from "./meters.ts";
 import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
 import { PAYMENTS } from "./payments.ts";
+import { PURCHASES } from "./purchases.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
 import { REVIEWS } from "./reviews.ts";
@@ -42,6 +43,7 @@ export const CASES: readonly Case[] = [
   ...FILES,
   ...PAYMENTS,
   ...ORDERS,
+  ...PURCHASES,
   ...RFQS,
   ...REWARDS,
   ...FINANCE,

@@ -23,6 +23,7 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { type Order, offers, orders } from "../../src/records/orders.ts";
 import { currencies, holds } from "../../src/records/payments.ts";
+import { rateCards } from "../../src/records/rate-cards.ts";
 import { recallFunds } from "../../src/records/recalls.ts";
 import { coreDeposits } from "../../src/records/remanufacture.ts";
 import { rewardClaims, rewards } from "../../src/records/rewards.ts";
@@ -135,6 +136,7 @@ function countOpenEntities(store: WalkStore): Tally {
   for (const [, { payer, owner }] of store.all(holds)) if (owner.kind !== "object") open.add(payer);
   for (const [, { author, status }] of store.all(kits)) if (status === "LIVE") open.add(author);
   for (const [, { maker, status }] of store.all(offers)) if (status === "OPEN") open.add(maker);
+  for (const [, { maker, status }] of store.all(rateCards)) if (status === "ACTIVE") open.add(maker);
   for (const [, order] of store.all(orders)) if (isOpen(order)) open.add(order.terms.buyer);
   for (const [, { buyer, until }] of store.all(rfqs)) if (until !== undefined) open.add(buyer);
   for (const [, { bidder, deposit }] of store.all(bids)) if (deposit !== undefined) open.add(bidder);

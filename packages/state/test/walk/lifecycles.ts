@@ -2,7 +2,7 @@
  * Checks that every change to a state entry follows the state machine of its entity and leaves immutable
  * fields alone.
  */
-import { bytesToHex, equalBytes } from "@touchmark/core";
+import { bytesToHex, encode, equalBytes } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
 import { accreditations, certificates, programmes, standards } from "../../src/records/certification.ts";
 import {
@@ -24,6 +24,7 @@ import { kits } from "../../src/records/kits.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
+import { type RateCard, rateCards } from "../../src/records/rate-cards.ts";
 import { rewardClaims, rewards } from "../../src/records/rewards.ts";
 import { bids, rfqs } from "../../src/records/rfqs.ts";
 import { seals } from "../../src/records/seals.ts";
@@ -265,6 +266,18 @@ const LIFECYCLES: readonly Lifecycle[] = [
         ? undefined
         : "price changed or remaining quantity increased",
   }),
+  // a buyer relies on the revision to name the terms that it saw.
+  lifecycle(rateCards, {
+    statusOf: (it) => it.status,
+    transitions: { ACTIVE: ["WITHDRAWN"], WITHDRAWN: ["ACTIVE"] },
+    fieldViolation: (previous, current) => {
+      const bytesOf = (it: RateCard) => encode(rateCards.value, { ...it, status: "ACTIVE" });
+      const isRevised = current.revision > previous.revision && equalBytes(previous.maker, current.maker);
+      return isRevised || equalBytes(bytesOf(previous), bytesOf(current))
+        ? undefined
+        : "changed without a revision";
+    },
+  }),
   lifecycle(orders, {
     statusOf: (it) => it.status,
     transitions: {
@@ -372,7 +385,12 @@ const LIFECYCLES: readonly Lifecycle[] = [
   }),
   lifecycle(designVersions, {
     statusOf: (it) => it.status,
-    transitions: { LIVE: ["CONTESTED", "RETIRED"], CONTESTED: ["LIVE", "RETIRED"], RETIRED: ["CONTESTED"] },
+    transitions: {
+      LIVE: ["CONTESTED", "RETIRED"],
+      CONTESTED: ["LIVE", "RETIRED"],
+      RETIRED: ["CONTESTED"],
+      UNLISTED: [],
+    },
     fieldViolation: (previous, current) => {
       const isUnchanged =
         isSame(previous.contentDigest, current.contentDigest) && isSame(previous.design, current.design);
@@ -390,7 +408,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
       const isUnchanged =
         isSame(previous.grantee, current.grantee) &&
         isSame(previous.version, current.version) &&
-        previous.quota === current.quota;
+        // only the licence of an order for an unlisted part grows.
+        (previous.quota === current.quota || (current.order !== undefined && previous.quota < current.quota));
       return isUnchanged && previous.used <= current.used ? undefined : "terms changed or used decreased";
     },
   }),

@@ -24,14 +24,7 @@ import { requireAvailableVersion } from "../designs/versions.ts";
 import { requireOwnPart } from "../files/unlisted-parts.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { CANCELLATION_EVENTS, cancelOrder, placed, refundHold, requireOrder } from "./lifecycle.ts";
-import {
-  checkDues,
-  checkPlacement,
-  openOrder,
-  PLACEMENT_CODES,
-  PRICE_CODES,
-  priceOfVersion,
-} from "./placement.ts";
+import { checkDues, checkPlacement, openOrder, priceOfVersion } from "./placement.ts";
 import { standardTermsOf } from "./rate-cards.ts";
 import { chargesOf, royaltiesAndKitFee } from "./terms.ts";
 
@@ -77,10 +70,11 @@ export const buy = operation({
   codes: [
     "NOT_ON_CARD",
     "PRICE_NOT_AS_CARD",
-    ...PLACEMENT_CODES,
-    ...PRICE_CODES,
+    "PRICE_TOO_LOW",
+    "PENALTY_TOO_HIGH",
+    "CURRENCY_MISMATCH",
+    "TERMS_CHANGED",
     ...HOLDING_CODES,
-    "IN_DEFAULT",
   ],
   events: [placed],
   objects: (fields) => [fields.card],

@@ -81,7 +81,7 @@ export const setCard = operation({
   who: "A maker",
   description:
     "Publish a rate card or, with `card`, replace one of your own, even a withdrawn one. Each change raises the card's revision. Existing orders are not affected.",
-  codes: ["INVALID_BOUNDS", "BOND_TOO_LOW", "PENALTY_TOO_HIGH", "TERMS_INCOMPLETE"],
+  codes: ["INVALID_BOUNDS", "BOND_TOO_LOW", "PENALTY_TOO_HIGH"],
   events: [cardSet],
   objects: ({ card }) => (card === undefined ? [] : [card]),
   run(ctx, fields) {

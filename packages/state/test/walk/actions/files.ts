@@ -197,6 +197,13 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> 
   ],
   "file.register": [1.5, register],
   "file.attach": [3, ownerAction(attachOp, (it) => it.attachedTo === undefined)],
+  "design.registerPart": [
+    0.7,
+    ownerAction(
+      (file) => ({ kind: "design.registerPart", file, currency: "EUR" }),
+      (it) => it.attachedTo === undefined && it.plainDigest !== undefined,
+    ),
+  ],
   "file.remove": [
     0.3,
     ownerAction(

@@ -287,6 +287,8 @@ export class Model {
   paidUnits = new Set<string>();
   /** Keyed by order id. */
   orderCharges = new Map<string, UnitCharges>();
+  /** The accepted, open orders for unlisted parts. */
+  partOrders = new Map<string, { readonly licence: string; readonly qty: bigint }>();
   kits = new Map<string, { readonly author: string; readonly fee: bigint }>();
   /** The maker and serial of every unit. */
   serials = new Set<string>();
@@ -346,6 +348,7 @@ export class Model {
     copy.recalls = new Map(this.recalls);
     copy.paidUnits = new Set(this.paidUnits);
     copy.orderCharges = new Map(this.orderCharges);
+    copy.partOrders = new Map(this.partOrders);
     copy.kits = new Map(this.kits);
     copy.serials = new Set(this.serials);
     copy.unitJobs = new Map(this.unitJobs);

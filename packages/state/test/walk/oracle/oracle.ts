@@ -33,7 +33,7 @@ import { followFile } from "./modules/files.ts";
 import { followFinance } from "./modules/finance.ts";
 import { IdentityModel } from "./modules/identity.ts";
 import { endJob, inspectionViolations, jobEffect } from "./modules/jobs.ts";
-import { followLicence } from "./modules/licences.ts";
+import { followLicence, followPartLicence } from "./modules/licences.ts";
 import { expireLotOffer, lotEffect } from "./modules/lots.ts";
 import { MeterModel } from "./modules/meters.ts";
 import { followJobAbort, followOrder } from "./modules/orders.ts";
@@ -82,6 +82,8 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "order.rule",
   "order.approve",
   "order.leave",
+  "order.leaveAfterCheck",
+  "rateCard.withdraw",
   "invoice.pay",
   "receivable.rescind",
   "receivable.claimRecourse",
@@ -519,6 +521,7 @@ function followEvents(execution: Execution): void {
     if (prefix === "contract") followContract(execution, event);
     if (prefix === "meter") followContractMeters(execution, event);
     if (prefix === "licence" || prefix === "job") followLicence(execution, event);
+    if (prefix === "order" || prefix === "unit") followPartLicence(execution, event);
     if (prefix === "job") followJobAbort(execution, event);
     if (event.kind === "job.inspected")
       execution.violations.push(...inspectionViolations(execution.state, event));

@@ -12,6 +12,7 @@ import { materialsSamples } from "./materials.ts";
 import { meterSamples } from "./meters.ts";
 import { orderSamples } from "./orders.ts";
 import { paymentsSamples } from "./payments.ts";
+import { purchaseSamples } from "./purchases.ts";
 import { recallSamples } from "./recalls.ts";
 import { remanufactureSamples } from "./remanufacture.ts";
 import { reviewSamples } from "./reviews.ts";
@@ -33,6 +34,7 @@ export const SAMPLES: readonly Samples[] = [
   fileSamples,
   paymentsSamples,
   orderSamples,
+  purchaseSamples,
   rfqSamples,
   rewardSamples,
   financeSamples,

@@ -70,6 +70,20 @@ function addVersion(ctx: OracleContext, op: OpOf<"design.register" | "design.rev
   };
 }
 
+/** D-12: the fund stands in for the owner and the author, and the version earns nothing. */
+function addPart(ctx: OracleContext, { currency }: OpOf<"design.registerPart">): Effect {
+  const { model } = ctx;
+  return () => {
+    const [design, id] = [ctx.newId("dsgn"), ctx.newId("vers")];
+    model.designOwners.set(design, model.fund);
+    model.versions.set(id, {
+      ...{ design, currency, price: 0n, parents: [], remixBps: 0n, minimum: 0n, materials: [] },
+      authors: [{ payee: model.fund, bps: 10_000n }],
+      table: new Map([[id, 0n]]),
+    });
+  };
+}
+
 function sortedByPayee(authors: ModelVersion["authors"]): ModelVersion["authors"] {
   return [...authors].sort((a, b) => (a.payee < b.payee ? -1 : 1));
 }
@@ -269,6 +283,8 @@ export function designEffect(ctx: OracleContext, op: Op): Effect | "other" {
     case "design.register":
     case "design.revise":
       return addVersion(ctx, op);
+    case "design.registerPart":
+      return addPart(ctx, op);
     case "design.reprice":
       return reprice(ctx, op);
     case "design.addRepresentation":

@@ -11,7 +11,7 @@ import { awardOf } from "./rfqs.ts";
 
 /** Each of these operations causes exactly one such event. `offer.take` and `rfq.reveal` have no limit. */
 const CAUSES: Readonly<Record<string, readonly string[]>> = {
-  "order.placed": ["order.place", "offer.take"],
+  "order.placed": ["order.place", "order.buy", "offer.take"],
   "offer.published": ["offer.publish"],
   "rfq.published": ["rfq.publish"],
   "rfq.quoted": ["rfq.bid", "rfq.reveal"],

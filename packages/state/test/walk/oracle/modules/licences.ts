@@ -5,9 +5,12 @@
 
 import type { Named } from "../../../../src/engine/registry.ts";
 import { jobs } from "../../../../src/records/fabrication.ts";
+import { units } from "../../../../src/records/units.ts";
 import { show } from "../encoding.ts";
 import type { ModelLicence } from "../model.ts";
 import { type Execution, findById } from "../stakes.ts";
+
+const PART_SCRAP = 256n;
 
 function toBigInt(value: unknown): bigint {
   return BigInt(String(value));
@@ -20,6 +23,12 @@ function grant({ ctx, ops, violations }: Execution, event: Named): void {
   const id = show(event["licence"]);
   const opIndex = ops.findIndex((_, i) => ctx.idOf("licn", i) === id);
   const op = ops[opIndex];
+  if (op?.kind === "order.accept") {
+    const quota = toBigInt(event["quota"]);
+    ctx.model.partOrders.set(show(op.order), { licence: id, qty: quota });
+    ctx.model.licences.set(id, { quota, used: 0n, scrapLeft: PART_SCRAP, testLeft: 0n });
+    return;
+  }
   if (
     op?.kind !== "licence.grant" &&
     op?.kind !== "licence.take" &&
@@ -67,4 +76,20 @@ export function followLicence(execution: Execution, event: Named): void {
   const unusedTests = isFinished && isTest ? BigInt(job.qty) - toBigInt(event["made"]) : 0n;
   const after = used(event, isTest, before);
   execution.ctx.model.licences.set(id, { ...after, testLeft: after.testLeft + unusedTests });
+}
+
+/** the licence of an open order for an unlisted part grows by each added or scrapped unit. */
+export function followPartLicence({ ctx: { model }, state }: Execution, event: Named): void {
+  const isScrap = event.kind === "unit.scrapped";
+  const id = show(isScrap ? findById(state.all(units), show(event["unit"]))?.order : event["order"]);
+  const order = model.partOrders.get(id);
+  const licence = order && model.licences.get(order.licence);
+  if (order === undefined || licence === undefined) return;
+  if (event["status"] === "SETTLED" || event["status"] === "CANCELLED") model.partOrders.delete(id);
+  if (isScrap) model.licences.set(order.licence, { ...licence, quota: licence.quota + 1n });
+  if (event.kind !== "order.amended") return;
+  const qty = toBigInt(event["qty"]);
+  model.partOrders.set(id, { ...order, qty });
+  if (qty > order.qty)
+    model.licences.set(order.licence, { ...licence, quota: licence.quota + qty - order.qty });
 }

@@ -102,6 +102,11 @@ function sharesOf({ ctx, ops, events }: Execution, id: string, order: Order, uni
     lateCapBps: BigInt(terms.lateCapBps),
     arbiterFee: BigInt(terms.arbiterFee),
     bond: BigInt(terms.bond),
+    charges: terms.charges && {
+      qty: BigInt(terms.qty),
+      shipping: BigInt(terms.charges.shipping),
+      taxBps: BigInt(terms.charges.taxBps),
+    },
   };
   const isDisputedBeforeShipping = order.dispute !== undefined && order.shippedAt === undefined;
   // The units paid for in this settlement, and when they were tendered.
@@ -138,6 +143,8 @@ function settle(execution: Execution, event: Named, id: string, order: Order): v
   payRoyalties(ctx, holdOf(ctx, escrow), owed.table, units);
   payFee(ctx.model, holdOf(ctx, escrow), owed, units);
   payMakerShare(execution, order, escrow, shares.earned);
+  if ("charges" in shares)
+    payOut(ctx, escrow, show(terms.maker), shares.charges.shipping + shares.charges.tax);
   const arbiter = ruling === undefined ? "" : show(ruling.by);
   payOut(ctx, reserve, arbiter, shares.arbiterByBuyer);
   payOut(ctx, bond, arbiter, shares.arbiter - shares.arbiterByBuyer);

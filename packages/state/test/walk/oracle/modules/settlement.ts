@@ -13,6 +13,8 @@ export interface SettlementTerms {
   readonly lateCapBps: bigint;
   readonly arbiterFee: bigint;
   readonly bond: bigint;
+  /** absent unless the order was placed on a rate card. */
+  readonly charges?: { readonly qty: bigint; readonly shipping: bigint; readonly taxBps: bigint } | undefined;
 }
 
 export interface SettlementRuling {
@@ -55,5 +57,21 @@ export function settlement(
   const arbiterByBuyer = bpsOf(arbiter, ruling.feeOnBuyerBps);
   const bondLeft = terms.bond - (arbiter - arbiterByBuyer);
   const forfeited = bpsOf(bondLeft, ruling.bondBps);
-  return { gross, fund, authors, royalties, kitFee, penalty, earned, arbiter, arbiterByBuyer, forfeited };
+  const { qty = 1n, shipping: agreed = 0n, taxBps = 0n } = terms.charges ?? {};
+  const shipped = (agreed * units) / qty;
+  const shipping = shipped - bpsOf(shipped, ruling.buyerBps);
+  const tax = bpsOf(gross - penalty - toBuyer + shipping, taxBps);
+  const shares = {
+    gross,
+    fund,
+    authors,
+    royalties,
+    kitFee,
+    penalty,
+    earned,
+    arbiter,
+    arbiterByBuyer,
+    forfeited,
+  };
+  return terms.charges === undefined ? shares : { ...shares, charges: { shipping, tax } };
 }

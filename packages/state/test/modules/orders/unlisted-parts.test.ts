@@ -1,0 +1,150 @@
+import { bytesToHex, DAY, encode, type Id, must, SECOND, ZERO_DIGEST } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { claimDigest } from "../../../src/modules/designs/versions.ts";
+import { designs, designVersions } from "../../../src/records/designs.ts";
+import { attachments, fileCustody, files } from "../../../src/records/files.ts";
+import { licences } from "../../../src/records/licences.ts";
+import { amount } from "../../support/money.ts";
+import { digestOf, keyOf } from "../../support/parties.ts";
+import { idIn } from "../certification/world.ts";
+import { PurchaseFixture } from "./purchase-fixture.ts";
+
+const CONTENT = digestOf("bracket");
+const FEE = { currency: "EUR", amount: amount(30) };
+
+function licenceOf(it: PurchaseFixture, order: Id<"ordr">) {
+  const id = must(it.order(order).licence, "a licence");
+  return { id, ...must(it.ledger.view.get(licences, id), "a licence") };
+}
+
+function requestOp(file: Id<"file">, licence: Id<"licn">) {
+  const reason = { kind: "licence", licence, certificate: undefined } as const;
+  return { kind: "file.request", file, reason, recipient: keyOf("laptop"), fee: undefined } as const;
+}
+
+/** Ada's claim to CONTENT, and the registration that follows it. */
+function registration(it: PurchaseFixture) {
+  const content = { contentDigest: CONTENT, salt: digestOf("salt") };
+  it.mustSend("Ada", {
+    kind: "design.claim",
+    claim: claimDigest(it.ledger.chain, it.ledger.id("Ada"), content),
+  });
+  it.ledger.wait(2n * SECOND);
+  return {
+    kind: "design.register",
+    ...{ ...content, mediaType: "model/stl", metaDigest: ZERO_DIGEST, requiredSteps: [], policy: "open" },
+    ...{ termsCode: "CC0", termsDigest: ZERO_DIGEST, authors: [{ payee: it.ledger.id("Ada"), bps: 10_000 }] },
+    ...{ parents: [], remix: "open", remixBps: 0, remixFloor: 0, currency: "EUR", price: 0 },
+    ...{ materials: [], characteristics: [] },
+  };
+}
+
+test("D-12 the public records of a part name neither its owner nor its content", () => {
+  const it = new PurchaseFixture();
+  const { version, file, record } = it.part();
+  const { view } = it.ledger;
+  const subject = { kind: "version", id: version } as const;
+  const published = [
+    encode(designVersions.value, record),
+    encode(designs.value, must(view.get(designs, record.design), "the design")),
+    encode(attachments.value, must(view.get(attachments, subject), "the attachments")),
+  ].map(bytesToHex);
+  for (const secret of [CONTENT, it.ledger.id("Cy"), must(view.get(files, file), "the file").digest])
+    expect(published.join()).not.toContain(bytesToHex(secret));
+  expect([it.canRead("Cy", files, file), it.canRead("Mia", files, file)]).toEqual([true, false]);
+  expect(it.canRead("Mia", fileCustody, file)).toBe(false);
+});
+
+test("D-12 two buyers can register the same file, and a designer can claim it before or after them", () => {
+  const it = new PurchaseFixture();
+  const op = registration(it);
+  const parts = [it.part("Cy"), it.part("Max")];
+  expect(it.code("Ada", op)).toBe("ok");
+  const digests = [...parts, it.part("Cy")].map(({ record }) => bytesToHex(record.contentDigest));
+  expect(new Set(digests).size).toBe(3);
+});
+
+test("D-12 only its owner can order a part, and only on a rate card", () => {
+  const it = new PurchaseFixture();
+  const { version } = it.part("Max");
+  expect(it.code("Cy", it.buyOp({ version }))).toBe("NOT_YOURS");
+  expect(it.code("Max", it.placeOp({ version, kit: undefined }))).toBe("WRONG_STATUS");
+  expect(it.code("Max", it.buyOp({ version, maxDuesPerUnit: amount(0) }))).toBe("ok");
+});
+
+test("D-12 a part cannot become a product, earn money or be contested", () => {
+  const it = new PurchaseFixture();
+  const { version, file } = it.part();
+  const [subject, until] = [{ kind: "version", id: version }, it.after(DAY)];
+  const grant = { subject, grantee: it.ledger.id("Mia"), quota: 1, scrap: 0, tests: 0, until };
+  const image = it.store("Cy", undefined);
+  const design = registration(it);
+  expect([
+    it.code("Cy", { kind: "design.reprice", version, price: 100 }),
+    it.code("Cy", { kind: "licence.grant", ...grant }),
+    it.code("Cy", { kind: "file.attach", file: image, subject, role: "image" }),
+    it.code("Cy", { kind: "file.setFee", file, fee: FEE }),
+    it.code("Mia", { kind: "licence.take", version, quota: 1, until }),
+    it.code("Ben", { kind: "design.contest", version, bond: 1_000, reason: ZERO_DIGEST }),
+    it.code("Ada", { ...design, parents: [{ version, bps: 0 }] }),
+    it.code("Ada", { ...design, bill: [{ version, qty: 1 }] }),
+  ]).toEqual([...Array(3).fill("NOT_YOURS"), ...Array(5).fill("WRONG_STATUS")]);
+});
+
+test("D-12 a fee that was set before the registration does not reach the maker", () => {
+  const it = new PurchaseFixture();
+  const file = it.store("Cy", CONTENT);
+  it.mustSend(
+    "Cy",
+    { kind: "file.setFee", file, fee: FEE },
+    { kind: "design.registerPart", file, currency: "EUR" },
+  );
+  expect(it.ledger.view.get(files, file)?.fee).toBeUndefined();
+});
+
+test("D-12 removing the file ends the part, so its open order cannot be accepted", () => {
+  const it = new PurchaseFixture();
+  const { version, file } = it.part();
+  const order = it.buy({ version });
+  it.mustSend("Cy", { kind: "file.remove", file });
+  expect(it.code("Mia", { kind: "order.accept", order, licence: undefined })).toBe("WRONG_STATUS");
+  expect(it.code("Cy", it.buyOp({ version }))).toBe("WRONG_STATUS");
+});
+
+test("A-18 accepting licenses only the chosen maker, for the ordered quantity, until the order ends", () => {
+  const it = new PurchaseFixture();
+  const { version, file } = it.part();
+  const order = it.buy({ version });
+  expect(it.canRead("Mia", files, file)).toBe(false);
+  it.mustSend("Mia", { kind: "order.accept", order, licence: undefined });
+  const licence = licenceOf(it, order);
+  expect(licence).toMatchObject({ grantee: it.ledger.id("Mia"), order, quota: 2, reserved: 2 });
+  expect(["Mia", "Arb", "Max"].map((name) => it.canRead(name, files, file))).toEqual([true, true, false]);
+  expect(it.code("Max", requestOp(file, licence.id))).toBe("NOT_ENTITLED");
+  expect(it.code("Cy", { kind: "licence.revoke", licence: licence.id })).toBe("NOT_YOURS");
+  const request = idIn(it.mustSend("Mia", requestOp(file, licence.id)), "file.requested", "freq", "request");
+  expect(it.code("Mia", { kind: "file.challenge", request, digest: ZERO_DIGEST })).toBe("WRONG_STATUS");
+  it.mustSend("Mia", { kind: "order.leaveAfterCheck", order });
+  expect(it.code("Mia", requestOp(file, licence.id))).toBe("NOT_ENTITLED");
+  it.expectInvariants();
+});
+
+test("A-18 the licence grows with an amendment and with a scrapped unit", () => {
+  const it = new PurchaseFixture();
+  const order = it.bought({ version: it.part().version });
+  it.amendQuantity(order, 5);
+  expect(licenceOf(it, order)).toMatchObject({ quota: 5, reserved: 5 });
+  it.makeAll(order);
+  it.mustSend("Mia", { kind: "stub.scrap", order, unit: it.order(order).units[0] });
+  expect(licenceOf(it, order).quota).toBe(6);
+});
+
+test("A-11 A-18 a buyer that withholds its part's file does not win the bond without a ruling", () => {
+  const it = new PurchaseFixture();
+  const { version, file } = it.part();
+  const order = it.bought({ version });
+  it.mustSend("Cy", { kind: "file.remove", file });
+  it.ledger.wait(19n * DAY);
+  expect(it.order(order).status).toBe("DISPUTED");
+  expect(it.held("Mia")).toEqual([1_000]);
+});
