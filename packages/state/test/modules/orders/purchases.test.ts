@@ -1,4 +1,4 @@
-import { bytesToHex, DAY, encode, HOUR, must } from "@touchmark/core";
+import { bytesToHex, DAY, encode, HOUR, must, ZERO_DIGEST } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { registry } from "../../../src/modules/all.ts";
 import { advances } from "../../../src/records/finance.ts";
@@ -166,7 +166,8 @@ describe("shipping and tax", () => {
 
   test("A-16 a buyer that never receives the box is refunded in full even if no arbiter rules", () => {
     const { it, order } = cheapPartWithDearShipping();
-    for (const wait of [19n, 15n, 15n]) it.ledger.wait(wait * DAY);
+    it.mustSend("Cy", { kind: "order.dispute", order, digest: ZERO_DIGEST });
+    for (const wait of [15n, 15n]) it.ledger.wait(wait * DAY);
     expect(it.order(order).status).toBe("SETTLED");
     expect(it.free("Cy", "Mia")).toEqual([CY_START, MIA_START]);
     it.expectInvariants();
