@@ -6,15 +6,17 @@ import { type Keyspace, PAY_IN_FULL } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/finance";
 import { expect, test } from "vitest";
+import { totalsOf } from "../../../packages/standards/src/ubl/totals.ts";
 import {
   FinanceFixture,
   NET_60,
   SHARE,
 } from "../../../packages/state/test/modules/finance/finance-fixture.ts";
+import { PurchaseFixture } from "../../../packages/state/test/modules/orders/purchase-fixture.ts";
 import { amount } from "../../../packages/state/test/support/money.ts";
 
 /** Reads the fixture's state directly. */
-function readerOf({ ledger }: FinanceFixture): TaskClient {
+function readerOf({ ledger }: Pick<FinanceFixture, "ledger">): TaskClient {
   const get = <K, V>(space: Keyspace<K, V>, key: K) => Promise.resolve(ledger.view.get(space, key));
   const currency = (code: string) => Promise.resolve({ code, decimals: 2 });
   return Object.assign(Object.create(TaskClient.prototype), {
@@ -113,4 +115,16 @@ test("payments before and after a default count as paid, and interest does not",
   ).toBe("ok");
   expect(fixture.invoice(invoice).paid).toBeGreaterThan(SHARE);
   expect(await paid()).toBe(SHARE);
+});
+
+test("a rate-card order is invoiced with its shipping and tax, and only at the rate that it charged", async () => {
+  const fixture = new PurchaseFixture();
+  const [before = 0] = fixture.free("Cy");
+  const order = fixture.received();
+  fixture.agree(order, { kind: "settle", ruling: { ...PAY_IN_FULL, buyerBps: 1_000 } });
+  const charge = await readOrderCharge(readerOf(fixture), order);
+  expect([before - charge.total]).toEqual(fixture.free("Cy"));
+  // 40.00 for the units and 4.50 for shipping, less 10% of the maker's 32.42.
+  expect(totalsOf(charge, 1_900)).toMatchObject({ line: 4_450n, net: 4_126n, vat: 784n });
+  expect(() => totalsOf(charge, 700)).toThrow("the order charged 19.00% tax");
 });

@@ -100,13 +100,15 @@ async function moneySections({ client }: Invocation, page: OrderPage): Promise<r
 async function printOrder(cli: Invocation, id: Id<"ordr">, page: OrderPage) {
   const { order, outcome, advance, units, ruling, proposal, documents, next } = page;
   const { client } = cli;
-  const { terms, status, until, received } = order;
+  const { terms, status, until, received, purchase } = order;
   const party = next && terms[next.by];
   const made = units.map(({ serial, quality }) => (quality === "NONE" ? serial : `${serial} (${quality})`));
   cli.out.record({
     order: idToText("ordr", id),
     status,
     goods: `${await describeGoods(client, terms)} at ${await client.money(terms.unitPrice, terms.currency)} each`,
+    material: purchase && `${purchase.material}, ${purchase.colour}`,
+    destination: purchase?.country,
     buyer: await participantName(client, terms.buyer),
     maker: await participantName(client, terms.maker),
     "parts for": order.parent && shortId("ordr", order.parent),

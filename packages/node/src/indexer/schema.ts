@@ -2,7 +2,7 @@
 import type { Dialect, Sql } from "./database.ts";
 
 /** Increase this with any change to the tables or to their contents. Nodes then rebuild their index. */
-export const SCHEMA_VERSION = 5;
+export const SCHEMA_VERSION = 6;
 
 const TABLES = {
   index_state: `chain_id TEXT NOT NULL, schema_version INTEGER NOT NULL, height INTEGER NOT NULL,
@@ -25,7 +25,8 @@ const TABLES = {
     currency TEXT NOT NULL, price INTEGER NOT NULL`,
   orders: `id TEXT PRIMARY KEY, buyer TEXT NOT NULL, maker TEXT NOT NULL, version TEXT NOT NULL,
     qty INTEGER NOT NULL, currency TEXT NOT NULL, unit_price INTEGER NOT NULL, placed_at INTEGER NOT NULL,
-    due_at INTEGER NOT NULL, status TEXT NOT NULL, parent TEXT`,
+    due_at INTEGER NOT NULL, status TEXT NOT NULL, parent TEXT, rate_card TEXT, shipping INTEGER NOT NULL,
+    tax INTEGER NOT NULL`,
   contracts: `id TEXT PRIMARY KEY, unit TEXT NOT NULL, provider TEXT NOT NULL, customer TEXT NOT NULL, meter TEXT,
     started_at INTEGER, periods INTEGER NOT NULL, settled INTEGER NOT NULL, currency TEXT NOT NULL,
     paid INTEGER NOT NULL, arrears INTEGER NOT NULL, status TEXT NOT NULL`,

@@ -46,6 +46,7 @@ const ENTITIES = {
   requests: "freq",
   offers: "offr",
   orders: "ordr",
+  "rate-cards": "card",
   rfqs: "rfq",
   bids: "bid",
   rewards: "rwrd",

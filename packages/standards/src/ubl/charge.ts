@@ -28,6 +28,8 @@ export interface Charge {
   readonly allowances: readonly { readonly reason: string; readonly amount: number }[];
   readonly total: number;
   readonly paid: number;
+  /** The tax rate that a rate-card order added to its prices. */
+  readonly taxBps?: number | undefined;
   readonly paymentTerms: string;
   readonly notes: readonly string[];
 }

@@ -25,7 +25,19 @@ function divide(dividend: bigint, divisor: bigint): bigint {
   return (2n * dividend + divisor) / (2n * divisor);
 }
 
-export function totalsOf({ currency, total, paid, allowances: deductions }: Charge, rateBps: number): Totals {
+/** A maker whose card adds no tax may have included it in its prices, so any rate fits. */
+function checkRate({ taxBps = 0 }: Charge, rateBps: number): void {
+  if (taxBps === 0 || taxBps === rateBps) return;
+  const [charged, given] = [taxBps, rateBps].map((it) => decimalText(BigInt(it), DECIMALS_MAX));
+  throw new InputError(
+    `the order charged ${charged}% tax, but the parties file has a VAT rate of ${given}%`,
+    "Use the order's rate in the parties file.",
+  );
+}
+
+export function totalsOf(charge: Charge, rateBps: number): Totals {
+  const { currency, total, paid, allowances: deductions } = charge;
+  checkRate(charge, rateBps);
   const decimals = Math.min(currency.decimals, DECIMALS_MAX);
   const scale = 10n ** BigInt(currency.decimals - decimals);
   const exact = (label: string, amount: number) => {

@@ -1,9 +1,10 @@
 /** Reads the charge of an invoice or a settled order with proofs, for its export. */
 import { InputError } from "@touchmark/client";
 import { formatDecimal, shortId } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { Amount, equalBytes, type Id, idToText } from "@touchmark/core";
 import type { Charge, LedgerParty } from "@touchmark/standards";
 import {
+  bpsOf,
   type Invoice,
   invoices,
   type Order,
@@ -91,7 +92,7 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
 
 /** The buyer pays royalties and fees from escrow. The maker's share comes from escrow unless it is invoiced. */
 function amountsOf({ terms }: Order, outcome: Settlement): Pick<Charge, "allowances" | "total"> {
-  const { units, fund, kitFee, penalty, earned, invoice } = outcome;
+  const { units, fund, kitFee, penalty, earned, invoice, charges } = outcome;
   const dues = fund + kitFee + terms.table.reduce((sum, it) => sum + it.amount * units, 0);
   const allowances = [
     { reason: "Penalty for late delivery", amount: penalty },
@@ -103,9 +104,11 @@ function amountsOf({ terms }: Order, outcome: Settlement): Pick<Charge, "allowan
       ? []
       : [{ reason: `Invoiced separately as ${idToText("inv", invoice)}`, amount: earned }]),
   ];
+  // A rate card's prices exclude tax, and the amounts of a charge include it.
+  const withTax = (amount: number) => amount + bpsOf(Amount.of(amount), terms.charges?.taxBps ?? 0);
   return {
-    allowances: allowances.filter((it) => it.amount > 0),
-    total: invoice === undefined ? dues + earned : dues,
+    allowances: allowances.filter((it) => it.amount > 0).map((it) => ({ ...it, amount: withTax(it.amount) })),
+    total: dues + (invoice === undefined ? earned : 0) + (charges?.shipping ?? 0) + (charges?.tax ?? 0),
   };
 }
 
@@ -129,7 +132,13 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
       "NOTHING_CHARGED",
     );
   }
-  const fees = payoutTotal(paidFees(order));
+  const [fees, shipping] = [payoutTotal(paidFees(order)), outcome.charges?.shipping ?? 0];
+  const money = (amount: number) => client.money(amount, terms.currency);
+  const notes = [
+    fees > 0 &&
+      `The buyer also paid ${await money(fees)} to third parties, for services such as inspection or freight. That amount is not included.`,
+    shipping > 0 && `The price includes ${await money(shipping)} for shipping, before tax.`,
+  ];
   return {
     ...amounts,
     id: idToText("ordr", id),
@@ -149,11 +158,7 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
     currency: await client.currency(terms.currency),
     paid: amounts.total,
     paymentTerms: "Paid from escrow on the Touchmark ledger.",
-    notes:
-      fees === 0
-        ? []
-        : [
-            `The buyer also paid ${await client.money(fees, terms.currency)} to third parties, for services such as inspection or freight. That amount is not included.`,
-          ],
+    taxBps: terms.charges?.taxBps,
+    notes: notes.filter((it) => it !== false),
   };
 }

@@ -9,6 +9,7 @@ import {
   creditRecords,
   type Machine,
   machines,
+  ordersLeft,
   programmes,
   type Reputation,
   reputations,
@@ -36,6 +37,8 @@ export interface Profile {
   /** Undefined until the participant has had an order on that side. */
   readonly asMaker: Reputation | undefined;
   readonly asBuyer: Reputation | undefined;
+  /** A-17: the orders that it accepted as a maker, and left after checking their files. */
+  readonly ordersLeft: number;
   /** Undefined if the participant has never defaulted on an invoice. */
   readonly credit: CreditRecord | undefined;
 }
@@ -54,8 +57,15 @@ export async function readProfile(client: TaskClient, who: Id<"acct">): Promise<
       validCertificates(client, { kind: "machine", id }, `${record.model} (${record.serial})`),
     ),
   );
-  const credit = await client.get(creditRecords, who);
-  return { machines: owned, qualifications: [...held, ...certified.flat()], asMaker, asBuyer, credit };
+  const [credit, left = 0] = await Promise.all([client.get(creditRecords, who), client.get(ordersLeft, who)]);
+  return {
+    machines: owned,
+    qualifications: [...held, ...certified.flat()],
+    asMaker,
+    asBuyer,
+    ordersLeft: left,
+    credit,
+  };
 }
 
 async function heldQualifications(client: TaskClient, who: Id<"acct">): Promise<readonly Qualification[]> {

@@ -3,8 +3,8 @@
 import { type FieldsOf, InputError, op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText } from "@touchmark/core";
-import { designVersions, jobs, machines, orders } from "@touchmark/state";
-import { versionTitle } from "../records/design-metadata.ts";
+import { contentDigestOf, designVersions, files, jobs, machines, orders } from "@touchmark/state";
+import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
@@ -14,10 +14,20 @@ import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from 
 import { JOB_OPTIONS, type JobOptions, type JobTarget, planJob } from "./job-plans.ts";
 import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 
+/** D-12: an unlisted part has a salted digest on record, and a job must not publish that of its file. */
+async function isPartContent(client: TaskClient, version: Id<"vers">, content: Digest): Promise<boolean> {
+  if ((await client.require(designVersions, version)).status !== "UNLISTED") return false;
+  const [attached] = await versionFiles(client, version);
+  return (
+    attached !== undefined && equalBytes(contentDigestOf(await client.require(files, attached.file)), content)
+  );
+}
+
 async function contentOf(client: TaskClient, version: Id<"vers">, content: Digest | undefined) {
   const { contentDigest, representations } = await client.require(designVersions, version);
   if (content === undefined) return contentDigest;
   if ([contentDigest, ...representations].some((it) => equalBytes(it, content))) return content;
+  if (await isPartContent(client, version, content)) return contentDigest;
   throw new InputError(
     "the file is not the design's registered file",
     "Download the registered file.",

@@ -20,6 +20,7 @@ import { type Found, participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { formatDeadline } from "../runtime/summary.ts";
 import { orderBonusNotes } from "../trade/bid-bonus.ts";
 import { type OrderPart, readOrderParts } from "../trade/bills.ts";
 import { type ListedDocument, termDocuments } from "../trade/listed-documents.ts";
@@ -75,7 +76,11 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
       outcome === undefined ? expectedPayouts(state, order, now) : actualPayouts(state, order, outcome),
     ),
     outcome === undefined ? [] : describeOutcome(client, order, outcome),
-    Promise.all([describeTerms(client, terms), orderBonusNotes(client, id, order)]).then((it) => it.flat()),
+    Promise.all([
+      describeTerms(client, terms),
+      orderBonusNotes(client, id, order),
+      purchaseNotes(order, now),
+    ]).then((it) => it.flat()),
     pendingRuling(client, order),
     pendingProposal(client, id, order),
     documentsOf(client, id, order),
@@ -98,6 +103,18 @@ export async function readOrderPage(client: TaskClient, id: Id<"ordr">): Promise
     documents,
     next,
   };
+}
+
+function purchaseNotes({ purchase, status }: Order, now: Nanos): readonly string[] {
+  if (purchase === undefined) return [];
+  const { checkUntil } = purchase;
+  const mayLeave = status === "ACCEPTED" && checkUntil !== undefined && now <= checkUntil;
+  return [
+    "Shipping and tax are paid to the maker at settlement. A refund reduces them in proportion.",
+    ...(mayLeave
+      ? [`The maker can check the file and leave without penalty until ${formatDeadline(checkUntil)}.`]
+      : []),
+  ];
 }
 
 function expectedPayouts(state: StateView, order: Order, now: Nanos): readonly OrderPayout[] {

@@ -90,6 +90,13 @@ function Sections({ id, record }: ParticipantView) {
             <>
               {(roles.includes("maker") || it.asMaker) && <TrackRecord side="maker" record={it.asMaker} />}
               {it.asBuyer && <TrackRecord side="buyer" record={it.asBuyer} />}
+              {it.ordersLeft > 0 && (
+                <Stat
+                  label="Orders left after accepting"
+                  value={it.ordersLeft}
+                  note="after checking the file"
+                />
+              )}
               {it.credit && (
                 <Stat
                   label="Invoices defaulted on"

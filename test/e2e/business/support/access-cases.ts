@@ -67,6 +67,7 @@ const PUBLIC_LISTS = [
   "designs",
   "versions",
   "kits",
+  "rate-cards",
   "services",
   "recalls",
   "channels",

@@ -1,5 +1,5 @@
 import { idToText } from "@touchmark/core";
-import { bids, offers, orderBonuses, orders, rfqs } from "@touchmark/state";
+import { bids, chargesOf, offers, orderBonuses, orders, rfqs } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule, toMilliseconds } from "../row-rule.ts";
@@ -15,7 +15,7 @@ export const TRADE_ROWS: readonly RowRule[] = [
     held: { bidDeposit: deposit },
   })),
   rowRule("ordr", orders, (order, { state, id, text }) => {
-    const { terms, placedAt, status, escrow, reserve, bond, parent } = order;
+    const { terms, placedAt, status, escrow, reserve, bond, parent, purchase } = order;
     const { version, qty, currency, unitPrice } = terms;
     const parties = { buyer: accountText(terms.buyer), maker: accountText(terms.maker) };
     const times = { placed_at: toMilliseconds(placedAt), due_at: toMilliseconds(terms.dueAt) };
@@ -26,7 +26,9 @@ export const TRADE_ROWS: readonly RowRule[] = [
       makerBond: bond,
       bidBonus: state.get(orderBonuses, id)?.hold,
     };
-    const row = { id: text, ...parties, ...goods, ...times, status };
+    // the destination stays out of the index, which may be shared.
+    const charges = { rate_card: purchase && idToText("card", purchase.card), ...chargesOf(terms) };
+    const row = { id: text, ...parties, ...goods, ...times, ...charges, status };
     return { version, held, details: { orders: [{ ...row, parent: parent && idToText("ordr", parent) }] } };
   }),
 ];

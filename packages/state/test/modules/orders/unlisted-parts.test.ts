@@ -69,7 +69,7 @@ test("D-12 only its owner can order a part, and only on a rate card", () => {
   const { version } = it.part("Max");
   expect(it.code("Cy", it.buyOp({ version }))).toBe("NOT_YOURS");
   expect(it.code("Max", it.placeOp({ version, kit: undefined }))).toBe("WRONG_STATUS");
-  expect(it.code("Max", it.buyOp({ version, maxDuesPerUnit: amount(0) }))).toBe("ok");
+  expect(it.code("Cy", it.buyOp({ version: it.part().version, maxDuesPerUnit: amount(0) }))).toBe("ok");
 });
 
 test("D-12 a part cannot become a product, earn money or be contested", () => {

@@ -1,0 +1,81 @@
+/** A rate-card order for a buyer's own file, on a real node in members mode. */
+import { randomBytes } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Api, op } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import { Amount, idFromText, idToText, isRejection, must, ZERO_DIGEST } from "@touchmark/core";
+import { designs, designVersions, type Op } from "@touchmark/state";
+import { TaskClient } from "@touchmark/tasks";
+import { registerPart } from "@touchmark/tasks/designs";
+import { expect, test } from "vitest";
+import { scratchDirectory, sharedDevnet } from "../../support/devnet.ts";
+
+const devnet = await sharedDevnet();
+
+async function clientOf(name: string): Promise<TaskClient> {
+  const signer = await devnet.actors.signer(name);
+  const api = new Api({ url: devnet.url, credentials: { signer } });
+  return new TaskClient({ apis: [api], trusted: devnet.actors.trusted, key: signer });
+}
+
+function send(client: TaskClient, operation: Op) {
+  return client.run("test", operation, (run) => run.submitOnly(() => operation));
+}
+
+test("D-12 A-15 A-18 only the accepting maker gets a buyer's file, and is paid shipping and tax at settlement", async () => {
+  const [cy, mia] = await Promise.all([clientOf("cy"), clientOf("mia")]);
+  const prices = "--material PLA=0.10:red --setup-fee 1 --min-price 0 --shipping DE=5.00:2d --tax 19%";
+  const published = await devnet.json(
+    `shop card set --process "Parts test" --town Munich --country DE ${prices} --as mia`,
+  );
+  const parsed = idFromText("card", published["card"] ?? "");
+  const card = must(isRejection(parsed) ? undefined : parsed, "the card's id");
+  const content = randomBytes(2_000);
+  const input = { file: { source: bytesSource(content), name: "secret.stl" }, currency: "EUR" };
+  const { version, file } = await cy.run("test", content, (run) => registerPart(cy, run, input));
+
+  const { design } = await mia.require(designVersions, version);
+  const listed = await Promise.all([
+    mia.api.list(designs),
+    mia.api.list(designVersions, { status: "UNLISTED" }),
+  ]);
+  expect(listed[0].items.map((it) => it.id)).not.toContainEqual(design);
+  expect(listed[1].items).toEqual([]);
+
+  const bought = await send(
+    cy,
+    op("order.buy", {
+      ...{ card, revision: 1, version, qty: 1, material: "PLA", colour: "red", country: "DE" },
+      ...{ unitPrice: Amount.of(1_000), shipping: Amount.of(500), tax: Amount.of(285) },
+      ...{ addressDigest: ZERO_DIGEST, maxDuesPerUnit: Amount.of(0) },
+    }),
+  );
+  const order = bought.id("ordr", "order.placed", "order");
+  const out = join(scratchDirectory(), "part.stl");
+  const download = `file download ${idToText("file", file)} --out ${out}`;
+  await devnet.failure(`${download} --as mia`);
+  await send(mia, op("order.accept", { order, licence: undefined }));
+  await devnet.failure(`${download} --as max`);
+  await devnet.run(`file download ${idToText("ordr", order)} --out ${out} --as mia`);
+  expect(readFileSync(out)).toEqual(content);
+
+  const serials = [`PART-${randomBytes(4).toString("hex")}`];
+  const unit = (await send(mia, op("job.declare", { order, serials }))).id("unit", "unit.made", "unit");
+  await send(mia, op("order.ship", { order }));
+  await send(cy, op("unit.accept", { unit, what: "custody", price: undefined }));
+  await send(cy, op("order.confirm", { order }));
+  await send(mia, op("rateCard.withdraw", { card }));
+
+  const shown = await devnet.run(`order show ${idToText("ordr", order)} --as cy`);
+  for (const line of [
+    /1 × Custom part/,
+    /PLA, red/,
+    /Paid out +17\.85/,
+    /\(shipping\) +5\.00/,
+    /\(tax\) +2\.85/,
+  ])
+    expect(shown).toMatch(line);
+  expect(await devnet.run("pay statement --as mia")).toMatch(/^(?=[\s\S]*shipping)(?=[\s\S]*tax)/i);
+  expect(await devnet.run(`unit show ${idToText("unit", unit)}`)).toContain("Custom part");
+});
