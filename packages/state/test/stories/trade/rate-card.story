@@ -19,7 +19,7 @@ when  | who    | action                                                         
 +1 s  | Cy     | file.register size=900 mediaType=model/stl digest=digest(own ciphertext) encryption={plainDigest=digest(own part) threshold=1
                  ... ownerCopies=[{key=key(owner) encrypted=key(copy)}]
                  ... shares=[{custodian=Std key=key(Std box) encrypted=key(share of Std) digest=digest(share of Std)}]} -> file upload | ok
-+1 s  | Cy     | design.registerPart file=upload currency=EUR -> dsgn own, vers part              | ok; design.partRegistered owner=Cy
++1 s  | Cy     | design.registerPart file=upload currency=EUR -> vers part                        | ok; design.partRegistered owner=Cy
 +1 s  | Cy     | order.buy card=prices revision=1 version=part qty=1 material=PLA colour=red country=DE unitPrice=1000 shipping=500
                  ... tax=285 addressDigest=digest(address) maxDuesPerUnit=0 -> ordr custom | ok
 +1 s  | Mia    | rateCard.withdraw card=prices                                                    | ok
