@@ -60,7 +60,7 @@ export const registerPart = operation({
     const file = requireOwnEncryptedFile(ctx, id);
     check(file.attachedTo === undefined, "WRONG_STATUS", { reason: "the file is already attached" });
     ctx.require(currencies, currency);
-    const [design, version, fund] = [ctx.newId("dsgn"), ctx.newId("vers"), fundAccount(ctx)];
+    const [version, design, fund] = [ctx.newId("vers"), ctx.newId("dsgn"), fundAccount(ctx)];
     // The digest of the ciphertext is a secret salt, so holding the same file does not help to guess this.
     const digests = concatBytes(file.digest, must(file.plainDigest, "the digest of an encrypted file"));
     const contentDigest = chainDigest(ctx.chain, "unlisted-part", digests);

@@ -74,7 +74,7 @@ function addVersion(ctx: OracleContext, op: OpOf<"design.register" | "design.rev
 function addPart(ctx: OracleContext, { currency }: OpOf<"design.registerPart">): Effect {
   const { model } = ctx;
   return () => {
-    const [design, id] = [ctx.newId("dsgn"), ctx.newId("vers")];
+    const [id, design] = [ctx.newId("vers"), ctx.newId("dsgn")];
     model.designOwners.set(design, model.fund);
     model.versions.set(id, {
       ...{ design, currency, price: 0n, parents: [], remixBps: 0n, minimum: 0n, materials: [] },
