@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { listMovements } from "@touchmark/api";
 import { Api, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import { Amount, idFromText, idToText, isRejection, must, ZERO_DIGEST } from "@touchmark/core";
@@ -76,6 +77,12 @@ test("D-12 A-15 A-18 only the accepting maker gets a buyer's file, and is paid s
     /\(tax\) +2\.85/,
   ])
     expect(shown).toMatch(line);
-  expect(await devnet.run("pay statement --as mia")).toMatch(/^(?=[\s\S]*shipping)(?=[\s\S]*tax)/i);
+  const { items } = await mia.api.call(listMovements, { id: await mia.me() });
+  const paid = items.filter((it) => it.record === idToText("ordr", order));
+  expect(Object.fromEntries(paid.map((it) => [it.reason, it.amount]))).toEqual({
+    order: 985,
+    shipping: 500,
+    tax: 285,
+  });
   expect(await devnet.run(`unit show ${idToText("unit", unit)}`)).toContain("Custom part");
 });

@@ -74,7 +74,13 @@ function redemption(ledger: Ledger) {
 
 function releaseOf(ledger: Ledger, owner: HoldOwner): Action {
   const hold = toId("hold", new Uint8Array(20));
-  ledger.plant(holds, hold, { payer: ledger.id("Mia"), currency: "EUR", left: amount(1), owner, until: undefined });
+  ledger.plant(holds, hold, {
+    payer: ledger.id("Mia"),
+    currency: "EUR",
+    left: amount(1),
+    owner,
+    until: undefined,
+  });
   return { kind: "redemption.release", hold };
 }
 

@@ -417,9 +417,13 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: { LIVE: ["REMOVED"], REMOVED: [] },
     fieldViolation: (previous, current) => {
+      // F-11: `file.replace` swaps the stored bytes of two files, and removes one of them.
+      const isReplaced =
+        current.registeredAt > previous.registeredAt ||
+        (previous.status === "LIVE" && current.status === "REMOVED");
       const isUnchanged =
-        isSame(previous.registrant, current.registrant) &&
-        isSame(previous.digest, current.digest) &&
+        (isReplaced ||
+          (isSame(previous.registrant, current.registrant) && isSame(previous.digest, current.digest))) &&
         isSame(previous.plainDigest, current.plainDigest) &&
         (previous.attachedTo === undefined || isSame(previous.attachedTo.id, current.attachedTo?.id));
       return isUnchanged ? undefined : "registrant, digests or subject changed";

@@ -1,5 +1,5 @@
 import { InputError } from "@touchmark/client";
-import { bytesSource, formatRange, formatShare } from "@touchmark/client/files";
+import { bytesSource, formatRange, formatShare, UNLISTED_PART_TITLE } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
 import { formatSize } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
@@ -54,6 +54,12 @@ export function DesignPage() {
     [idText],
   );
   const view = valueOfLoad(load);
+  if (view?.page.version.status === "UNLISTED")
+    return (
+      <Page title={UNLISTED_PART_TITLE} back={BACK}>
+        <Notice>A customer ordered this part from their own file. Nothing else about it is public.</Notice>
+      </Page>
+    );
   const byline = view && (
     <>
       by <ParticipantLink id={view.page.design.owner} />

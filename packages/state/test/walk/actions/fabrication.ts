@@ -231,7 +231,7 @@ function byMachine(
   found: Entry<Id<"job">, Job> | undefined,
   op: (id: Id<"job">, it: Job) => WalkAction["op"],
 ): WalkAction | undefined {
-  const machine = found && world.find(machines, found[1].machine);
+  const machine = found?.[1].machine && world.find(machines, found[1].machine);
   return found && machine && { sender: machine.key, op: op(...found) };
 }
 
@@ -348,7 +348,10 @@ export const fabricationActions: ActionTable<keyof (typeof fabricationModule)["o
       const found = world.pickMatching(orders, isUnmade);
       if (found === undefined) return undefined;
       const [order, { terms, units: made }] = found;
-      const serials = Array.from({ length: terms.qty - made.length }, () => `D-${world.prng.below(1_000_000)}`);
+      const serials = Array.from(
+        { length: terms.qty - made.length },
+        () => `D-${world.prng.below(1_000_000)}`,
+      );
       return world.by(terms.maker, { kind: "job.declare", order, serials });
     },
   ],

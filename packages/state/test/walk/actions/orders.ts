@@ -409,9 +409,12 @@ export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]
   ],
   "order.buy": [4, buy],
   "order.leaveAfterCheck": [
-    0.4,
+    2,
     (world) => {
-      const found = world.pickLikely(orders, (it) => it.status === "ACCEPTED" && it.purchase !== undefined);
+      const found = world.pickLikely(
+        orders,
+        (it) => it.status === "ACCEPTED" && world.now <= (it.purchase?.checkUntil ?? 0n),
+      );
       return found && world.by(found[1].terms.maker, { kind: "order.leaveAfterCheck", order: found[0] });
     },
   ],
