@@ -33,6 +33,7 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   settlementDelay: { group: "orders", label: "Delay before a ruling takes effect" },
   lateBpsMax: { group: "orders", label: "Highest late penalty", unit: "basisPoints" },
   revealMin: { group: "orders", label: "Shortest time to reveal sealed bids" },
+  fileCheckTerm: { group: "orders", label: "Time for a maker to check a file and leave the order" },
   reputationMinValue: {
     group: "orders",
     label: "Lowest order value that counts for reputation",
