@@ -5,6 +5,7 @@ import { bytesToHex } from "@touchmark/core";
 import { listServers } from "@touchmark/tasks";
 import * as identity from "@touchmark/tasks/identity";
 import { expect } from "vitest";
+import { SIGN_UP_STORIES } from "./support/sign-up-stories.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 async function admitDana(story: Story): Promise<void> {
@@ -20,6 +21,7 @@ function show(story: Story, name: string) {
 }
 
 taskStories("identity", {
+  ...SIGN_UP_STORIES,
   async "a registrar admits a participant, and manages roles, affiliations and suspensions"(story) {
     await admitDana(story);
     expect(await show(story, "dana")).toMatchObject({ status: "VERIFIED", roles: "designer" });

@@ -4,16 +4,11 @@ import { readKeyFile } from "@touchmark/client/native";
 import { bytesToHex, must } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
-import {
-  activeSessions,
-  approveRegistration,
-  keyRequestToJson,
-  requestRegistration,
-} from "@touchmark/tasks/identity";
+import { activeSessions, approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
-import { goTo, openBrowser, openTab, recordRequests, visit } from "./support/browser.ts";
+import { alterResponses, goTo, openBrowser, openTab, recordRequests, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText, upload } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
 import {
@@ -22,8 +17,10 @@ import {
   PASSPHRASE,
   pressWithPassphrase,
 } from "./support/membership.ts";
+import { confirmEmailAddress } from "./support/passkey.ts";
 
-const { url } = await webDevnet();
+const { url, actors, servers } = await webDevnet();
+await servers.start();
 const registrar = await clientOf("registrar");
 
 const SUBMISSION = /\/v1\/transactions(?:\?|$)/;
@@ -47,19 +44,32 @@ async function newRequest(name: string, key = newKey()) {
   });
 }
 
-test("a newcomer joins and signs out, a damaged backup does not replace the key, and no request contains it", async () => {
+test("a business applies without a passkey and signs out, a damaged backup does not replace the key, and no request contains it", async () => {
   const name = uniqueName("Nia");
   const page = await openBrowser(url, "/join");
   const sent = recordRequests(page);
-  await fill(page, { Name: name, ...NEW_PASSPHRASE_FIELDS });
+  await page.getByRole("radio", { name: /^Design, make or trade/ }).check();
+  await fill(page, { "Business name": name });
   await page.getByLabel("Country").selectOption("DE");
   await page.getByRole("checkbox", { name: /^Designer/ }).check();
-  await button(page, "Create my key").click();
-  const backup = await savedText(button(page, "Download the backup"));
+  await confirmEmailAddress(page, actors, `${name.toLowerCase()}@example.org`);
+  await fill(page, NEW_PASSPHRASE_FIELDS);
+  const backup = await savedText(button(page, "Create account and download the backup"));
   const { secret } = must(parseKeyFile(backup), "a key file");
   expect(secret.scheme).toBe("scrypt-aes-256-gcm");
+  await page.getByText("Your application was sent").waitFor();
 
-  await press(await visit(await page.getByLabel("Application link").inputValue(), "registrar"), "Approve");
+  // A server that changes an application cannot get it approved.
+  const review = await visit("/unknown", "registrar");
+  await alterResponses(review, "**/registrar/applications", (body) => body.replace(name, "Trusted Tools"));
+  await goTo(review, "/registrar");
+  await expect(press(card(review, "Trusted Tools"), "Approve")).rejects.toThrow(
+    "changed after it was signed",
+  );
+  await button(review, "Close").click();
+  await review.unrouteAll();
+  await goTo(review, "/registrar", "registrar");
+  await press(card(review, name), "Approve");
   await page.getByText("Your application was approved").waitFor();
   await pressWithPassphrase(page, "Sign in");
   await page.getByRole("link", { name: "Publish a design" }).waitFor();
@@ -141,14 +151,6 @@ test("a rotation stores the new key before it signs, and each interruption leave
   await signIn(`Old key of ${name}`);
   expect(await currentKey()).toBe(second);
   expect(await page.evaluate(READ_STORED_KEYS)).toHaveLength(3);
-});
-
-test("an application that was altered cannot be approved", async () => {
-  const request = { ...(await newRequest(uniqueName("Eve"))), name: "Trusted Tools" };
-  const fields = new URLSearchParams({ application: JSON.stringify(keyRequestToJson(request)) });
-  const page = await visit(`/registrar#${fields}`, "registrar");
-  expect(await page.getByRole("alert").innerText()).toContain("changed after it was signed");
-  expect(await button(page, "Approve").count()).toBe(0);
 });
 
 test("a task waits for another tab, and resends the step that was signed before that tab closed", async () => {

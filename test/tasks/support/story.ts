@@ -20,6 +20,15 @@ type Fields = Record<string, string>;
 /** Time passes before each repetition, so that a resume key which depends on the time changes. */
 const RETRY_DELAY_MS = 1_000;
 
+function exampleLine(task: AnyTask, replacements: Readonly<Fields>): string {
+  let args = task.examples[0];
+  for (const [placeholder, value] of Object.entries(replacements)) {
+    expect(args, `the example of ${task.name}`).toContain(placeholder);
+    args = args.replaceAll(placeholder, () => value);
+  }
+  return `${task.name.replaceAll(".", " ")} ${args}`;
+}
+
 export class Story extends DevnetCli {
   /** The names of the tasks whose example has passed. */
   readonly covered = new Set<string>();
@@ -84,19 +93,14 @@ export class Story extends DevnetCli {
 
   /** Runs the task's first help example with `interrupted`. `replacements` maps its placeholders to real values. */
   async example<T = Fields>(task: AnyTask, replacements: Readonly<Fields> = {}): Promise<T> {
-    let args = task.examples[0];
-    for (const [placeholder, value] of Object.entries(replacements)) {
-      expect(args, `the example of ${task.name}`).toContain(placeholder);
-      args = args.replaceAll(placeholder, () => value);
-    }
-    const result = await this.interrupted<T>(`${task.name.replaceAll(".", " ")} ${args}`);
+    const result = await this.interrupted<T>(exampleLine(task, replacements));
     this.covered.add(task.name);
     return result;
   }
 
   /** Runs the first help example of a task that must never be resumed. Returns its output. */
-  async uninterruptedExample(task: AnyTask): Promise<string> {
-    const out = await this.run(`${task.name.replaceAll(".", " ")} ${task.examples[0]}`);
+  async uninterruptedExample(task: AnyTask, replacements: Readonly<Fields> = {}): Promise<string> {
+    const out = await this.run(exampleLine(task, replacements));
     this.covered.add(task.name);
     return out;
   }

@@ -35,7 +35,6 @@ export interface StoredPasskey {
 const FILE_NAME = "registrar.sqlite";
 
 const TABLES = `
-  PRAGMA secure_delete = ON;
   PRAGMA temp_store = MEMORY;
   CREATE TABLE IF NOT EXISTS people (
     key TEXT PRIMARY KEY, account BLOB UNIQUE, email TEXT NOT NULL UNIQUE, kind TEXT NOT NULL,

@@ -4,11 +4,11 @@ import type { Page } from "playwright-core";
 import { emailedCode } from "../../../support/mail.ts";
 import { button, fill } from "./controls.ts";
 
-/** Gives the tab an authenticator that verifies the user without a prompt. */
-export async function addAuthenticator(page: Page, { hasPrf = true } = {}): Promise<void> {
+/** Gives the tab an authenticator that verifies the user without a prompt. Returns the function that removes it. */
+export async function addAuthenticator(page: Page, { hasPrf = true } = {}): Promise<() => Promise<unknown>> {
   const session = await page.context().newCDPSession(page);
   await session.send("WebAuthn.enable");
-  await session.send("WebAuthn.addVirtualAuthenticator", {
+  const { authenticatorId } = await session.send("WebAuthn.addVirtualAuthenticator", {
     options: {
       protocol: "ctap2",
       ctap2Version: "ctap2_1",
@@ -19,6 +19,7 @@ export async function addAuthenticator(page: Page, { hasPrf = true } = {}): Prom
       hasPrf,
     },
   });
+  return () => session.send("WebAuthn.removeVirtualAuthenticator", { authenticatorId });
 }
 
 /**
