@@ -160,7 +160,10 @@ const CASES: readonly Case[] = [
   ["hold-deadline", "pay.post", ["Cy hold.post deposit due"]],
   ["redemption", "pay.void", ["Iss hold.honour first @6 d", "Iss hold.honour second"]],
   ["self-registration", "NOT_VERIFIED", ["Reg participant.verify Nova", "Reg2 participant.verify Nova"]],
-  ["recovery", "key=key(third)", ["Mia participant.object Mia @8 d"]],
+  ["recovery", "key=key(third)", ["Mia participant.object Mia @30 d 1 h"]],
+  ["staff", "delegation=boss", ["Otto staff.accept Cy"]],
+  ["staff", "approval=second", ["Cy approval.decide second", "Otto approval.decide second"]],
+  ["staff", undefined, []],
   [
     "veto",
     "proposal.passed",

@@ -1,8 +1,10 @@
 import { writeFileSync } from "node:fs";
-import { buildTransaction, op } from "@touchmark/client";
+import { getInbox, getInboxNotices, listMovements } from "@touchmark/api";
+import { buildTransaction, ignoreDenial, op } from "@touchmark/client";
 import { newKey, signerOf } from "@touchmark/client/keys";
-import { bytesToHex } from "@touchmark/core";
-import { listServers } from "@touchmark/tasks";
+import { Amount, bytesToHex, must } from "@touchmark/core";
+import { balances, delegations, sessions } from "@touchmark/state";
+import { listServers, TaskClient } from "@touchmark/tasks";
 import * as identity from "@touchmark/tasks/identity";
 import { expect } from "vitest";
 import { SIGN_UP_STORIES } from "./support/sign-up-stories.ts";
@@ -18,6 +20,37 @@ async function admitDana(story: Story): Promise<void> {
 
 function show(story: Story, name: string) {
   return story.json(`participant show ${name} --as registrar`);
+}
+
+async function hire(story: Story, name: string, role: string): Promise<void> {
+  await story.run(`participant staff invite ${name} --role ${role} --as cy`);
+  await story.run(`participant staff accept cy --as ${name}`);
+}
+
+/** Runs a command that needs an approval, and returns the id of its request. */
+async function request(story: Story, line: string): Promise<string> {
+  expect(await story.failure(line)).toContain("APPROVAL_PENDING");
+  return (await story.json("participant approval list --as cy"))["id"] ?? "";
+}
+
+/** The kinds of private data of cy that the participant can read. */
+async function readableBy(story: Story, name: string): Promise<readonly string[]> {
+  const [client, cy] = [await story.as(name), await story.as("cy")];
+  const [account, [session]] = [await cy.me(), await identity.activeSessions(cy)];
+  const reads = {
+    balance: () => client.get(balances, { account, currency: "EUR" }),
+    payments: () => client.api.call(listMovements, { id: account }),
+    inbox: async () => (await client.api.call(getInbox, { participant: account })).items[0],
+    session: () => client.get(sessions, must(session, "a session").id),
+    colleagues: async () => {
+      const colleague = await story.as(name === "bob" ? "ada" : "bob");
+      return await client.get(delegations, { from: account, to: await colleague.me() });
+    },
+  };
+  const found = Object.entries(reads).map(async ([kind, read]) =>
+    (await read().catch(ignoreDenial)) === undefined ? [] : [kind],
+  );
+  return (await Promise.all(found)).flat();
 }
 
 taskStories("identity", {
@@ -96,10 +129,91 @@ taskStories("identity", {
       "recovery.json",
       JSON.stringify(await story.json("participant request-recovery dana --key dana-new")),
     );
-    await story.example(identity.recoverAccount);
+    await story.run("governance proposal create grant-role dave registrar --wait --as operator-0");
+    expect(await story.example(identity.recoverAccount)).toHaveProperty("confirmBy");
+    expect(await story.json("participant recover recovery.json --as dave")).toHaveProperty("takesEffect");
     story.advance("8d");
     const recovered = await story.json("key show dana-new");
     expect(await show(story, "dana")).toMatchObject({ key: recovered["publicKey"] });
+  },
+
+  async "a staff member pays within a limit, and an approver decides on larger payments"(story) {
+    const changes = await story.watchBalances("cy", "mia");
+    await story.example(identity.inviteStaff);
+    await story.example(identity.acceptStaffInvitation);
+    await hire(story, "ada", "approver --limit 500");
+    await story.run("pay transfer mia 60 --as ben --for cy");
+    const approved = await request(story, "pay transfer mia 60 --as ben --for cy");
+    expect(await story.run("participant approval list --as ada")).toContain("Pay 60.00 EUR to mia");
+    expect(await story.failure(`participant approval approve ${approved} --as ben`)).toContain(
+      "OUT_OF_SCOPE",
+    );
+    await story.example(identity.approveRequest, { "aprq1…": approved });
+    // The same payment again is a new request, and not the approved one.
+    const rejected = await request(story, "pay transfer mia 60 --as ben --for cy");
+    await story.example(identity.rejectRequest, { "aprq1…": rejected });
+    expect(await story.run("participant staff list --as cy")).toMatch(
+      /ben +finance +100.00 EUR in any 30 days +60.00 EUR/,
+    );
+    await story.example(identity.removeStaff);
+    expect(await story.failure("pay transfer mia 1 --as ben --for cy")).toContain("NOT_DELEGATED");
+    expect(await changes()).toEqual({ cy: -12_000, mia: 12_000 });
+  },
+
+  async "a task with several steps continues after its request is approved"(story) {
+    await hire(story, "ben", "finance");
+    const [changes, cy, to] = [
+      await story.watchBalances("cy"),
+      await story.as("cy"),
+      await (await story.as("mia")).me(),
+    ];
+    const ben = new TaskClient({ ...(await story.as("ben")).options, for: await cy.me() });
+    const pay = () => op("pay.transfer", { to, currency: "EUR", amount: Amount.of(500) });
+    const start = () => ben.run("several steps", {}, (run) => run.submit("pay", pay));
+    for (const _ of ["first", "again"])
+      await expect(start()).rejects.toMatchObject({ code: "APPROVAL_PENDING" });
+    const [only, ...others] = await identity.pendingApprovals(cy, await cy.me());
+    expect(others).toEqual([]);
+    await identity.approveRequest(cy, { approval: must(only, "a request").id });
+    expect((await start()).events.map((it) => it.kind)).toEqual(["approval.approved", "pay.transferred"]);
+    expect(await changes()).toEqual({ cy: -500 });
+  },
+
+  async "I-20 staff read what their role needs, and nothing after their removal"(story) {
+    await story.run("participant session create till --allow pay.transfer --as cy");
+    await story.run("pay transfer mia 1 --as cy");
+    await story.run("pay hold create mia 1 --releaser cy --as cy");
+    const roles = { ben: "finance", ada: "production", bob: "buyer" };
+    for (const [name, role] of Object.entries(roles)) await hire(story, name, role);
+    expect(await readableBy(story, "cy")).toEqual(["balance", "payments", "inbox", "session", "colleagues"]);
+    expect(await readableBy(story, "ben")).toEqual(["balance", "payments", "inbox"]);
+    expect(await readableBy(story, "bob")).toEqual(["balance", "inbox"]);
+    expect(await readableBy(story, "ada")).toEqual([]);
+    await story.run("participant staff remove ben --as cy");
+    expect(await readableBy(story, "ben")).toEqual([]);
+  },
+
+  async "I-24 the grant shows a registrar the kind and deadline of inbox items and nothing else, until it ends"(
+    story,
+  ) {
+    await story.run("participant session create till --allow pay.transfer --as cy");
+    await story.run("pay hold create mia 1 --releaser cy --as cy");
+    await hire(story, "bob", "viewer");
+    const [participant, registrar] = [
+      await (await story.as("cy")).me(),
+      await (await story.as("registrar")).me(),
+    ];
+    const notices = async (name: string) =>
+      (await story.as(name)).api.call(getInboxNotices, { participant, registrar }).catch(ignoreDenial);
+    expect(await notices("registrar")).toBeUndefined();
+    await story.example(identity.enableNotifications);
+    expect(await notices("registrar")).toEqual({
+      items: [{ action: "hold.post", deadline: expect.any(BigInt) }],
+    });
+    expect(await notices("mia")).toBeUndefined();
+    expect(await readableBy(story, "registrar")).toEqual([]);
+    await story.example(identity.disableNotifications);
+    expect(await notices("registrar")).toBeUndefined();
   },
 
   async "a participant revokes a session, and a delegate spends money until it is revoked"(story) {

@@ -39,7 +39,14 @@ export { getIfReadable } from "./runtime/ledger-reads.ts";
 export * from "./runtime/preview.ts";
 export * from "./runtime/receipt.ts";
 export { explainRefusal } from "./runtime/refusals.ts";
-export { type BuildStep, isStepKey, type Run, type StepOptions, storageName } from "./runtime/run.ts";
+export {
+  APPROVAL_PENDING,
+  type BuildStep,
+  isStepKey,
+  type Run,
+  type StepOptions,
+  storageName,
+} from "./runtime/run.ts";
 export { memoryStore } from "./runtime/store.ts";
 export * from "./runtime/summary.ts";
 export {

@@ -66,6 +66,7 @@ beforeAll(async () => {
     "alice",
     "bob",
     "carol",
+    "registrar",
     "operator-0",
   ]);
   cases = await casesOf(world);

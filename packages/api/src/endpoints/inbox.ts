@@ -125,7 +125,7 @@ export type InboxNotice = ValueOf<typeof inboxNotice>;
 export const getInboxNotices = get("/v1/inbox/notices", {
   visibility: visibilityOf(notifiers),
   description:
-    "Lists the kind and deadline of each item in a participant's inbox, for the registrar that the participant has named with `notification.set`. The admission key of the registrar's server can call it.",
+    "Lists the kind and deadline of each item in a participant's inbox, for the registrar that the participant has named with `notification.set`.",
   query: { participant: idParameter("acct"), registrar: idParameter("acct") },
   response: jsonResponse("The items.", tuple({ items: list(inboxNotice, 0, INBOX_ITEMS_MAX) })),
   problems: INDEX_PROBLEMS,

@@ -3,12 +3,13 @@
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, hexToBytes, idToText } from "@touchmark/core";
 import { TRADING_ROLES } from "@touchmark/state";
-import { participantName } from "@touchmark/tasks";
+import { participantName, TaskClient } from "@touchmark/tasks";
 import {
   applicationId,
   checkSignUp,
   chooseRegistrarServer,
   confirmEmail,
+  enableNotifications,
   exportPersonalData,
   listApplications,
   parseEmail,
@@ -99,6 +100,8 @@ const signUpCommand = command("participant sign-up", {
   const confirmation = await confirmEmail(client, server, sent, code);
   const signer = await openOrCreateKey(cli, key, flags);
   const account = await signUp(client, { ...profile, server, confirmation, signer });
+  if (account !== undefined)
+    await enableNotifications(new TaskClient({ ...client.options, key: signer }), {});
   const outcome =
     account === undefined
       ? `${await participantName(client, server.participant)} has your application, and will answer by email.`

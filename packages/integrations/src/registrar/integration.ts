@@ -18,8 +18,10 @@ import { Applications } from "./applications.ts";
 import { CODE_VALID_MINUTES, EmailCodes } from "./email-codes.ts";
 import { erasePerson } from "./erasure.ts";
 import { smtpMailer } from "./mailer.ts";
+import { Notifications, sendNotifications } from "./notifications.ts";
 import { Passkeys } from "./passkeys.ts";
 import { People } from "./people.ts";
+import { addRecoveryRoutes } from "./recoveries.ts";
 import type { Registrar } from "./registrar.ts";
 import {
   accountOfKey,
@@ -146,6 +148,9 @@ export const registrar: Integration = {
       addReviewRoutes(parts, applications);
       addPasskeyRoutes(parts);
       addPersonalDataRoutes(parts);
+      addRecoveryRoutes(parts);
+      const notifications = new Notifications(people.db, mailer, `${settings.origins[0]}`);
+      server.background("notifications", (signal) => sendNotifications(server, notifications, signal));
       server.background("applications", (signal) => maintain(parts, applications, signal));
     };
   },

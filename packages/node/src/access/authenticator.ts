@@ -27,14 +27,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import {
-  participants,
-  registry,
-  resolveActor,
-  resolveReader,
-  type StateView,
-  sessions,
-} from "@touchmark/state";
+import { participants, resolveActor, resolveReader, type StateView } from "@touchmark/state";
 import { type AccessMode, ANONYMOUS, type Caller } from "./caller.ts";
 import { isChannel, isOpenOnChannel, resolveChannelKey } from "./channel-access.ts";
 
@@ -76,7 +69,7 @@ const DENIALS = {
   REMOVED: "The participant, or the member that registered it, was removed from the channel.",
 } as const;
 
-type SignedInCaller = Extract<Caller, { kind: "member" | "limited" | "machine" | "server" }>;
+type SignedInCaller = Extract<Caller, { kind: "member" | "limited" | "machine" }>;
 
 const OPERATOR: Caller = { kind: "operator" };
 
@@ -225,7 +218,7 @@ export class Authenticator {
   }
 }
 
-/** N-167, N-557, I-24: the key of a machine or of a registrar's server never reads as its owner. */
+/** N-167, N-557: a machine's key signs in as the machine, and never reads as its owner. */
 function readerOf(
   state: StateView,
   now: Nanos,
@@ -235,10 +228,7 @@ function readerOf(
   if (!isRejection(reader)) return { kind: "member", participant: reader };
   const actor = resolveActor(state, now, key, undefined);
   if (isRejection(actor) || actor.isSuspended) return reader;
-  const { participant, machine, session } = actor;
-  const scope = session && state.get(sessions, session);
-  if (scope?.ops.includes(registry.operation("participant.admit").number) === true)
-    return { kind: "server", participant: scope.grantor };
+  const { participant, machine } = actor;
   return participant === undefined || machine === undefined
     ? reader
     : { kind: "machine", participant, machine };

@@ -13,8 +13,6 @@ export type Caller =
   | { readonly kind: "limited"; readonly participant: Id<"acct"> }
   /** N-557: a machine's key. The participant is the machine's owner. */
   | { readonly kind: "machine"; readonly participant: Id<"acct">; readonly machine: Id<"mach"> }
-  /** I-24: the admission key of a registrar's server. It reads public data and the notices granted to the registrar. */
-  | { readonly kind: "server"; readonly participant: Id<"acct"> }
   | { readonly kind: "operator" };
 
 export const ANONYMOUS: Caller = { kind: "anonymous" };

@@ -1,6 +1,6 @@
 /** N-173: decides which state entries and events a request may read. */
 
-import { getInboxNotices, Problem } from "@touchmark/api";
+import { Problem } from "@touchmark/api";
 import { decode, equalBytes, type Id, isRejection, type Nanos } from "@touchmark/core";
 import {
   allows,
@@ -53,8 +53,6 @@ export class Viewer {
   /** The signed-in participant, if any. */
   readonly participant: Id<"acct"> | undefined;
   private readonly machine: MachineReader | undefined;
-  /** The registrar whose server is signed in. */
-  private readonly serverOf: Id<"acct"> | undefined;
   private readonly isSignedIn: boolean;
   private readonly present: Present;
 
@@ -66,8 +64,7 @@ export class Viewer {
       caller.kind === "machine"
         ? { id: caller.machine, owner: caller.participant, state: present.state }
         : undefined;
-    this.serverOf = caller.kind === "server" ? caller.participant : undefined;
-    this.isSignedIn = "participant" in caller;
+    this.isSignedIn = caller.kind === "member" || caller.kind === "limited" || caller.kind === "machine";
     this.present = present;
   }
 
@@ -127,16 +124,13 @@ export class Viewer {
 
   /** I-24: the grant applies in public mode too, so that ending it always ends the emails. */
   requireNotifier(participant: Id<"acct">, registrar: Id<"acct">): void {
+    this.requireSelf(registrar);
     const granted = this.present.state.get(notifiers, participant);
-    const caller = this.seesEverything ? registrar : (this.serverOf ?? this.participant);
-    if (caller === undefined) throw this.denial();
-    if (granted === undefined || !equalBytes(granted, registrar) || !equalBytes(caller, registrar))
-      throw new Problem("ACCESS_DENIED");
+    if (granted === undefined || !equalBytes(granted, registrar)) throw new Problem("ACCESS_DENIED");
   }
 
-  /** N-557, I-24: whether the viewer is a machine or a server that may call a route that otherwise needs a participant. */
-  isDeviceOn(path: string): boolean {
-    if (this.serverOf !== undefined) return path === getInboxNotices.path;
+  /** N-557: whether the viewer is a machine that may call a route that otherwise needs a participant. */
+  isMachineOn(path: string): boolean {
     return this.machine !== undefined && MACHINE_ROUTES.has(path);
   }
 

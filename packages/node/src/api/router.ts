@@ -118,7 +118,7 @@ export function rawRoute<P extends Parameters, Q extends Parameters, B>(
     query: endpoint.query ?? {},
     run(service, { path, query, body, client }) {
       const viewer = service.viewerOf(client.caller);
-      if (!mayCall(viewer, endpoint.visibility) && !viewer.isDeviceOn(endpoint.path)) throw viewer.denial();
+      if (!mayCall(viewer, endpoint.visibility) && !viewer.isMachineOn(endpoint.path)) throw viewer.denial();
       return handle(service, {
         path: parseParameters(endpoint.parameters, path),
         query: parseParameters(endpoint.query, query),

@@ -72,7 +72,7 @@ export const STAFF_RIGHTS: Readonly<Record<StaffRole, RoleRights>> = {
         unit: ["accept", "note"],
         design: ["registerPart"],
         review: ["create"],
-        file: ["register", "attach"],
+        file: ["register"],
         warranty: ["claim", "dispute"],
       }),
     ],

@@ -171,7 +171,7 @@ const INVALID_ACTIONS: Partial<Record<BuiltInCode, (ledger: Ledger) => Action>> 
   }),
   ALREADY_VALIDATOR: (it) => addValidatorAction(it, "Reg2", "another key"),
   PARAMETER_OUT_OF_BOUNDS: () => ({ kind: "fundBps", bps: 2_001 }),
-  PARAMETERS_CONFLICT: () => set(23, 30n * DAY),
+  PARAMETERS_CONFLICT: () => set(90, DAY),
   PARAMETER_NOT_SETTABLE: () => ({ kind: "params.set", parameter: 63, value: { kind: "number", value: 5 } }),
   VERSION_ORDER: (it) => {
     enact(it, { kind: "version.activate", version: 100, height: Height.of(1_000) });

@@ -1,6 +1,6 @@
-import { DAY, Duration } from "@touchmark/core";
+import { Duration } from "@touchmark/core";
 import { Company } from "../modules/identity/staff-world.ts";
-import { code, later } from "../modules/identity/world.ts";
+import { code } from "../modules/identity/world.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";
 import { ENVELOPE } from "../support/transition-table.ts";
@@ -28,8 +28,7 @@ export const STAFF: readonly Case[] = casesOf(setup, {
     DUPLICATE: (it) => it.code("Cy", it.inviteOp("Ada", "viewer")),
     DEADLINE_OUT_OF_BOUNDS: (it) =>
       it.code("Cy", { ...it.inviteOp("Moe", "viewer"), period: Duration.of(1n) }),
-    DEADLINE_PASSED: (it) =>
-      it.code("Cy", { ...it.inviteOp("Moe", "viewer"), until: later(it.ledger, -DAY) }),
+    DEADLINE_PASSED: (it) => it.code("Cy", { ...it.inviteOp("Moe", "viewer"), until: it.ledger.now }),
   },
   "approval.request": {
     ok: (it) => requested(it),

@@ -75,10 +75,16 @@ export async function confirmEmail(
   sent: SentCode,
   entry: string,
 ): Promise<EmailConfirmation> {
+  const confirmation = confirmationOf(sent, entry);
+  await callRegistrar(client, server, OPEN_ROUTES.checkCode, confirmation);
+  return confirmation;
+}
+
+/** Checks only the format of the code. */
+export function confirmationOf(sent: SentCode, entry: string): EmailConfirmation {
   const code = entry.replaceAll(/\s/g, "");
   if (code.length !== CODE_DIGITS || /\D/.test(code))
     throw new InputError(`the code has ${CODE_DIGITS} digits`, "Copy it from the email.", "CODE_INVALID");
-  await callRegistrar(client, server, OPEN_ROUTES.checkCode, { ...sent, code });
   return { ...sent, code };
 }
 

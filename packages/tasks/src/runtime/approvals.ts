@@ -34,7 +34,7 @@ export async function submitForCompany(
     const earlier = await submit({ ...asking, build }).catch((error: unknown) =>
       error instanceof RequestFailed ? undefined : Promise.reject(error),
     );
-    if (earlier !== undefined) return await outcomeOf(client, earlier);
+    if (earlier !== undefined) return await outcomeOf(client, step, earlier);
   }
   let built: Awaited<ReturnType<BuildStep>> = [];
   const build = async () => {
@@ -46,7 +46,11 @@ export async function submitForCompany(
   } catch (error) {
     if (!(error instanceof TransactionError && error.code === "APPROVAL_NEEDED")) throw error;
     const cost = costIn(error);
-    return await outcomeOf(client, await submit({ ...asking, build: () => askFor(client, built, cost) }));
+    return await outcomeOf(
+      client,
+      step,
+      await submit({ ...asking, build: () => askFor(client, built, cost) }),
+    );
   }
 }
 
@@ -73,20 +77,29 @@ async function askFor(
   return op("approval.request", { operations: encode(requestedOperations(registry), ops), cost });
 }
 
-async function outcomeOf(client: TaskClient, requested: StepReceipt): Promise<StepReceipt> {
+async function outcomeOf(
+  client: TaskClient,
+  step: StepRequest,
+  requested: StepReceipt,
+): Promise<StepReceipt> {
   const id = requested.id("aprq", "approval.requested", "approval");
   const request = await client.require(approvalRequests, id);
   if (request.status === "APPROVED" && request.decision !== undefined)
     return await StepReceipt.read(client.api, client.light, toTxid(request.decision.txid));
-  throw notApproved(client, id, request);
+  throw notApproved(client, step, id, request);
 }
 
-function notApproved(client: TaskClient, id: Id<"aprq">, { status, until }: ApprovalRequest): InputError {
+function notApproved(
+  client: TaskClient,
+  { isOnly }: StepRequest,
+  id: Id<"aprq">,
+  { status, until }: ApprovalRequest,
+): InputError {
   const name = `the request ${shortId("aprq", id)}`;
   if (status === "PENDING" && client.now() <= until)
     return new InputError(
       `${name} waits for an approver`,
-      "It takes effect when it is approved.",
+      `It takes effect when it is approved.${isOnly ? "" : " Then start again with the same details, to finish the remaining steps."}`,
       APPROVAL_PENDING,
       {
         fix: { task: "participant.approval.approve", record: idToText("aprq", id), by: "An approver" },

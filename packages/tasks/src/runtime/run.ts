@@ -30,6 +30,8 @@ export interface StepRequest extends StepOptions {
   readonly outbox: Outbox;
   readonly key: string;
   readonly build: BuildStep;
+  /** Whether the task has no other step. */
+  readonly isOnly: boolean;
   /** Records that the step may take effect. It is called once the user can no longer cancel the step. */
   readonly beforeSigning: () => Promise<void>;
 }
@@ -121,6 +123,7 @@ export class Run {
         outbox: this.outbox,
         key,
         build: buildAgain,
+        isOnly: step === ONLY_STEP,
         beforeSigning,
         ...options,
       });

@@ -1,12 +1,20 @@
 /** The participant that this tab acts as. */
 import { computed, signal } from "@preact/signals";
-import { type Id, idToText } from "@touchmark/core";
-import { participants, type Role } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
+import { equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
+import { delegations, participants, type Role, type StaffRole } from "@touchmark/state";
+import { TaskClient } from "@touchmark/tasks";
 import { chainText, currentChain, isInChannel } from "../network/chains.ts";
 import { ledgerRevision } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
-import { type AccountKey, anonymousClient, type Connection, connect, ownNameOf } from "./connection.ts";
+import {
+  type AccountKey,
+  anonymousClient,
+  type Connection,
+  connect,
+  type Holder,
+  nameOfHolder,
+  ownNameOf,
+} from "./connection.ts";
 import { devnetSigner, loadDevnetParticipants } from "./devnet-participants.ts";
 import { storedKey, storedKeys, watchStoredKeys } from "./stored-keys.ts";
 
@@ -24,13 +32,37 @@ export interface Me {
 const ACTING_AS = "touchmark.devnet-participant";
 const SIGNED_IN_AS = "touchmark.key";
 
+/** The company that this tab works for. It survives a reload. */
+const WORKING_FOR = "touchmark.company";
+
+interface Workplace {
+  readonly company: Holder;
+  readonly role: StaffRole;
+  /** The staff member who chose it. */
+  readonly member: Id<"acct">;
+}
+
 const connection = signal<Connection | undefined>(undefined);
 const visitor = computed(() => anonymousClient(currentChain()));
 
+const chosenWorkplace = signal<Workplace | undefined>(undefined);
+
+const workplace = computed(() => {
+  const [own, chosen] = [connection.value, chosenWorkplace.value];
+  return own !== undefined && chosen !== undefined && equalBytes(chosen.member, own.id) ? chosen : undefined;
+});
+
+/** I-19: a staff member keeps its own key and session, and reads and signs for the company. */
+const acting = computed((): Connection | undefined => {
+  const [own, company] = [connection.value, workplace.value?.company];
+  if (own === undefined || company === undefined) return own;
+  return { ...own, ...company, client: new TaskClient({ ...own.client.options, for: company.id }) };
+});
+
 const me = computed((): Me | undefined => {
-  if (connection.value === undefined) return undefined;
-  const { id, record, client } = connection.value;
-  const name = ownNameOf(connection.value);
+  if (acting.value === undefined) return undefined;
+  const { id, record, client } = acting.value;
+  const name = workplace.value === undefined ? ownNameOf(acting.value) : nameOfHolder(acting.value);
   const roles = record.roles.filter(({ until }) => until === undefined || client.now() <= until);
   return {
     id,
@@ -48,6 +80,8 @@ export async function loadAccount(): Promise<void> {
     await Promise.all([loadDevnetParticipants(), watchStoredKeys()]);
     const key = devnetKey(localStorage.getItem(ACTING_AS) ?? "") ?? previousKey();
     connection.value = key && (await connect(key));
+    const company = idFromText("acct", sessionStorage.getItem(WORKING_FOR) ?? "");
+    if (!isRejection(company)) await workFor(company);
   } catch (error) {
     showToast(`You are not signed in: ${error instanceof Error ? error.message : error}.`, "warning");
   }
@@ -78,13 +112,48 @@ function followOtherTabs(): void {
   if (!isCurrent || storedKey(key.file.publicKey) === undefined) connection.value = undefined;
 }
 
-/** Shows a new role or a suspension without a reload. */
+/** Shows a new role, a suspension, a recovery or the end of an appointment without a reload. */
 async function refreshRecord(): Promise<void> {
   const before = connection.peek();
   const record = await before?.client.get(participants, before.id).catch(() => undefined);
   if (before === undefined || record === undefined || connection.peek() !== before) return;
-  const summaries = [before.record, record].map((it) => `${it.status} ${it.roles.map(({ role }) => role)}`);
+  const summaries = [before.record, record].map(
+    (it) => `${it.status} ${it.roles.map(({ role }) => role)} ${it.recovery?.due}`,
+  );
   if (summaries[0] !== summaries[1]) connection.value = { ...before, record };
+  const current = workplace.peek();
+  if (current === undefined) return;
+  const latest = await roleAt(before, current.company.id).catch(() => current.role);
+  if (latest !== current.role && workplace.peek() === current) stopWorking();
+}
+
+async function roleAt({ client, id }: Connection, company: Id<"acct">): Promise<StaffRole | undefined> {
+  const delegation = await client.get(delegations, { from: company, to: id });
+  return delegation?.accepted === true ? delegation.staff?.role : undefined;
+}
+
+/** Makes the tab act for a company, if the participant is on its staff. */
+export async function workFor(id: Id<"acct">): Promise<void> {
+  const own = connection.peek();
+  const role = own && (await roleAt(own, id));
+  if (own === undefined || role === undefined) return stopWorking();
+  const company = { id, record: await own.client.require(participants, id) };
+  sessionStorage.setItem(WORKING_FOR, idToText("acct", id));
+  chosenWorkplace.value = { company, role, member: own.id };
+}
+
+export function stopWorking(): void {
+  sessionStorage.removeItem(WORKING_FOR);
+  chosenWorkplace.value = undefined;
+}
+
+export function useWorkplace(): Workplace | undefined {
+  return workplace.value;
+}
+
+/** Like `useConnection`, but for the company if the participant works for one. */
+export function useActingConnection(): Connection | undefined {
+  return acting.value;
 }
 
 /** Without a connection, the tab continues as a visitor. */
@@ -93,6 +162,7 @@ export function switchTo(next: Connection | undefined): void {
   localStorage.setItem(ACTING_AS, key?.kind === "devnet" ? key.name : "");
   // A test participant leaves the user's own key signed in for other tabs.
   if (key?.kind !== "devnet") localStorage.setItem(SIGNED_IN_AS, key?.file.publicKey ?? "");
+  stopWorking();
   connection.value = next;
 }
 
@@ -110,7 +180,7 @@ export function useConnection(): Connection | undefined {
 }
 
 export function currentClient(): TaskClient {
-  return connection.value?.client ?? visitor.value;
+  return acting.value?.client ?? visitor.value;
 }
 
 /** The client for reading. It changes with the participant, so list it in the inputs of `useLoad`. */
@@ -118,7 +188,7 @@ export function useClient(): TaskClient {
   return currentClient();
 }
 
-/** The participant who is signed in. */
+/** The participant who is signed in, or the company that it works for. */
 export function useMe(): Me | undefined {
   return me.value;
 }

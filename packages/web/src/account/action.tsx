@@ -4,13 +4,13 @@ import { InputError, ignoreDenial } from "@touchmark/client";
 import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import { type Progress, TaskClient } from "@touchmark/tasks";
+import { APPROVAL_PENDING, type Progress, TaskClient } from "@touchmark/tasks";
 
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
 import { readModelInWorker } from "../viewer/examine-model.ts";
-import { useConnection } from "./account.ts";
+import { useActingConnection } from "./account.ts";
 import { type Connection, connect, nodeApi, ownNameOf, tokensOf } from "./connection.ts";
 import { ownerOn } from "./database.ts";
 import { databaseSpool } from "./spool.ts";
@@ -39,6 +39,8 @@ export type ActionStep =
     }
   /** The task only finished an earlier one. */
   | { readonly kind: "resumed" }
+  /** I-22: the step has become a request. */
+  | { readonly kind: "requested"; readonly advice: string }
   | { readonly kind: "failed"; readonly error: unknown };
 
 interface ShownAction {
@@ -240,6 +242,8 @@ export async function runAction<T>(
     onDone?.(result);
   } catch (error) {
     if (error instanceof InputError && error.code === "CANCELLED") closeAction();
+    else if (error instanceof InputError && error.code === APPROVAL_PENDING)
+      task.show({ kind: "requested", advice: error.advice });
     else task.show({ kind: "failed", error });
   }
   refreshPages();
@@ -247,6 +251,6 @@ export async function runAction<T>(
 
 /** Returns the function that starts an action. It never throws. */
 export function useAction(): <T>(action: Action<T>) => Promise<void> {
-  const connection = useConnection();
+  const connection = useActingConnection();
   return (action) => runAction(connection, action);
 }

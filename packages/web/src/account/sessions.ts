@@ -8,6 +8,7 @@ import type { TaskClient } from "@touchmark/tasks";
 import {
   createSession,
   DAILY_OPERATION_NAMES,
+  enableNotifications,
   revokeSession,
   type ScopeInput,
   sessionOfKey,
@@ -98,6 +99,9 @@ export async function signIn(
       });
     }
     await keepMessageKey(client, connection);
+    // The first sign-in after a sign-up. Later ones leave the user's choice alone.
+    if (stored.waitsFor !== undefined && connection.chain.channel === undefined)
+      await enableNotifications(client, {});
     await revokeStoredSession(client, stored);
     await updateSignIn(stored, connection.chain, { session, participant: idToText("acct", connection.id) });
     if (connection.chain.channel === undefined) await updateKey(stored, { waitsFor: undefined });

@@ -4,7 +4,6 @@ import { createSession, setRecoveryKey } from "@touchmark/tasks/identity";
 import { type Me, useConnection } from "../account/account.ts";
 import type { Connection } from "../account/connection.ts";
 import type { StoredKey } from "../account/database.ts";
-import { SignedIn } from "../account/signed-in.tsx";
 import { signInOf, storedKey } from "../account/stored-keys.ts";
 import { isInChannel } from "../network/chains.ts";
 import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
@@ -16,6 +15,8 @@ import { BackupButton } from "./backup-button.tsx";
 import { countryName } from "./countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";
+import { NotificationCard } from "./notification-card.tsx";
+import { OwnAccount } from "./own-account.tsx";
 import { AddPasskeyButton } from "./passkey-controls.tsx";
 import { PersonalDataCard } from "./personal-data-card.tsx";
 import { RemoveKeyButton } from "./remove-key.tsx";
@@ -73,6 +74,7 @@ function Account({ me }: { readonly me: Me }) {
         ]}
       />
       {stored && <KeyCards stored={stored} connection={connection} />}
+      <NotificationCard me={me} />
       <Card
         title="Sessions"
         description="Temporary keys that sign daily work for you. Each one is verified, but the node could leave one out of the list."
@@ -108,7 +110,7 @@ function Account({ me }: { readonly me: Me }) {
 export function AccountPage() {
   return (
     <Page narrow title="Account and security">
-      <SignedIn to="manage your account">{(me) => <Account me={me} />}</SignedIn>
+      <OwnAccount to="manage your account">{(me) => <Account me={me} />}</OwnAccount>
     </Page>
   );
 }

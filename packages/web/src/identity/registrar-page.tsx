@@ -6,6 +6,7 @@ import { Page } from "../ui/page.tsx";
 import { EmptyCard } from "../ui/states.tsx";
 import { ApplicationQueue } from "./application-review.tsx";
 import { ParticipantList } from "./participant-list.tsx";
+import { RecoveryQueue } from "./recovery-queue.tsx";
 
 export function RegistrarPage() {
   const connection = useConnection();
@@ -16,6 +17,7 @@ export function RegistrarPage() {
           connection !== undefined && me.roles.includes("registrar") ? (
             <>
               <ApplicationQueue connection={connection} />
+              <RecoveryQueue connection={connection} />
               <Card
                 title="Participants"
                 description="As the node lists them. You can suspend only participants that you admitted."

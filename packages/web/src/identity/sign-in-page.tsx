@@ -20,7 +20,9 @@ import { SessionForm } from "./session-form.tsx";
 
 const KEY_NOTES = {
   Old: "Keep it until you have renewed the key shares of your files, and replaced it in your channels.",
-  Unregistered: "If you started to replace your key with this one, keep it. That can still take effect.",
+  New: "Keep it. It works when two registrars have agreed to the recovery, and the waiting period is over.",
+  Unregistered:
+    "If you asked for a recovery or started to replace your key with this one, keep it. That can still take effect.",
 };
 
 /** A path of this app. A second slash or a backslash would name another host. */
@@ -32,9 +34,9 @@ function StoredKeyCard({ stored, onDone }: { readonly stored: StoredKey; readonl
   const readStatus = async () => {
     const use = await client.get(keys, publicKeyOfFile(file));
     if (use?.kind !== "participant") return "Unregistered";
-    return bytesToHex((await client.require(participants, use.id)).key) === file.publicKey
-      ? undefined
-      : "Old";
+    const { key, recovery } = await client.require(participants, use.id);
+    if (recovery !== undefined && bytesToHex(recovery.key) === file.publicKey) return "New";
+    return bytesToHex(key) === file.publicKey ? undefined : "Old";
   };
   const status = valueOfLoad(useLoad(readStatus, [client, file.publicKey]));
   return (
@@ -74,8 +76,8 @@ export function SignInPage() {
           <RestoreForm onDone={leave} />
         </Card>
         <p class="muted small">
-          New here? <a href="/join">Create an account</a>. If you have lost your passkey and your backup, ask
-          your registrar to recover your account.
+          New here? <a href="/join">Create an account</a>. If you have lost your passkey and your backup,{" "}
+          <a href="/recover">recover your account</a>.
         </p>
       </SecureContext>
     </Page>

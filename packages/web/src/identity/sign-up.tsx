@@ -103,8 +103,9 @@ function useCreateAccount({ started, onDone }: CodeStepProps) {
     const signer = signerOf(secret);
     const account = await signUp(client, { ...profile, server, confirmation, signer, passkey });
     if (passkey === undefined) await downloadBackup(stored);
-    if (account !== undefined) return await signInWithDefaults(stored, signer, onDone);
-    await updateKey(stored, { waitsFor: idToText("acct", server.participant) });
+    const waitsFor = idToText("acct", server.participant);
+    await updateKey(stored, { waitsFor });
+    if (account !== undefined) return await signInWithDefaults({ ...stored, waitsFor }, signer, onDone);
     setWaiting(true);
   };
   return { create, isWaiting };

@@ -154,7 +154,7 @@ export function ActionDialog() {
   const { title, actor, step, signed } = shownAction.value;
   const dismiss = (): void => {
     if (step.kind === "review") step.answer(false);
-    if (step.kind === "failed" || step.kind === "resumed") closeAction();
+    else if (step.kind !== "working") closeAction();
   };
   return (
     <Dialog class="action-dialog" title={title} onClose={dismiss}>
@@ -170,6 +170,7 @@ export function ActionDialog() {
                 second time, start it again.
               </Notice>
             )}
+            {step.kind === "requested" && <Notice title="Sent for approval">{step.advice}</Notice>}
             {step.kind === "failed" && <ErrorNotice error={step.error} />}
             {step.kind === "failed" &&
               step.error instanceof TransactionError &&

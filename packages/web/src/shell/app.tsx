@@ -8,6 +8,7 @@ import { Notice } from "../ui/notice.tsx";
 import { ThemeButton } from "../ui/theme.tsx";
 import { Toasts } from "../ui/toasts.tsx";
 import { InboxLink } from "../views/inbox-link.tsx";
+import { AccountNotices } from "./account-notices.tsx";
 import { ActionDialog } from "./action-dialog.tsx";
 import { ChainSwitcher } from "./chain-switcher.tsx";
 import { ChannelLocation } from "./channel-location.tsx";
@@ -64,6 +65,7 @@ function Shell() {
                 This page may be out of date. It updates when the server is back.
               </Notice>
             )}
+            <AccountNotices />
             <div>
               <Pages />
             </div>

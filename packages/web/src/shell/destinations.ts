@@ -1,6 +1,7 @@
 /** The pages that the navigation and the footer link to, and who needs each one. */
 import {
   contracts,
+  employers,
   invoices,
   type ListedEntity,
   lots,
@@ -65,6 +66,7 @@ export type Trait =
   | "visitor"
   | "participant"
   | "verified"
+  | "staff"
   | "business"
   | "operator"
   | "channels";
@@ -86,7 +88,7 @@ export const ACCOUNT_PAGES: readonly Destination[] = [
   { href: "/account", label: "Security", icon: Settings, shownTo: ["participant"] },
   { href: "/balances", label: "Money", icon: Wallet, shownTo: ["participant"] },
   { href: "/messages", label: "Messages", icon: MessageSquare, shownTo: ["participant"] },
-  { href: "/account/staff", label: "Staff", icon: Users, shownTo: ["verified"] },
+  { href: "/account/staff", label: "Staff", icon: Users, shownTo: ["verified", "staff"] },
   { href: "/privacy", label: "Privacy", icon: EyeOff, shownTo: ["participant"] },
 ];
 
@@ -202,6 +204,7 @@ export async function readTraits(client: TaskClient, me: Me | undefined): Promis
   const isOperator = async () => (await import("@touchmark/tasks/governance")).isVoter(client);
   const checks: readonly (readonly [Trait, Promise<boolean> | boolean])[] = [
     ...HELD_RECORDS.map(([trait, entity]) => [trait, holds(entity)] as const),
+    ["staff", !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],
     ["operator", me.isVerified && cached(client, "is operator", isOperator)],
   ];
   const results = await Promise.allSettled(

@@ -41,6 +41,8 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/join": async () => (await import("../identity/join-page.tsx")).JoinPage,
   "/sign-in": loadSignInPage,
   "/account": async () => (await import("../identity/account-page.tsx")).AccountPage,
+  "/recover": async () => (await import("../identity/recover-page.tsx")).RecoverPage,
+  "/account/staff": async () => (await import("../identity/staff-page.tsx")).StaffPage,
   "/registrar": async () => (await import("../identity/registrar-page.tsx")).RegistrarPage,
   "/messages": async () => (await import("../messages/messages-page.tsx")).MessagesPage,
   "/balances": async () => (await import("../payments/balances-page.tsx")).BalancesPage,

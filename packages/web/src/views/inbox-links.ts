@@ -26,6 +26,9 @@ const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {
   "unit.recalled": "/units",
   "unit.partRecalled": "/units",
   "file.rekey": "/files",
+  "staff.accept": "/account/staff",
+  "approval.decide": "/account/staff",
+  "participant.object": "/account",
   "participant.verify": "/registrar",
 };
 

@@ -17,6 +17,7 @@ import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
+import { StaffActions } from "../records/staff-actions.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { OrderDocuments } from "../trade/order-documents.tsx";
 import { NextStep } from "../trade/order-next-step.tsx";
@@ -166,6 +167,7 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
         <div class="stack">
           <OrderDetails view={view} />
           <OrderTimeline view={view} />
+          <StaffActions record={id} />
           <Card title="Terms">
             <Notes notes={termNotes} />
           </Card>

@@ -46,6 +46,7 @@ const PARTIES = {
   "core-deposits": "carol",
   "warranty-claims": "carol",
   sessions: "cy",
+  approvals: "cy",
   orders: "ivo",
   rfqs: "cy",
   bids: "max",
@@ -248,6 +249,17 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
     [
       "GET /v1/inbox",
       caseOf(PARTY_KEY, `/v1/inbox?participant=${world.account("cy")}`, { evidence: "isComplete" }),
+    ],
+    [
+      "GET /v1/inbox/notices",
+      caseOf(
+        PARTY_KEY,
+        `/v1/inbox/notices?participant=${world.account("cy")}&registrar=${world.account("registrar")}`,
+        {
+          party: "registrar",
+          evidence: "items",
+        },
+      ),
     ],
     [
       "GET /v1/maintenance",

@@ -33,6 +33,7 @@ import {
   rewards,
   services,
 } from "@touchmark/state";
+import { acceptStaffInvitation, inviteStaff } from "@touchmark/tasks/identity";
 import { scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";
 
 export const ANONYMOUS = "anonymous";
@@ -247,10 +248,11 @@ export class World {
 
   /** The demos leave no offer, design offer, channel, session, proposal or refused transaction. */
   private async addMissingRecords(api: Api): Promise<void> {
-    const send = async (name: string, operation: Op, expected = "ok") => {
+    const send = async (name: string, operation: Op, expected = "ok", company?: Id<"acct">) => {
       const builder = new TransactionBuilder({
         chainId: this.chainId,
         signer: await this.devnet.actors.signer(name),
+        for: company,
       });
       const transaction = builder.build(operation);
       const outcome = await new Submitter({ apis: [api] }).submit(transaction);
@@ -320,6 +322,16 @@ export class World {
     const proof = new ProofBuilder(this.chainId).sessionKey(reader, cy);
     const scope = { ops: [], objects: undefined, limits: [], until, read: true };
     await send("cy", op("session.grant", { key: reader.publicKey, proof, ...scope }));
+    await send("cy", op("notification.set", { registrar: idOf("acct", this.account("registrar")) }));
+    const [owner, clerk] = [await this.devnet.actors.as("cy"), await this.devnet.actors.as("otto")];
+    await inviteStaff(owner, { member: await clerk.me(), role: "buyer" });
+    await acceptStaffInvitation(clerk, { company: cy });
+    await send(
+      "otto",
+      op("approval.request", { operations: Uint8Array.of(0x90), cost: undefined }),
+      "ok",
+      cy,
+    );
     await send("operator-0", op("proposal.open", { action: { kind: "fundBps", bps: 100 }, closesAt: until }));
     await send(
       "cy",

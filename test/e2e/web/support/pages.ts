@@ -62,6 +62,8 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/recalls",
     "/channels",
     "/account",
+    "/account/staff",
+    "/recover",
   ],
   ben: ["/publish", "/my/designs", "/earnings", "/files", "/files/:file"],
   mia: [

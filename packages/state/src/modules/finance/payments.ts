@@ -32,7 +32,7 @@ import {
 import { MATURITY_TIMER, putReceivable } from "../invoice-lifecycle/transitions.ts";
 import { bpsOf } from "../orders/terms.ts";
 import { refundEscrow } from "../payments/escrow.ts";
-import { addToHold, balanceOf, DEBIT_CODES, postHold, takeHold } from "../payments/money.ts";
+import { addToHold, balanceOf, DEBIT_CODES, passOnHold, takeHold } from "../payments/money.ts";
 import { holdReleased } from "../payments/transfers.ts";
 import { accruedInterest, amountDue } from "./interest.ts";
 
@@ -111,7 +111,7 @@ function payReceivable(ctx: Context, pool: Id<"hold">, { id, record }: Part, amo
   const toFinancier = lesserOf(amount, pledge?.owed ?? 0);
   const pay = (payee: Id<"acct">, share: Amount) => {
     if (share === 0) return;
-    postHold(ctx, pool, payee, share);
+    passOnHold(ctx, pool, payee, share);
     ctx.emit(receivablePaid, { invoice, receivable: id, payee, holder, currency, amount: share });
   };
   if (pledge !== undefined) pay(pledge.financier, toFinancier);

@@ -199,9 +199,15 @@ function drawHold(ctx: Context, id: Id<"hold">, amount: Amount): Hold {
 /** Pays money from a hold into the payee's free balance. Does nothing if the amount is zero. */
 export function postHold(ctx: Context, id: Id<"hold">, to: Id<"acct">, amount: Amount): void {
   if (amount === 0) return;
-  const { payer, currency } = drawHold(ctx, id, amount);
+  const { payer, currency } = passOnHold(ctx, id, to, amount);
   if (!equalBytes(payer, to)) ctx.countOutflow(payer, currency, amount);
-  credit(ctx, to, currency, amount);
+}
+
+/** I-21: like `postHold`, for money that its payer gave up when it funded the hold. It counts against no limit. */
+export function passOnHold(ctx: Context, id: Id<"hold">, to: Id<"acct">, amount: Amount): Hold {
+  const hold = drawHold(ctx, id, amount);
+  credit(ctx, to, hold.currency, amount);
+  return hold;
 }
 
 /** Returns `amount`, by default all that remains, from a hold to the payer. Returns the amount released. */

@@ -11,6 +11,7 @@ import { codeOf } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
+import { FinanceFixture, NET_60, SHARE } from "../finance/finance-fixture.ts";
 import { OrderFixture } from "../orders/order-fixture.ts";
 import { RfqFixture } from "../rfqs/rfq-fixture.ts";
 import { Company } from "./staff-world.ts";
@@ -146,6 +147,16 @@ describe("the limit", () => {
     expect(cy.code("Ada", confirm)).toBe("APPROVAL_NEEDED");
     expect(cy.code("Ben", confirm)).toBe("ok");
     fixture.expectInvariants();
+  });
+
+  test("I-21 an invoice counts when a confirmation issues it, and once when it is paid", () => {
+    const fixture = new FinanceFixture();
+    const cy = new Company(fixture.ledger).hire("Ada", "buyer", SHARE).hire("Ben", "finance", SHARE);
+    const confirm = { kind: "order.confirm", order: fixture.delivered({ paymentTerms: NET_60 }) };
+    expect(cy.code("Ada", confirm)).toBe("APPROVAL_NEEDED");
+    const invoice = idIn(cy.send("Cy", [confirm]), "invoice.issued", "inv", "invoice");
+    expect(cy.code("Ben", { kind: "invoice.pay", invoice, amount: amount(SHARE) })).toBe("ok");
+    expect(cy.code("Ben", cy.pay(1))).toBe("APPROVAL_NEEDED");
   });
 
   test("I-21 choosing a bid counts its price, and a refusal does not drop the bid", () => {

@@ -13,9 +13,11 @@ when  | who    | action                                      | result
       | expect | proposal shorter status=OPEN                |
 @2 d  | Cert   | proposal.vote proposal=shorter approves=yes | ok; proposal.passed executesAt=@9 d
 +1 s  | Cert   | proposal.vote proposal=shorter approves=yes | DUPLICATE
-@9 d  | Reg    | participant.recover participant=Mia key=key(slow) proof=possession(participant, slow, Mia)
-                 ... | ok; participant.recoveryStarted due=@16 d; runs proposal.executes proposal=shorter; parameter.set; proposal.executed
-+1 ns | Reg    | participant.recover participant=Cert2 key=key(fast) proof=possession(participant, fast, Cert2)
-                 ... | ok; participant.recoveryStarted due=@11 d 1 ns
+@3 d  | Reg    | participant.recover participant=Mia key=key(slow) proof=possession(participant, slow, Mia) | ok
++1 s  | Reg    | participant.recover participant=Cert2 key=key(fast) proof=possession(participant, fast, Cert2) | ok
+@9 d  | Reg2   | participant.recoverSecond participant=Mia key=key(slow)
+                 ... | ok; participant.recoverySeconded due=@16 d; runs proposal.executes proposal=shorter; parameter.set; proposal.executed
++1 ns | Reg2   | participant.recoverSecond participant=Cert2 key=key(fast)
+                 ... | ok; participant.recoverySeconded due=@11 d 1 ns
       | expect | proposal shorter status=EXECUTED            |
       | expect | parameter recoveryDelay value=2 d           |

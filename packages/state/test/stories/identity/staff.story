@@ -12,7 +12,7 @@ when | who         | action                                                     
 +1 s | Mia for Cy  | pay.transfer to=Max currency=EUR amount=60                                                     | APPROVAL_NEEDED amount=60
 +1 s | Mia for Cy  | approval.request operations=transfer(Max, 60) cost={currency=EUR amount=60} -> aprq second     | ok
 +1 s | Otto for Cy | approval.approve approval=second                                                               | ok; approval.approved by=Otto
-     | and         | pay.transfer to=Max currency=EUR amount=60                                                     | ok
+     | and         | pay.transfer to=Max currency=EUR amount=60                                                     | pay.transferred amount=60
 +1 s | Mia for Cy  | approval.request operations=transfer(Max, 900) cost={currency=EUR amount=900} -> aprq third    | ok
 +1 s | Otto for Cy | approval.reject approval=third                                                                 | ok; approval.rejected by=Otto
      | expect      | balance Cy EUR free=880                                                                        |

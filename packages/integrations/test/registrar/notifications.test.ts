@@ -1,0 +1,108 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { InboxNotice } from "@touchmark/api";
+import { Nanos, toId } from "@touchmark/core";
+import { expect, onTestFinished, test } from "vitest";
+import type { Mail } from "../../src/registrar/mailer.ts";
+import { INBOX_MAIL_INTERVAL_MS, Notifications } from "../../src/registrar/notifications.ts";
+import { People } from "../../src/registrar/people.ts";
+
+const account = toId("acct", new Uint8Array(20).fill(1));
+const due = Nanos.of(1_800_000_000_000_000_000n);
+const ORDER: InboxNotice = { action: "order.confirm", deadline: due };
+const INVOICE: InboxNotice = { action: "invoice.pay", deadline: undefined };
+
+class Server {
+  readonly sent: Mail[] = [];
+  readonly directory = mkdtempSync(join(tmpdir(), "notifications-"));
+  people = new People(this.directory);
+  notifications = this.start();
+  isMailDown = false;
+
+  constructor() {
+    const details = { kind: "customer", name: "Nia", country: "DE" } as const;
+    const secrets = { salt: new Uint8Array(32), proof: new Uint8Array(64) };
+    const person = { key: new Uint8Array(32), account, email: "nia@example.org", receivedAtMs: 0 };
+    this.people.add({ ...person, details: { ...details, ...secrets } });
+    onTestFinished(() => {
+      this.people.db.close();
+      rmSync(this.directory, { recursive: true });
+    });
+  }
+
+  private start(): Notifications {
+    const send = (mail: Mail) =>
+      this.isMailDown ? Promise.reject(new Error("down")) : Promise.resolve(void this.sent.push(mail));
+    return new Notifications(this.people.db, { send }, "https://shop.example");
+  }
+
+  restart(): void {
+    this.people.db.close();
+    this.people = new People(this.directory);
+    this.notifications = this.start();
+  }
+
+  /** The number of emails so far. The time is in intervals. */
+  async remind(time: number, ...notices: readonly InboxNotice[]): Promise<number> {
+    await this.notifications.remind(account, notices, time * INBOX_MAIL_INTERVAL_MS);
+    return this.sent.length;
+  }
+}
+
+test("I-24 a new item causes one email without its kind, also after a restart", async () => {
+  const server = new Server();
+  expect(await server.remind(1, { action: "rfq.bid", deadline: due })).toBe(0);
+  expect(await server.remind(1, ORDER)).toBe(1);
+  expect(server.sent[0]?.text).toContain("https://shop.example/inbox");
+  expect(JSON.stringify(server.sent)).not.toMatch(/order|confirm|2027/i);
+  server.restart();
+  expect(await server.remind(9, ORDER)).toBe(1);
+  expect(await server.remind(9, ORDER, ORDER)).toBe(2);
+});
+
+test("I-24 an item within the interval is reported after it, unless it is gone by then", async () => {
+  const server = new Server();
+  await server.remind(1, ORDER);
+  expect(await server.remind(1.9, ORDER, INVOICE)).toBe(1);
+  expect(await server.remind(2, ORDER, INVOICE)).toBe(2);
+  expect(await server.remind(2.1, ORDER)).toBe(2);
+  expect(await server.remind(2.2, ORDER, INVOICE)).toBe(2);
+  expect(await server.remind(5, ORDER)).toBe(2);
+  expect(await server.remind(5, ORDER, INVOICE)).toBe(3);
+});
+
+test("I-24 an email that the mail server refused is sent later", async () => {
+  const server = new Server();
+  server.isMailDown = true;
+  await expect(server.remind(1, ORDER)).rejects.toThrow("down");
+  server.isMailDown = false;
+  expect(await server.remind(2, ORDER)).toBe(1);
+});
+
+test("I-7 the owner is warned once at each stage of a recovery, whatever the rate limit", async () => {
+  const server = new Server();
+  await server.remind(1, ORDER);
+  const started = { key: new Uint8Array(32).fill(2), registrar: account, second: undefined, due };
+  for (const recovery of [
+    started,
+    started,
+    { ...started, second: account },
+    { ...started, second: account },
+  ]) {
+    await server.notifications.warn(account, recovery);
+    server.restart();
+  }
+  expect(server.sent.slice(1).map((it) => it.text)).toEqual([
+    expect.stringContaining("must still agree"),
+    expect.stringContaining("replaces yours at 2027-01-15"),
+  ]);
+});
+
+test("I-24 an erased person gets no email, and leaves no row", async () => {
+  const server = new Server();
+  await server.remind(1, ORDER);
+  server.people.remove({ account });
+  expect(await server.remind(5, INVOICE)).toBe(1);
+  expect(server.people.db.all("SELECT * FROM notifications")).toEqual([]);
+});

@@ -1,0 +1,40 @@
+import { ignoreDenial } from "@touchmark/client";
+import { notifiers } from "@touchmark/state";
+import { disableNotifications, enableNotifications } from "@touchmark/tasks/identity";
+import type { Me } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
+import { useStartTask } from "../tasks/task-controls.tsx";
+import { Card } from "../ui/card.tsx";
+
+export function NotificationCard({ me }: { readonly me: Me }) {
+  const start = useStartTask();
+  return (
+    <Card
+      title="Emails"
+      description="An email says only that something waits. Your registrar sees the kind of each item and its deadline, and nothing else. It always warns you if someone tries to recover your account."
+    >
+      <Read
+        live
+        inline
+        read={async (client) => (await client.get(notifiers, me.id).catch(ignoreDenial)) !== undefined}
+      >
+        {(isOn) => (
+          <label class="row">
+            <input
+              type="checkbox"
+              role="switch"
+              checked={isOn}
+              aria-checked={isOn}
+              onClick={(event) => {
+                // The switch shows the ledger's state, so it moves only when the task has finished.
+                event.preventDefault();
+                void start(isOn ? disableNotifications : enableNotifications, {});
+              }}
+            />
+            Email me when something waits for me
+          </label>
+        )}
+      </Read>
+    </Card>
+  );
+}

@@ -1,0 +1,212 @@
+import { getInbox } from "@touchmark/api";
+import { bytesToHex, idFromText, idToText, isRejection } from "@touchmark/core";
+import { STAFF_ROLES, spentBy, staffLog } from "@touchmark/state";
+import type { TaskClient } from "@touchmark/tasks";
+import {
+  acceptStaffInvitation,
+  inviteStaff,
+  limitText,
+  listEmployers,
+  listStaff,
+  removeStaff,
+  revokeDelegations,
+  STAFF_ROLE_TEXTS,
+  type StaffMember,
+  staffMember,
+} from "@touchmark/tasks/identity";
+import type { ComponentChildren } from "preact";
+import { useLocation } from "preact-iso";
+import { type Me, workFor } from "../account/account.ts";
+import { Read } from "../account/reads.tsx";
+import { ParticipantName } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Actors, actionTitle } from "../records/staff-actions.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Page } from "../ui/page.tsx";
+import { Table } from "../ui/tables/table.tsx";
+import { capitalize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { showToast } from "../ui/toasts.tsx";
+import { ApprovalList } from "./approval-list.tsx";
+import { OwnAccount } from "./own-account.tsx";
+
+type Shown = StaffMember & { readonly limit: string; readonly used: number };
+
+function withLimits(client: TaskClient, members: readonly StaffMember[]): Promise<readonly Shown[]> {
+  return Promise.all(
+    members.map(async (it) => ({
+      ...it,
+      limit: await limitText(client, it.staff),
+      used: spentBy(it.staff, client.now()),
+    })),
+  );
+}
+
+/** Only the inbox lists invitations. Each one is then read with a proof. */
+async function readEmployers(client: TaskClient): Promise<readonly Shown[]> {
+  const me = await client.me();
+  const { items } = await client.api.call(getInbox, { participant: me });
+  const invitations = await Promise.all(
+    items.map(({ action, record }) => {
+      const company = idFromText("acct", record);
+      return action === "staff.accept" && !isRejection(company)
+        ? staffMember(client, company, me)
+        : undefined;
+    }),
+  );
+  const invited = invitations.flatMap((it) => (it?.accepted === false ? [it] : []));
+  return await withLimits(client, [...invited, ...(await listEmployers(client))]);
+}
+
+interface ItemProps {
+  readonly shown: Shown;
+  readonly title: ComponentChildren;
+  readonly children: ComponentChildren;
+}
+
+function Item({ shown: { staff, accepted, until, limit, used }, title, children }: ItemProps) {
+  const isLimited = staff.role !== "viewer";
+  return (
+    <li class="stack-tight">
+      <div class="row-between">
+        <h3 class="row">
+          {title} {!accepted && <Badge tone="warning">Invited</Badge>}
+        </h3>
+        <div class="row">{children}</div>
+      </div>
+      <Details
+        items={[
+          ["Role", `${capitalize(staff.role)}. ${STAFF_ROLE_TEXTS[staff.role]}.`],
+          [staff.role === "approver" ? "May approve" : "May spend alone", isLimited && limit],
+          ["Used", accepted && staff.limit && <Money amount={used} currency={staff.limit.currency} />],
+          ["Ends", <Time value={until} />],
+        ]}
+      />
+    </li>
+  );
+}
+
+function Employer({ shown }: { readonly shown: Shown }) {
+  const { route } = useLocation();
+  const company = idToText("acct", shown.company);
+  const start = () =>
+    workFor(shown.company).then(
+      () => route("/inbox"),
+      () => showToast("The company could not be loaded. Try again.", "danger"),
+    );
+  return (
+    <Item shown={shown} title={<ParticipantName id={shown.company} />}>
+      {shown.accepted ? (
+        <Button small variant="primary" onClick={start}>
+          Work for this company
+        </Button>
+      ) : (
+        <TaskButton small variant="primary" task={acceptStaffInvitation} fixed={{ company }} />
+      )}
+      <TaskButton small task={revokeDelegations} fixed={{ other: company }}>
+        {shown.accepted ? "Leave" : "Decline"}
+      </TaskButton>
+    </Item>
+  );
+}
+
+function Employers({ me }: { readonly me: Me }) {
+  return (
+    <Card title="Companies you work for">
+      <Read live inline read={readEmployers}>
+        {(all) =>
+          all.length === 0 ? (
+            <p class="muted">
+              None. To be invited, give the company your account number:{" "}
+              <Copyable text={me.idText} shown="Copy" />
+            </p>
+          ) : (
+            <ul class="items">
+              {all.map((it) => (
+                <Employer key={bytesToHex(it.id)} shown={it} />
+              ))}
+            </ul>
+          )
+        }
+      </Read>
+    </Card>
+  );
+}
+
+function OwnStaff() {
+  const roles = <Details items={STAFF_ROLES.map((it) => [capitalize(it), STAFF_ROLE_TEXTS[it]])} />;
+  return (
+    <Card
+      title="Your staff"
+      description="Each person signs with their own key. Above their limit, you or an approver must agree."
+      actions={<TaskButton task={inviteStaff} note={roles} />}
+    >
+      <Read live inline read={async (client) => withLimits(client, await listStaff(client))}>
+        {(all) =>
+          all.length > 0 && (
+            <ul class="items">
+              {all.map((it) => (
+                <Item key={bytesToHex(it.id)} shown={it} title={<ParticipantName id={it.member} />}>
+                  <TaskButton small task={removeStaff} fixed={{ member: idToText("acct", it.member) }}>
+                    Remove
+                  </TaskButton>
+                </Item>
+              ))}
+            </ul>
+          )
+        }
+      </Read>
+    </Card>
+  );
+}
+
+function Activity({ me }: { readonly me: Me }) {
+  return (
+    <Read live inline read={async (client) => (await client.get(staffLog, me.id)) ?? []}>
+      {(log) =>
+        log.length > 0 && (
+          <Card title="Latest activity of your staff">
+            <Table
+              label="Staff activity"
+              rows={log.toReversed()}
+              keyOf={(it) => bytesToHex(it.txid)}
+              columns={[
+                { header: "When", cell: (it) => <Time value={it.at} />, wideOnly: true },
+                { header: "Who", cell: (it) => <Actors action={it} /> },
+                {
+                  header: "What",
+                  cell: (it) => (
+                    <a href={`/explorer/transactions/${bytesToHex(it.txid)}`}>{actionTitle(it)}</a>
+                  ),
+                },
+                { header: "Amount", number: true, cell: (it) => it.cost && <Money {...it.cost} /> },
+              ]}
+            />
+          </Card>
+        )
+      }
+    </Read>
+  );
+}
+
+export function StaffPage() {
+  return (
+    <Page narrow title="Staff and approvals">
+      <OwnAccount to="manage staff">
+        {(me) => (
+          <>
+            <ApprovalList />
+            <Employers me={me} />
+            <OwnStaff />
+            <Activity me={me} />
+          </>
+        )}
+      </OwnAccount>
+    </Page>
+  );
+}

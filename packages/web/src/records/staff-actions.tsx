@@ -1,0 +1,53 @@
+/** I-23: who acted for a company. */
+import { ignoreDenial } from "@touchmark/client";
+import { bytesToHex } from "@touchmark/core";
+import { type StaffAction, staffActions } from "@touchmark/state";
+import { operationName } from "@touchmark/tasks";
+import { useLiveRead } from "../account/reads.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
+import { Card } from "../ui/card.tsx";
+import { Time } from "../ui/time.tsx";
+import { ParticipantName } from "./links.tsx";
+import { kindTitle } from "./operation-view.tsx";
+
+export function actionTitle({ operation }: StaffAction): string {
+  return kindTitle(operationName(operation));
+}
+
+export function Actors({ action: { by, approvedBy } }: { readonly action: StaffAction }) {
+  return (
+    <>
+      <ParticipantName id={by} />
+      {approvedBy && (
+        <>
+          , approved by <ParticipantName id={approvedBy} />
+        </>
+      )}
+    </>
+  );
+}
+
+/** Renders nothing unless the viewer's staff have acted on the record. */
+export function StaffActions({ record }: { readonly record: Uint8Array }) {
+  const actions = valueOfLoad(
+    useLiveRead(
+      async (client) => client.get(staffActions, { company: await client.me(), record }).catch(ignoreDenial),
+      [bytesToHex(record)],
+    ),
+  );
+  if (actions === undefined) return null;
+  return (
+    <Card title="Who acted for you">
+      <ul class="items">
+        {actions.map((it) => (
+          <li>
+            <strong>{actionTitle(it)}</strong>
+            <p class="muted small">
+              <Actors action={it} /> · <Time value={it.at} />
+            </p>
+          </li>
+        ))}
+      </ul>
+    </Card>
+  );
+}

@@ -1,0 +1,97 @@
+import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
+import { Amount } from "@touchmark/core";
+import { participants } from "@touchmark/state";
+import { TaskClient } from "@touchmark/tasks";
+import {
+  approveRegistration,
+  parseKeyRequest,
+  recoverAccount,
+  requestRegistration,
+} from "@touchmark/tasks/identity";
+import { transferMoney } from "@touchmark/tasks/payments";
+import { expect, test } from "vitest";
+import { scratchFile } from "../../support/devnet.ts";
+import { checkLayout, VIEWS } from "./support/accessibility.ts";
+import { goTo, openBrowser } from "./support/browser.ts";
+import { button, card, fill, press, savedText } from "./support/controls.ts";
+import { balanceOf, clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
+import { NEW_PASSPHRASE_FIELDS, pressWithPassphrase, restoreKey } from "./support/membership.ts";
+
+const { url } = await webDevnet();
+const registrar = await clientOf("registrar");
+
+/** Registers a participant, and signs it in with a session in a browser of its own. */
+async function newcomer(prefix: string) {
+  const [name, key] = [uniqueName(prefix), newKey()];
+  const signer = () => Promise.resolve(signerOf(key));
+  const profile = { name, country: "DE", registrar: await registrar.me(), signer };
+  await approveRegistration(registrar, { request: await requestRegistration(registrar, profile) });
+  const page = await openBrowser(url, "/sign-in");
+  await restoreKey(
+    page,
+    scratchFile("key.json", JSON.stringify(await encryptKeyFile(key, undefined))),
+    "500",
+  );
+  return { name, page, client: new TaskClient({ ...registrar.options, key: signerOf(key) }) };
+}
+
+test("a staff member pays with a session, and a payment above the limit waits for an approver", async () => {
+  const [company, clerk] = [await clientOf("alice"), await newcomer("Sam")];
+  await transferMoney(await clientOf("cy"), { to: await company.me(), amount: Amount.of(12_000) });
+  const before = (await balanceOf(company)).free;
+  const owner = await openBrowser(url, "/account/staff", "alice");
+  await button(owner, "Invite a staff member").click();
+  const form = owner.locator("dialog");
+  await form.getByLabel("Person").fill(clerk.name);
+  await form.getByLabel("Role").selectOption("finance");
+  await form.getByLabel("Limit").fill("100");
+  await checkLayout(owner, "staff invite", VIEWS);
+  await press(form, "Continue");
+
+  const { page } = clerk;
+  await goTo(page, "/account/staff");
+  await pressWithPassphrase(page, "Accept the invitation");
+  await button(page, "Work for this company").click();
+  await page.getByText("You are working for").waitFor();
+  const enterPayment = async () => {
+    await goTo(page, "/tasks/pay.transfer");
+    await page.locator("main form input").first().fill("dave");
+    await page.getByLabel("Amount").fill("60");
+  };
+  await enterPayment();
+  await press(page, transferMoney.title);
+  await enterPayment();
+  await button(page, transferMoney.title).click();
+  await page.getByRole("heading", { name: "Ask for approval" }).waitFor();
+  await checkLayout(page, "staff request", VIEWS);
+  await button(page, "Sign").click();
+  await page.getByText("Sent for approval").waitFor();
+  expect((await balanceOf(company)).free).toBe(before - 6_000);
+
+  const waiting = card(owner, "Waiting for approval");
+  await waiting.getByRole("heading", { name: "Pay 60.00 EUR to dave" }).waitFor();
+  await checkLayout(owner, "staff page", VIEWS);
+  await press(waiting, "Approve");
+  await owner.getByRole("cell", { name: `${clerk.name}, approved by alice` }).waitFor();
+  expect((await balanceOf(company)).free).toBe(before - 12_000);
+  await press(card(owner, "Your staff"), "Remove");
+  await page.getByText("You are working for").waitFor({ state: "detached" });
+});
+
+test("a stranger asks for a recovery, and the owner sees it on any page and stops it", async () => {
+  const { name, page, client } = await newcomer("Vic");
+  const stranger = await openBrowser(url, "/recover");
+  await fill(stranger, { "Email address or account name": name });
+  await button(stranger, "Continue").click();
+  await fill(stranger, NEW_PASSPHRASE_FIELDS);
+  await button(stranger, "Create a new key").click();
+  await button(stranger, "Download the request").waitFor();
+  await checkLayout(stranger, "recover", VIEWS);
+  const file = await savedText(button(stranger, "Download the request"));
+  await recoverAccount(registrar, { request: parseKeyRequest("recovery", JSON.parse(file)) });
+
+  await button(page, "Stop the recovery").waitFor();
+  await checkLayout(page, "recovery warning", VIEWS);
+  await pressWithPassphrase(page, "Stop the recovery");
+  expect(await client.require(participants, await client.me())).toMatchObject({ recovery: undefined });
+});
