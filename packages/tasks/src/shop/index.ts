@@ -6,3 +6,5 @@ export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";
 export { findTown, type Position, type Town, townsOf } from "./towns.ts";
+export * from "./fulfilment.ts";
+export * from "./price-check.ts";

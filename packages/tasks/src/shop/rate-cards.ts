@@ -27,7 +27,7 @@ import {
 import { findTown, townsOf } from "./towns.ts";
 
 const MORE = "More prices and terms";
-const NO_DISCOUNTS = "none";
+export const NO_DISCOUNTS = "none";
 const SUGGESTED_TOWNS_MAX = 5;
 const ACCEPT_WITHIN = Duration.of(3n * DAY);
 

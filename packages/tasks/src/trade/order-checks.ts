@@ -147,6 +147,17 @@ export interface OrderStep {
   readonly otherwise: string;
 }
 
+/** The shop's shorter path for a rate-card order. Undefined where the order follows the usual steps. */
+function purchaseStep({ status, jobs }: Order): OrderStep | undefined {
+  const otherwise = "the order fails";
+  if (status === "PLACED") return { by: "maker", task: "shop.accept", otherwise: "the buyer is refunded" };
+  if (status === "ACCEPTED" || (status === "MAKING" && jobs.length === 0))
+    return { by: "maker", task: "shop.made", otherwise };
+  if (status === "READY") return { by: "maker", task: "shop.ship", otherwise };
+  const isSent = status === "SHIPPED" || status === "DELIVERED";
+  return isSent ? { by: "buyer", task: "shop.receive", otherwise: "the payment is released" } : undefined;
+}
+
 /** The usual next step. Undefined once the order has ended. */
 export function nextOrderStep(order: Order): OrderStep | undefined {
   const fails = "the order fails";
@@ -178,7 +189,7 @@ export function nextOrderStep(order: Order): OrderStep | undefined {
     SETTLED: undefined,
     CANCELLED: undefined,
   };
-  return steps[order.status];
+  return (order.purchase && purchaseStep(order)) ?? steps[order.status];
 }
 
 /** Takes an order to which the viewer can apply the action. `where` adds a condition. */

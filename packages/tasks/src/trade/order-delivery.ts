@@ -52,6 +52,12 @@ export const shipOrder = task({
       await requireAssembled(client, id, order);
       for (const unit of order.units) await checkShippable(client, id, order.terms, unit);
       await confirmLines(client, "Ship", order.terms, "shipped");
+      if (order.purchase !== undefined)
+        await client.confirm({
+          title: `Mark ${await describeGoods(client, order.terms)} as shipped`,
+          lines: [],
+          notes: ["You are paid when the buyer confirms receipt, or if it reports no problem in time."],
+        });
       return op("order.ship", { order: id });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Shipped the order."),
@@ -268,11 +274,24 @@ function checkCustodyOnly(id: Id<"ordr">, { terms, status }: Order): void {
   );
 }
 
+/** A customer sees no payouts. They are in the order's details. */
+async function confirmReceipt(client: TaskClient, terms: Terms): Promise<void> {
+  const { arbiterFee, currency } = terms;
+  await client.confirmNow({
+    title: `Confirm that you received ${await describeGoods(client, terms)}`,
+    lines: arbiterFee === 0 ? [] : [await moneyLine(client, "Your deposit, returned", arbiterFee, currency)],
+    notes: [
+      `This releases your payment to ${await participantName(client, terms.maker)}. Afterwards you cannot report a problem, so check the parcel first.`,
+    ],
+  });
+}
+
 export async function confirmRelease(
   client: TaskClient,
   order: Order,
   ...notes: readonly string[]
 ): Promise<void> {
+  if (order.purchase !== undefined) return await confirmReceipt(client, order.terms);
   // Payments that are due on delivery are made before the order settles.
   const isDelivered = order.deliveredAt !== undefined;
   const delivered = { ...order, deliveredAt: order.deliveredAt ?? client.now() };

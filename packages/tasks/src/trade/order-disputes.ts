@@ -126,15 +126,15 @@ export const disputeOrder = task({
   execute: (client, input, run) =>
     submitStatement(client, run, input, async (digest) => {
       const { order: id } = input;
-      const { status, until } = await requireOwnOrder(client, id, ["buyer"]);
-      if (status === "SHIPPED" && until !== undefined)
+      const { status, until, purchase } = await requireOwnOrder(client, id, ["buyer"]);
+      if (purchase === undefined && status === "SHIPPED" && until !== undefined)
         throw new InputError(
           "the order has not been delivered yet",
           `If the units never arrive, the order goes to the arbiter at ${formatDeadline(until)}. If they have arrived, first take custody of them.`,
           "WRONG_STATUS",
           { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
         );
-      const { terms } = await requireOrderFor(client, id, ORDER_ACTIONS.dispute);
+      const { terms } = await requireOrderFor(client, id, purchase ? ORDER_ACTIONS.receive : ORDER_ACTIONS.dispute);
       const term = durationInWords(await client.parameter("rulingTerm"));
       await client.confirm({
         title: `Dispute the order for ${await describeGoods(client, terms)}`,
@@ -147,7 +147,7 @@ export const disputeOrder = task({
           ),
         ],
         notes: [
-          `${await participantName(client, terms.arbiter)} has ${term} to rule. Your payment stays in escrow.`,
+          `${await participantName(client, terms.arbiter)} has ${term} to rule. Your payment stays on hold until then.`,
         ],
       });
       return op("order.dispute", { order: id, digest });

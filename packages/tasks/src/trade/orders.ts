@@ -279,7 +279,7 @@ async function confirmPlacement(client: TaskClient, terms: Terms, isFirm: boolea
   });
 }
 
-const placedOrder = orderField(ORDER_ACTIONS.accept).positional();
+const placedOrder = orderField(ORDER_ACTIONS.accept, { where: (it) => it.purchase === undefined }).positional();
 
 export const acceptOrder = task({
   name: "order.accept",
@@ -325,6 +325,7 @@ async function confirmAcceptance(client: TaskClient, terms: Terms, hasLicence: b
       await moneyLine(client, "Your bond, held until the order ends", bond, currency),
     ],
     notes: [
+      ...(terms.charges === undefined ? [] : ["The buyer stated this price. Accept it in the shop to compare it with your rate card."]),
       describeDueDate(terms),
       ...(await describeTerms(client, terms)),
       ...(terms.paymentTerms === undefined ? [] : [await describeCredit(client, terms.buyer)]),
@@ -483,7 +484,7 @@ export const rejectOrder = task({
   title: "Reject the order",
   summary: "Reject an order, as its maker",
   examples: ['"Wheel hub" --as mia'],
-  inbox: ["order.accept"],
+  inbox: ["order.accept", "shop.accept"],
   input: { order: orderField(ORDER_ACTIONS.reject).positional() },
   execute: endPlacedOrder(ORDER_ACTIONS.reject, "order.decline"),
   report: ({ client, input }) =>

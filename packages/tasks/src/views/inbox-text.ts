@@ -24,6 +24,10 @@ const ACTIONS: Readonly<Record<InboxAction, readonly [summary: string, ...comman
   "order.giveEvidence": ["Give evidence in a disputed order"],
   "order.rule": ["Rule on a disputed order", "order.show"],
   "order.approveRuling": ["Read a ruling, and approve it to settle at once", "order.show"],
+  "shop.accept": ["Accept or reject a new order"],
+  "shop.make": ["Make an order, and mark it as made"],
+  "shop.ship": ["Ship an order that you have made"],
+  "shop.receive": ["Confirm that your order has arrived, or report a problem"],
   "rfq.bid": ["Bid on an RFQ"],
   "rfq.reveal": ["Reveal your sealed bid once bidding closes"],
   "rfq.choose": ["Choose the winner of an RFQ", "trade.rfq.show"],
@@ -100,7 +104,7 @@ function takesRecord(task: AnyTask, record: string): boolean {
   return first?.kind.control.kind === "text" && first.options.isPositional === true && !recordFieldOf(task);
 }
 
-const REFUSING_VERBS = ["reject", "cancel", "dispute"];
+const REFUSING_VERBS = ["reject", "cancel", "dispute", "report"];
 
 /** What the user can do about an item. Tasks that refuse something come last. */
 export async function inboxSuggestions({

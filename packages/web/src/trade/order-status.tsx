@@ -16,6 +16,24 @@ export const OrderBadge = statusBadge<Order["status"]>({
   CANCELLED: ["Cancelled", "neutral"],
 });
 
+const PurchaseBadge = statusBadge<Order["status"]>({
+  PLACED: ["Ordered", "warning"],
+  ACCEPTED: ["Accepted", "info"],
+  MAKING: ["Being made", "info"],
+  READY: ["Made", "info"],
+  SHIPPED: ["Shipped", "info"],
+  DELIVERED: ["Received", "info"],
+  DISPUTED: ["Problem reported", "danger"],
+  RULED: ["Problem decided", "warning"],
+  SETTLED: ["Completed", "success"],
+  CANCELLED: ["Cancelled", "neutral"],
+});
+
+/** An order from the shop is described in a customer's words. */
+export function OrderStatus({ order: { status, purchase } }: { readonly order: Order }) {
+  return purchase === undefined ? <OrderBadge status={status} /> : <PurchaseBadge status={status} />;
+}
+
 /** An order that left the usual path shows only the usual steps that it completed. */
 function stepsOf(order: Order): readonly Step[] {
   const { status, committedAt, units, terms, shippedAt, deliveredAt, dispute, ruling } = order;

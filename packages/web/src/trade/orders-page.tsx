@@ -21,7 +21,7 @@ import type { Column } from "../ui/tables/table.tsx";
 import { Tabs } from "../ui/tabs.tsx";
 import { Time } from "../ui/time.tsx";
 import { GoodsLink } from "./goods-link.tsx";
-import { OrderBadge } from "./order-status.tsx";
+import { OrderStatus } from "./order-status.tsx";
 
 type Row = Found<"ordr", Order>;
 
@@ -43,14 +43,14 @@ const ROLE_FILTERS: readonly Filter<OrderParty>[] = [
 
 const STATUS_FILTERS: readonly Filter<Order["status"]>[] = [
   { name: "all", label: "All" },
-  { name: "placed", label: "Placed", values: ["PLACED"] },
+  { name: "placed", label: "New", values: ["PLACED"] },
   {
     name: "running",
     label: "In progress",
     values: ["ACCEPTED", "MAKING", "READY", "SHIPPED", "DELIVERED"],
   },
-  { name: "disputed", label: "Disputed", values: ["DISPUTED", "RULED"] },
-  { name: "settled", label: "Settled", values: ["SETTLED"] },
+  { name: "disputed", label: "Problems", values: ["DISPUTED", "RULED"] },
+  { name: "settled", label: "Completed", values: ["SETTLED"] },
   { name: "cancelled", label: "Cancelled", values: ["CANCELLED"] },
 ];
 
@@ -59,10 +59,10 @@ const COLUMNS: readonly Column<Row>[] = [
     header: "Order",
     cell: ({ id, record }) => <GoodsLink href={`/orders/${idToText("ordr", id)}`} goods={record.terms} />,
   },
-  { header: "Status", cell: ({ record }) => <OrderBadge status={record.status} /> },
+  { header: "Status", cell: ({ record }) => <OrderStatus order={record} /> },
   { header: "Buyer", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.terms.buyer} /> },
   { header: "Maker", wideOnly: true, cell: ({ record }) => <ParticipantName id={record.terms.maker} /> },
-  { header: "Placed", wideOnly: true, cell: ({ record }) => <Time value={record.placedAt} /> },
+  { header: "Ordered", wideOnly: true, cell: ({ record }) => <Time value={record.placedAt} /> },
   moneyColumn("Price", ({ record: { terms } }) => [orderTotal(terms), terms.currency]),
 ];
 
@@ -100,7 +100,7 @@ function FilteredOrders({ me, listing }: { readonly me: Me; readonly listing: Li
   );
   return (
     <>
-      <Tabs label="Your role" tabs={tabs} />
+      {withRole(["buyer"]).length < withRole(undefined).length && <Tabs label="Your role" tabs={tabs} />}
       <nav class="status-filters" aria-label="Status">
         {STATUS_FILTERS.map(({ name, label, values }) => (
           <a href={hrefOf({ status: name })} aria-current={name === status ? "page" : undefined}>

@@ -3,6 +3,7 @@ import type { Nanos } from "@touchmark/core";
 
 const NANOS_PER_MS = 1_000_000n;
 const ABSOLUTE = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "short" });
+const DATE = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", month: "short", year: "numeric" });
 const RELATIVE = new Intl.RelativeTimeFormat("en-GB");
 /** A unit is used once the distance is twice its length. */
 const UNIT_SECONDS = [
@@ -23,12 +24,19 @@ function relativeText(date: Date): string {
   return RELATIVE.format(Math.round(seconds / length), unit);
 }
 
+interface TimeProps {
+  readonly value: Nanos;
+  readonly relative?: boolean;
+  /** Leaves out the time of day. */
+  readonly isDate?: boolean;
+}
+
 /** A time in the reader's time zone or, with `relative`, as "in 3 days". */
-export function Time({ value, relative }: { readonly value: Nanos; readonly relative?: boolean }) {
+export function Time({ value, relative, isDate }: TimeProps) {
   const date = dateOf(value);
   return (
     <time dateTime={date.toISOString()} title={date.toUTCString()} data-csv={exactTimeText(value)}>
-      {relative ? relativeText(date) : ABSOLUTE.format(date)}
+      {relative ? relativeText(date) : (isDate ? DATE : ABSOLUTE).format(date)}
     </time>
   );
 }

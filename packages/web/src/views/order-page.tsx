@@ -5,6 +5,7 @@ import { finalDeadline, orders, orderTotal } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
 import * as production from "@touchmark/tasks/production";
+import { isPurchase } from "@touchmark/tasks/shop";
 import * as trade from "@touchmark/tasks/trade";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
 import { useRoute } from "preact-iso";
@@ -18,6 +19,7 @@ import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.t
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { StaffActions } from "../records/staff-actions.tsx";
+import { PurchasePage } from "../purchases/purchase-page.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { OrderDocuments } from "../trade/order-documents.tsx";
 import { NextStep } from "../trade/order-next-step.tsx";
@@ -25,7 +27,7 @@ import { OrderParts } from "../trade/order-parts.tsx";
 import { PendingDecisions } from "../trade/order-proposals.tsx";
 import { OrderBadge, OrderSteps } from "../trade/order-status.tsx";
 import { OrderTimeline } from "../trade/order-timeline.tsx";
-import { type OrderView, readOrderView } from "../trade/order-view.ts";
+import { isBuyerOrMaker, type OrderView, readOrderView } from "../trade/order-view.ts";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
@@ -130,16 +132,10 @@ function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: O
   );
 }
 
-function LoadedOrder({ view }: { readonly view: OrderView }) {
-  const { id, order, title, termNotes } = view;
-  const description = (
-    <>
-      Ordered by <ParticipantName id={order.terms.buyer} /> from <ParticipantName id={order.terms.maker} /> on{" "}
-      <Time value={order.placedAt} />
-    </>
-  );
+/** Everything that the ledger records about the order, with every task that applies to it. */
+function OrderRecord({ view }: { readonly view: OrderView }) {
+  const { id, order, termNotes } = view;
   return (
-    <Page title={title} badge={<OrderBadge status={order.status} />} description={description} back={BACK}>
       <div class="with-aside">
         <div class="stack">
           <Card>
@@ -173,6 +169,23 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
           </Card>
         </div>
       </div>
+  );
+}
+
+function LoadedOrder({ view }: { readonly view: OrderView }) {
+  const { order, title } = view;
+  const description = (
+    <>
+      Ordered by <ParticipantName id={order.terms.buyer} /> from <ParticipantName id={order.terms.maker} /> on{" "}
+      <Time value={order.placedAt} />
+    </>
+  );
+  const record = <OrderRecord view={view} />;
+  if (isPurchase(order) && isBuyerOrMaker(view))
+    return <PurchasePage view={{ ...view, order }} back={BACK} details={record} />;
+  return (
+    <Page title={title} badge={<OrderBadge status={order.status} />} description={description} back={BACK}>
+      {record}
     </Page>
   );
 }

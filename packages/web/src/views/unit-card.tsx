@@ -49,6 +49,8 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
   const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
   const check = useAuthenticity(id, record.seq);
   const authenticity = valueOfLoad(check);
+  const sealBadges = seals.length > 0 && seals.map((it) => <SealBadge status={it.record.status} />);
+  const isDelivery = offer?.what === "custody" && isMe(me, offer.to) && (record.status === "MADE" || isMe(me, owner));
   return (
     <>
       <div class="with-picture">
@@ -60,6 +62,7 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
           <p class="muted small">
             <bdi>{serial}</bdi>
           </p>
+          {isDelivery && <Badge tone="info">Shipped</Badge>}
           {flag !== "none" && <Badge tone="danger">Reported {flag}</Badge>}
         </div>
       </div>
@@ -67,17 +70,17 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
       <Details
         items={[
           ["Maker", <ParticipantLink id={maker} />],
-          ["Owner", owner && !isMe(me, owner) && <ParticipantLink id={owner} />],
-          ["Held by", custodian && !isMe(me, custodian) && <ParticipantLink id={custodian} />],
+          ["Owner", !isDelivery && owner && !isMe(me, owner) && <ParticipantLink id={owner} />],
+          ["Held by", !isDelivery && custodian && !isMe(me, custodian) && <ParticipantLink id={custodian} />],
           ["Inspection", quality !== "NONE" && <QualityBadge status={quality} />],
-          ["Seal", seals.length > 0 && seals.map((it) => <SealBadge status={it.record.status} />)],
+          ["Seal", sealBadges],
           [
             "Contract",
             record.contract && <a href={`/contracts/${idToText("ctrt", record.contract)}`}>Open</a>,
           ],
           ["Offered to", offer && !isMe(me, offer.to) && <ParticipantLink id={offer.to} />],
-          ["Offer", offer && RIGHTS[offer.what]],
-          ["Price", offer && record.status === "LIVE" && <OfferPrice price={offer.price} />],
+          ["Offer", !isDelivery && offer && RIGHTS[offer.what]],
+          ["Price", !isDelivery && offer && record.status === "LIVE" && <OfferPrice price={offer.price} />],
           ["Core deposit", offer?.coreCharge && <Money {...offer.coreCharge} />],
         ]}
       />

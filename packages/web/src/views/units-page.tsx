@@ -76,14 +76,14 @@ function Units({ me }: { readonly me: Me }) {
               title="No products yet"
               actions={<ButtonLink href="/">Go to the shop</ButtonLink>}
             >
-              The products that you order appear here when you receive them.
+              The products that you order appear here when they are shipped.
             </EmptyCard>
           );
         return (
           <>
             {offered.length > 0 && (
               <>
-                <h2>Offered to you</h2>
+                <h2>{offered.every((it) => it.record.status === "MADE") ? "On the way" : "Offered to you"}</h2>
                 <UnitGrid rows={offered} me={me} />
                 {held.length > 0 && <h2>Yours</h2>}
               </>

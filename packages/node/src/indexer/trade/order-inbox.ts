@@ -4,6 +4,7 @@ import {
   currentArbiter,
   type FileRequest,
   isComplete,
+  jobRequirement,
   jobs,
   type Order,
   releasesMaker,
@@ -20,7 +21,7 @@ export function* orderEntries(
   order: Order,
   refunds: readonly FileRequest[],
 ): Iterable<InboxEntry> {
-  const { terms, status, until, proposal } = order;
+  const { terms, status, until, proposal, purchase } = order;
   const isParty = isMe(ctx, terms.buyer, terms.maker);
   if (proposal !== undefined && isParty && !isMe(ctx, proposal.by))
     yield entry(
@@ -33,9 +34,11 @@ export function* orderEntries(
   if (status === "ACCEPTED" || status === "MAKING" || status === "READY")
     yield* productionEntries(ctx, order);
   else if (status === "DISPUTED") yield* disputeEntries(ctx, order);
-  else if (status === "SHIPPED") yield* transitEntries(ctx, order);
+  else if (purchase !== undefined && (status === "SHIPPED" || status === "DELIVERED")) {
+    if (isMe(ctx, terms.buyer)) yield entry("shop.receive", until, "The maker is paid in full.");
+  } else if (status === "SHIPPED") yield* transitEntries(ctx, order);
   else if (status === "PLACED" && isMe(ctx, terms.maker))
-    yield entry("order.accept", until, "The order is cancelled and the buyer refunded.");
+    yield entry(purchase ? "shop.accept" : "order.accept", until, "The order is cancelled and the buyer refunded.");
   else if (status === "DELIVERED" && isMe(ctx, terms.buyer))
     yield entry("order.confirm", until, "The order settles and you pay in full.");
   else if (status === "RULED" && isParty)
@@ -67,7 +70,8 @@ function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntr
   const planned = order.jobs
     .map((id) => ctx.require(jobs, id))
     .reduce((sum, it) => sum + it.qty - it.made, 0);
-  if (isMaker && order.units.length + planned < terms.qty) yield due("order.make");
+  if (isMaker && order.units.length + planned < terms.qty)
+    yield due(jobRequirement(ctx, order) === undefined ? "shop.make" : "order.make");
   const made = order.units.map((id) => ({ id, ...ctx.require(units, id), seals: sealsOf(ctx, id) }));
   // BM-2: installing a part resets an inspection, so the inspector waits for the parts.
   const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it)) : made;
@@ -92,7 +96,7 @@ function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntr
   const isSealBroken = made.some((it) =>
     it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
   );
-  if (obstacles.size === 0) yield due("order.ship");
+  if (obstacles.size === 0) yield due(order.purchase ? "shop.ship" : "order.ship");
   else if (obstacles.has("certificates") || isSealBroken) yield due("order.unblock");
 }
 

@@ -1,0 +1,291 @@
+/** The short path of a rate-card order: the maker accepts it, marks it as made and ships it, and the buyer receives it. */
+
+import { InputError, op } from "@touchmark/client";
+import { durationInWords, shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import {
+  chargesOf,
+  designVersions,
+  escrowTotal,
+  jobRequirement,
+  makerShare,
+  type Order,
+  orders,
+  type Terms,
+  unitSerials,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { ensureMessageKey } from "../messages/keys.ts";
+import { type AddressReading, readAddress, sendTracking, trackingBody } from "../messages/order-details.ts";
+import { requireFunds } from "../payments/payments.ts";
+import { nextSerials, serialPrefixOf } from "../production/serials.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
+import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest, task } from "../runtime/task.ts";
+import {
+  ORDER_ACTIONS,
+  type OrderAction,
+  orderField,
+  orderReport,
+  requireOrderFor,
+} from "../trade/order-checks.ts";
+import { receiveOrder, shipOrder } from "../trade/order-delivery.ts";
+import { disputeOrder } from "../trade/order-disputes.ts";
+import { describeGoods } from "../trade/order-summary.ts";
+import { licenceNotes, licenseOrder, unplannedUnits } from "../trade/orders.ts";
+import {
+  checkPurchasePrice,
+  describeSize,
+  isPurchase,
+  measureOrderedFile,
+  type PurchaseOrder,
+  readOrderedPart,
+} from "./price-check.ts";
+
+const MAKE: OrderAction = { by: ["maker"], in: ["ACCEPTED", "MAKING"] };
+const UPDATE_TRACKING: OrderAction = { by: ["maker"], in: ["READY", "SHIPPED"] };
+
+function purchaseField(action: OrderAction, where: (order: PurchaseOrder, client: TaskClient) => boolean = () => true) {
+  return orderField(action, { where: (it, { client }) => isPurchase(it) && where(it, client) }).positional();
+}
+
+async function requirePurchase(client: TaskClient, id: Id<"ordr">, action: OrderAction): Promise<PurchaseOrder> {
+  const order = await requireOrderFor(client, id, action);
+  if (isPurchase(order)) return order;
+  throw new InputError(`order ${shortId("ordr", id)} was not placed in the shop`, "", "WRONG_STATUS", {
+    fix: suggest("order.show", idToText("ordr", id)),
+  });
+}
+
+/** J-7: why the order needs a job on a registered machine. Undefined if its maker can mark it as made. */
+export function whyJobIsRequired(client: TaskClient, order: Order): Promise<string | undefined> {
+  return withProvenState(client, (state) => jobRequirement(state, order));
+}
+
+/** What the maker receives if it ships on time, with shipping and the tax that it must pass on. */
+export function makerReceipts(terms: Terms): number {
+  const { shipping, tax } = chargesOf(terms);
+  return makerShare(terms) + shipping + tax;
+}
+
+/** What a maker should know before it accepts. Undefined if the buyer has sent a valid address. */
+export function addressWarning({ status }: AddressReading): string | undefined {
+  if (status === "missing") return "The buyer has not sent a delivery address yet.";
+  return status === "mismatch" ? "The buyer sent another address than the one that it ordered with." : undefined;
+}
+
+async function confirmAcceptance(client: TaskClient, id: Id<"ordr">, order: PurchaseOrder): Promise<void> {
+  const { terms, purchase } = order;
+  const { currency } = terms;
+  const [{ size }, address, jobReason] = await Promise.all([
+    readOrderedPart(client, id, order),
+    readAddress(client, id),
+    whyJobIsRequired(client, order),
+  ]);
+  const { ordered, expected, warning } = await checkPurchasePrice(client, order, size);
+  const warnings = [warning, addressWarning(address)].filter((it) => it !== undefined);
+  for (const it of warnings) client.warn(it);
+  const checkTerm = durationInWords(await client.parameter("fileCheckTerm"));
+  await client.confirm({
+    title: `Make ${await describeGoods(client, terms)} in ${purchase.colour} ${purchase.material}`,
+    lines: [
+      ...(size === undefined ? [] : [{ label: "Stated size", value: describeSize(size) }]),
+      { label: "Ship to", value: "town" in address ? `${address.town}, ${address.country}` : purchase.country },
+      await moneyLine(client, "The buyer's price", ordered, currency),
+      ...(expected === undefined ? [] : [await moneyLine(client, "Your rate card's price", expected, currency)]),
+      await moneyLine(client, "You receive, with shipping and tax", makerReceipts(terms), currency),
+      await moneyLine(client, "Your deposit, held until the order ends", terms.bond, currency),
+    ],
+    notes: [
+      ...warnings,
+      `Ship by ${formatDeadline(terms.dueAt)}. If the file is not as stated, you can cancel without penalty within ${checkTerm}.`,
+      ...(jobReason === undefined ? [] : [`You will need a job on a registered machine, because ${jobReason}.`]),
+      ...(await licenceNotesFor(client, order)),
+    ],
+  });
+}
+
+/** A-18: an order for the buyer's own part grants its licence itself. */
+async function licenceNotesFor(client: TaskClient, { terms }: Order): Promise<readonly string[]> {
+  const { status } = await client.require(designVersions, terms.version);
+  return status === "UNLISTED" ? [] : await licenceNotes(client, terms.version);
+}
+
+export const acceptPurchase = task({
+  name: "shop.accept",
+  title: "Accept the order",
+  summary: "Accept an order on your rate card",
+  details:
+    "You first see the price that your card gives for the part. If the design needs a licence, one is taken for you. Afterwards you can read the delivery address and download the file.",
+  examples: ['"Wheel hub" --as mia'],
+  inbox: ["shop.accept"],
+  input: { order: purchaseField(ORDER_ACTIONS.accept) },
+  async execute(client, { order: id }, run) {
+    await run.submit("accept", async () => {
+      const order = await requirePurchase(client, id, ORDER_ACTIONS.accept);
+      await requireFunds(client, order.terms.bond, order.terms.currency);
+      await ensureMessageKey(client, run);
+      await confirmAcceptance(client, id, order);
+      return op("order.accept", { order: id, licence: undefined });
+    });
+    await licenseOrder(client, run, id);
+  },
+  report: ({ client, input }) => orderReport(client, input.order, "Accepted the order."),
+});
+
+export const checkPurchaseFile = task({
+  name: "shop.check-file",
+  title: "Check the file",
+  summary: "Measure the file of an order that you have accepted, and check its price",
+  details: "The file is downloaded and measured on this computer, in the unit that the price was based on.",
+  examples: ['"Wheel hub" --as mia'],
+  input: { order: purchaseField(MAKE) },
+  async execute(client, { order: id }, run) {
+    const order = await requirePurchase(client, id, MAKE);
+    const geometry = await measureOrderedFile(client, run, id, await readOrderedPart(client, id, order));
+    return { geometry, mayLeave: mayLeavePurchase(order, client), ...(await checkPurchasePrice(client, order, geometry)) };
+  },
+  report: ({ input, result: { geometry, warning, mayLeave: isOpen } }) => ({
+    message: [
+      `The part measures ${describeSize(geometry)}.`,
+      ...(geometry.isWatertight ? [] : ["Its surface has holes."]),
+      warning ?? "The price matches your rate card.",
+    ].join(" "),
+    fields: { ...geometry.dimensions, volume: geometry.volume, isPriceCovered: warning === undefined },
+    next: [suggest(warning !== undefined && isOpen ? "shop.leave" : "shop.made", idToText("ordr", input.order))],
+  }),
+});
+
+/** A-17: whether the maker can still cancel without penalty. */
+export function mayLeavePurchase({ status, purchase: { checkUntil } }: PurchaseOrder, client: TaskClient): boolean {
+  return status === "ACCEPTED" && checkUntil !== undefined && client.now() <= checkUntil;
+}
+
+export const leavePurchase = task({
+  name: "shop.leave",
+  title: "Cancel without penalty",
+  summary: "Cancel an order soon after accepting it, because its file is not as stated",
+  details: "The buyer is refunded, and you get your deposit back. Your public record counts the order.",
+  examples: ['"Wheel hub" --as mia'],
+  input: { order: purchaseField(ORDER_ACTIONS.leave, mayLeavePurchase) },
+  fixes: { DEADLINE_PASSED: "order.propose" },
+  execute: (client, { order: id }, run) =>
+    run.submitOnly(async () => {
+      const { terms } = await requirePurchase(client, id, ORDER_ACTIONS.leave);
+      const { currency } = terms;
+      await client.confirm({
+        title: `Cancel the order for ${await describeGoods(client, terms)}`,
+        lines: [
+          await moneyLine(client, "Refund to the buyer", escrowTotal(terms) + terms.arbiterFee, currency),
+          await moneyLine(client, "Your deposit, returned", terms.bond, currency),
+        ],
+        notes: ["Anyone can see how many orders you have cancelled in this way. An access fee is not refunded."],
+      });
+      return op("order.leaveAfterCheck", { order: id });
+    }),
+  report: ({ client, input }) => orderReport(client, input.order, "Cancelled the order. The buyer was refunded."),
+});
+
+export const markPurchaseMade = task({
+  name: "shop.made",
+  title: "Mark as made",
+  summary: "Declare that you have made the units of an order on your rate card",
+  details:
+    "Each unit gets a serial number and a passport, which says that no machine reported it. To record the machine and the material, run a job instead.",
+  examples: ['"Wheel hub" --as mia'],
+  inbox: ["shop.make"],
+  input: { order: purchaseField(MAKE) },
+  fixes: { JOB_REQUIRED: "production.job.start" },
+  hasTable: true,
+  async execute(client, { order: id }, run) {
+    const receipt = await run.submit("declare", async () => {
+      await requirePurchase(client, id, MAKE);
+      await licenseOrder(client, run, id);
+      const order = await client.require(orders, id);
+      const reason = await whyJobIsRequired(client, order);
+      if (reason !== undefined)
+        throw new InputError(`the order needs a job on a registered machine, because ${reason}`, "", "JOB_REQUIRED");
+      const count = await unplannedUnits(client, order);
+      if (count === 0)
+        throw new InputError("open jobs already cover every unit", "Finish or cancel them.", "WRONG_STATUS", {
+          fix: suggest("production.job.finish", idToText("ordr", id)),
+        });
+      const { maker, version } = order.terms;
+      const isUsed = async (serial: string) => (await client.get(unitSerials, { maker, serial })) !== undefined;
+      const serials = await nextSerials(serialPrefixOf(await versionTitle(client, version)), count, isUsed);
+      await client.confirm({
+        title: `Mark ${await describeGoods(client, { version, qty: count })} as made`,
+        lines: [],
+        notes: ["Each one gets a serial number and a passport, which says that you declared it as made."],
+      });
+      return op("job.declare", { order: id, serials });
+    });
+    const made = receipt.events.filter((it) => it.kind === "unit.made");
+    const ids = receipt.ids("unit", "unit.made", "unit");
+    return { units: ids.map((unit, at) => ({ unit, serial: `${made[at]?.["serial"]}` })) };
+  },
+  async report({ client, input, result }) {
+    const rows = result.units.map(({ unit, serial }) => ({ serial, unit: idToText("unit", unit) }));
+    const table = { columns: ["serial", "unit"], rows, json: { units: rows } };
+    return { ...(await orderReport(client, input.order, "Marked the order as made.")), table };
+  },
+});
+
+export const shipPurchase = task({
+  name: "shop.ship",
+  title: "Mark as shipped",
+  summary: "Tell the buyer that the parcel is on its way",
+  details:
+    "The tracking details go to the buyer in an encrypted message, and are not on the ledger. For an order that has shipped, this only corrects them.",
+  examples: ['"Wheel hub" --carrier DHL --tracking 00340434161094042557 --as mia'],
+  inbox: ["shop.ship"],
+  input: {
+    order: purchaseField(UPDATE_TRACKING),
+    carrier: field.text("Carrier", "Such as DHL", { bytesMax: 64 }).optional(),
+    number: field.text("Tracking number", undefined, { bytesMax: 64 }).optional().flag("tracking"),
+    link: field.text("Tracking link", "It starts with https://").optional(),
+  },
+  async execute(client, { order: id, carrier, number = "", link }, run) {
+    if (carrier === undefined && (number !== "" || link !== undefined))
+      throw new InputError("the tracking details have no carrier", "Name the carrier, such as DHL.");
+    const tracking = carrier === undefined ? undefined : trackingBody({ carrier, number, link });
+    const { shippedAt } = await client.require(orders, id);
+    const isCorrection = shippedAt !== undefined && tracking !== undefined && !(await run.hasEffects());
+    if (isCorrection) {
+      await requirePurchase(client, id, UPDATE_TRACKING);
+      client.stopDryRunBefore("sending the tracking details");
+    } else await shipOrder.execute(client, { order: id }, run);
+    if (tracking !== undefined) await sendTracking(client, id, tracking);
+    return { isCorrection };
+  },
+  report: ({ client, input, result }) =>
+    orderReport(client, input.order, result.isCorrection ? "Sent the tracking details." : "Marked the order as shipped."),
+});
+
+export const receivePurchase = task({
+  name: "shop.receive",
+  title: "I received it",
+  summary: "Confirm that your order has arrived, which pays the maker",
+  details: "If you do nothing, the maker is paid at the deadline that the order shows.",
+  examples: ['"Wheel hub" --as cy'],
+  inbox: ["shop.receive"],
+  usesChips: true,
+  input: { order: purchaseField(ORDER_ACTIONS.receive) },
+  execute: (client, { order }, run) => receiveOrder.execute(client, { order, isCustodyOnly: false }, run),
+  report: ({ client, input }) => orderReport(client, input.order, "Thank you. The maker has been paid."),
+});
+
+export const reportPurchaseProblem = task({
+  name: "shop.report",
+  title: "Report a problem",
+  summary: "Stop the payment for an order that is lost, damaged or wrong, and let an arbiter decide",
+  details: "A message to the maker is often quicker. You and the maker can still agree on a refund afterwards.",
+  examples: ['"Wheel hub" --reason "The parcel never arrived" --as cy'],
+  inbox: ["shop.receive"],
+  input: { ...disputeOrder.input, order: purchaseField(ORDER_ACTIONS.receive) },
+  execute: disputeOrder.execute,
+  report: ({ client, input }) =>
+    orderReport(client, input.order, "Reported the problem. The maker is not paid until it is resolved."),
+});
