@@ -174,6 +174,19 @@ const PRODUCTION = casesOf(setUp, {
     NOT_YOURS: (it) => it.trySend("Max", { kind: "job.close", job: it.running() }),
     WRONG_STATUS: (it) => it.trySend("Mia", { kind: "job.close", job: it.running() }),
   },
+  "job.declare": {
+    ok: (it) => it.trySend("Mia", it.declareOp(it.plantPurchase())),
+    NOT_YOURS: (it) => it.trySend("Max", it.declareOp(it.plantPurchase())),
+    WRONG_STATUS: (it) => it.trySend("Mia", it.declareOp(it.plantPurchase({ status: "PLACED" }))),
+    JOB_REQUIRED: (it) => it.trySend("Mia", it.declareOp(it.plantOrder())),
+    QUANTITY_EXCEEDED: (it) => it.trySend("Mia", it.declareOp(it.plantPurchase(), 3)),
+    LICENCE_MISMATCH: (it) => {
+      it.plantVersion({ policy: "licensed" });
+      it.trySend("Mia", it.declareOp(it.plantPurchase()));
+    },
+    LICENCE_EXHAUSTED: (it) =>
+      it.trySend("Mia", it.declareOp(it.plantPurchase({ licence: it.plantLicence({ quota: 1 }) }))),
+  },
   "job.abort": {
     ok: (it) => it.trySend("Mia", { kind: "job.abort", job: it.open() }),
     NOT_FOUND: (it) => it.trySend("Mia", { kind: "job.abort", job: NO_JOB }),

@@ -1,0 +1,58 @@
+import { DAY, must } from "@touchmark/core";
+import { describe, expect, test } from "vitest";
+import { units } from "../../../src/records/units.ts";
+import { digestOf } from "../../support/parties.ts";
+import { OrderFixture } from "./order-fixture.ts";
+import { days, PurchaseFixture } from "./purchase-fixture.ts";
+
+const digest = digestOf("the parcel never arrived");
+
+describe("a shipped rate-card order", () => {
+  test("A-20 a buyer that never answers pays in full after the transit time and the review window", () => {
+    const it = new PurchaseFixture();
+    it.revise({}, { window: days(20) });
+    const [before = 0] = it.free("Cy");
+    const order = it.ship(it.bought());
+    const { until, shippedAt } = it.order(order);
+    expect(until).toBe(must(shippedAt, "shipped") + 23n * DAY);
+    it.ledger.wait(24n * DAY);
+    expect(it.order(order)).toMatchObject({ status: "SETTLED", dispute: undefined });
+    expect(it.free("Cy")).toEqual([before - 5_355]);
+    expect(it.held("Cy", "Mia")).toEqual([0, 0]);
+    it.expectInvariants();
+  });
+
+  test("A-20 a maker cannot shorten the time to report a problem below 14 days", () => {
+    const it = new PurchaseFixture();
+    const zones = it.cardOp().zones.map((zone) => ({ ...zone, transitTime: days(0) }));
+    it.revise({ zones }, { window: days(2), lateMax: days(0) });
+    const order = it.ship(it.bought());
+    const deadline = must(it.order(order).shippedAt, "shipped") + 14n * DAY;
+    expect(it.codeAt(deadline, "Cy", { kind: "order.dispute", order, digest })).toBe("ok");
+    it.ledger.wait(DAY);
+    expect(it.order(order).status).toBe("DISPUTED");
+    it.expectInvariants();
+  });
+
+  test("A-20 a buyer cannot report a problem after the deadline", () => {
+    const it = new PurchaseFixture();
+    const order = it.ship(it.bought());
+    const late = must(it.order(order).until, "a deadline") + 1n;
+    expect(it.codeAt(late, "Cy", { kind: "order.dispute", order, digest })).toBe("WRONG_STATUS");
+    expect(it.order(order).status).toBe("SETTLED");
+  });
+
+  test("A-20 an order whose buyer has refused a unit goes to the arbiter", () => {
+    const it = new PurchaseFixture();
+    const order = it.ship(it.bought());
+    const unit = must(it.order(order).units[0], "a unit");
+    it.ledger.plant(units, unit, { ...must(it.ledger.view.get(units, unit), "the unit"), offer: undefined });
+    it.ledger.wait(18n * DAY);
+    expect(it.order(order).status).toBe("DISPUTED");
+  });
+
+  test("A-20 other orders cannot be disputed in transit", () => {
+    const it = new OrderFixture();
+    expect(it.code("Cy", { kind: "order.dispute", order: it.shipped(), digest })).toBe("WRONG_STATUS");
+  });
+});
