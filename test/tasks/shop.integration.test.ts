@@ -1,9 +1,80 @@
+import { readFileSync } from "node:fs";
+import { op } from "@touchmark/client";
+import { bytesSource } from "@touchmark/client/files";
+import { Amount, assert, idToText, must, ZERO_DIGEST } from "@touchmark/core";
+import { orders } from "@touchmark/state";
+import { resolve } from "@touchmark/tasks";
+import { registerPart } from "@touchmark/tasks/designs";
+import { readTracking, sendPartDetails } from "@touchmark/tasks/messages";
 import * as shop from "@touchmark/tasks/shop";
 import { expect } from "vitest";
 import { BUYING_STORIES } from "./support/buying-stories.ts";
-import { taskStories } from "./support/story.ts";
+import { type Story, taskStories } from "./support/story.ts";
+
+const ADDRESS = '--name "Cy Young" --street "Torstr. 1" --town Berlin --country DE';
+
+/** Orders Cy's own file from Mia, at the card's lowest price and with a size that is too small. */
+async function orderUnderstatedPart(story: Story): Promise<string> {
+  const [cy, mia] = await Promise.all([story.as("cy"), story.as("mia")]);
+  const { id: card, record } = must((await shop.ownRateCards(mia))[0], "a card");
+  const size = { dimensions: { width: 1, depth: 1, height: 1 }, volume: 1, surface: 6 };
+  const price = shop.quote(record, { size, fundBps: await cy.parameter("fundBps") }, { qty: 1, country: "DE" });
+  assert(price.kind === "quote", "the card has a price");
+  const { material, colour, unitPrice, lines } = price;
+  const file = { name: "hub.stl", source: bytesSource(readFileSync("hub.stl")) };
+  const { version } = await cy.run("part", "hub", (run) => registerPart(cy, run, { file, currency: "EUR" }));
+  const receipt = await cy.submit("buy", "hub", () =>
+    op("order.buy", {
+      ...{ card, revision: record.revision, version, qty: 1, material, colour, country: "DE", unitPrice },
+      ...{ shipping: lines.shipping, tax: lines.tax, addressDigest: ZERO_DIGEST, maxDuesPerUnit: Amount.of(0) },
+    }),
+  );
+  const order = receipt.id("ordr", "order.placed", "order");
+  await sendPartDetails(cy, order, { ...size, fileName: "hub.stl", unit: "mm", size: [1, 1, 1], isWatertight: true });
+  return idToText("ordr", order);
+}
 
 taskStories("shop", {
+  async "a maker publishes a card, and accepts, makes and ships an order that the buyer receives"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy licensed --as ada');
+    await story.example(shop.setRateCard);
+    expect(await story.failure("shop card set --town Munich --country DE --as mia")).toContain("already have");
+    const changes = await story.watchBalances("ada");
+    const { order = "" } = await story.json(`shop buy "Wheel hub" --qty 2 ${ADDRESS} --as cy`);
+    await story.example(shop.withdrawRateCard);
+
+    await story.example(shop.acceptPurchase);
+    expect(await story.example(shop.checkPurchaseFile)).toMatchObject({ isPriceCovered: true });
+    await story.example(shop.markPurchaseMade);
+    expect(await story.failure('shop ship "Wheel hub" --tracking 1 --as mia')).toContain("no carrier");
+    await story.example(shop.shipPurchase);
+    const cy = await story.as("cy");
+    const { id } = await resolve(cy, orders, order);
+    expect(await readTracking(cy, id)).toMatchObject({ carrier: "DHL", number: "00340434161094042557" });
+    expect(await story.example(shop.receivePurchase)).toMatchObject({ status: "SETTLED" });
+    expect(await changes()).toEqual({ ada: 200 });
+    expect(await story.run("unit thread WHEEL-HUB-2 --as cy")).toContain("by its own declaration");
+  },
+
+  async "a maker is warned of a low price, finds a false size and leaves, and a buyer reports a lost parcel"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
+    await story.run("shop card set --town Munich --country DE --material PLA=50:black --as mia");
+    const changes = await story.watchBalances("cy", "mia");
+    const order = await orderUnderstatedPart(story);
+    await story.run('shop card set "FDM printing" --setup-fee 9 --as mia');
+    const { err } = await story.attempt(`shop accept ${order} --as mia`);
+    expect(err).toMatch(/less than your rate card asks.*has not sent a delivery address/s);
+    await story.run('shop card set "FDM printing" --setup-fee 3 --as mia');
+    expect(await story.json(`shop check-file ${order} --as mia`)).toMatchObject({ isPriceCovered: false });
+    await story.example(shop.leavePurchase, { '"Wheel hub"': order });
+    expect(await changes()).toEqual({ cy: 0, mia: 0 });
+
+    await story.run('shop card set "FDM printing" --material PLA=0.1:black --as mia');
+    await story.run(`shop buy "Wheel hub" ${ADDRESS} --as cy`);
+    for (const verb of ["accept", "made", "ship"]) await story.run(`shop ${verb} "Wheel hub" --as mia`);
+    expect(await story.example(shop.reportPurchaseProblem)).toMatchObject({ status: "DISPUTED" });
+  },
+
   ...BUYING_STORIES,
 
   async "a buyer reviews a completed order, the maker replies, and the buyer withdraws its text"(story) {

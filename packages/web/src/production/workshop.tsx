@@ -6,7 +6,6 @@ import { Tabs } from "../ui/tabs.tsx";
 
 const TABS = [
   { href: "/workshop", label: "Machines" },
-  { href: "/workshop/prices", label: "Shop prices" },
   { href: "/workshop/materials", label: "Materials" },
   { href: "/workshop/seals", label: "Seals" },
   { href: "/workshop/offers", label: "Offers" },

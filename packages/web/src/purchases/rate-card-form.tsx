@@ -39,7 +39,7 @@ import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import "./purchases.css";
 
-const BACK = { href: "/workshop/prices", label: "Shop prices" };
+const BACK = { href: "/workshop/rate-card", label: "Rate card" };
 const PREVIEW_DELAY_MS = 400;
 const EXAMPLE = { dimensions: { width: 80, depth: 40, height: 30 }, volume: 25_000, surface: 14_000 };
 

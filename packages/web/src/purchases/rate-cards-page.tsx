@@ -6,7 +6,8 @@ import { ownRateCards, withdrawRateCard } from "@touchmark/tasks/shop";
 import { Tag } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
 import { countryName } from "../identity/countries.ts";
-import { Workshop } from "../production/workshop.tsx";
+import { SignedIn } from "../account/signed-in.tsx";
+import { Page } from "../ui/page.tsx";
 import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -15,7 +16,7 @@ import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
 import { EmptyCard } from "../ui/states.tsx";
 
-const NEW_CARD_PATH = "/workshop/prices/new";
+const NEW_CARD_PATH = "/workshop/rate-card/new";
 
 function OwnCard({ id, record }: Found<"card", RateCard>) {
   const { process, status, location, buildVolume: size, materials, currency } = record;
@@ -38,7 +39,7 @@ function OwnCard({ id, record }: Found<"card", RateCard>) {
       ]}
     >
       <div class="row">
-        <ButtonLink href={`/workshop/prices/${card}`}>{isActive ? "Change prices" : "Take orders again"}</ButtonLink>
+        <ButtonLink href={`/workshop/rate-card/${card}`}>{isActive ? "Change prices" : "Take orders again"}</ButtonLink>
         {isActive && <TaskButton variant="quiet" task={withdrawRateCard} fixed={{ card }} />}
       </div>
     </Card>
@@ -74,12 +75,13 @@ function OwnCards({ cards }: { readonly cards: readonly Found<"card", RateCard>[
 
 export function RateCardsPage() {
   return (
-    <Workshop>
+    <Page narrow title="Rate card" description="Your prices in the shop.">
+<SignedIn to="set your prices">
       {() => (
         <Read live read={ownRateCards}>
           {(cards) => <OwnCards cards={cards} />}
         </Read>
       )}
-    </Workshop>
+    </SignedIn></Page>
   );
 }
