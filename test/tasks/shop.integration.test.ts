@@ -18,7 +18,11 @@ async function orderUnderstatedPart(story: Story): Promise<string> {
   const [cy, mia] = await Promise.all([story.as("cy"), story.as("mia")]);
   const { id: card, record } = must((await shop.ownRateCards(mia))[0], "a card");
   const size = { dimensions: { width: 1, depth: 1, height: 1 }, volume: 1, surface: 6 };
-  const price = shop.quote(record, { size, fundBps: await cy.parameter("fundBps") }, { qty: 1, country: "DE" });
+  const price = shop.quote(
+    record,
+    { size, fundBps: await cy.parameter("fundBps") },
+    { qty: 1, country: "DE" },
+  );
   assert(price.kind === "quote", "the card has a price");
   const { material, colour, unitPrice, lines } = price;
   const file = { name: "hub.stl", source: bytesSource(readFileSync("hub.stl")) };
@@ -26,11 +30,22 @@ async function orderUnderstatedPart(story: Story): Promise<string> {
   const receipt = await cy.submit("buy", "hub", () =>
     op("order.buy", {
       ...{ card, revision: record.revision, version, qty: 1, material, colour, country: "DE", unitPrice },
-      ...{ shipping: lines.shipping, tax: lines.tax, addressDigest: ZERO_DIGEST, maxDuesPerUnit: Amount.of(0) },
+      ...{
+        shipping: lines.shipping,
+        tax: lines.tax,
+        addressDigest: ZERO_DIGEST,
+        maxDuesPerUnit: Amount.of(0),
+      },
     }),
   );
   const order = receipt.id("ordr", "order.placed", "order");
-  await sendPartDetails(cy, order, { ...size, fileName: "hub.stl", unit: "mm", size: [1, 1, 1], isWatertight: true });
+  await sendPartDetails(cy, order, {
+    ...size,
+    fileName: "hub.stl",
+    unit: "mm",
+    size: [1, 1, 1],
+    isWatertight: true,
+  });
   return idToText("ordr", order);
 }
 
@@ -38,7 +53,9 @@ taskStories("shop", {
   async "a maker publishes a card, and accepts, makes and ships an order that the buyer receives"(story) {
     await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy licensed --as ada');
     await story.example(shop.setRateCard);
-    expect(await story.failure("shop card set --town Munich --country DE --as mia")).toContain("already have");
+    expect(await story.failure("shop card set --town Munich --country DE --as mia")).toContain(
+      "already have",
+    );
     const changes = await story.watchBalances("ada");
     const { order = "" } = await story.json(`shop buy "Wheel hub" --qty 2 ${ADDRESS} --as cy`);
     await story.example(shop.withdrawRateCard);
@@ -53,10 +70,12 @@ taskStories("shop", {
     expect(await readTracking(cy, id)).toMatchObject({ carrier: "DHL", number: "00340434161094042557" });
     expect(await story.example(shop.receivePurchase)).toMatchObject({ status: "SETTLED" });
     expect(await changes()).toEqual({ ada: 200 });
-    expect(await story.run("unit thread WHEEL-HUB-2 --as cy")).toContain("by its own declaration");
+    expect(await story.run("unit verify WHEEL-HUB-2 --as cy")).toContain("by its own declaration");
   },
 
-  async "a maker is warned of a low price, finds a false size and leaves, and a buyer reports a lost parcel"(story) {
+  async "a maker is warned of a low price, finds a false size and leaves, and a buyer reports a lost parcel"(
+    story,
+  ) {
     await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
     await story.run("shop card set --town Munich --country DE --material PLA=50:black --as mia");
     const changes = await story.watchBalances("cy", "mia");

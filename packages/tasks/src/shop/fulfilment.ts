@@ -47,11 +47,18 @@ import {
 const MAKE: OrderAction = { by: ["maker"], in: ["ACCEPTED", "MAKING"] };
 const UPDATE_TRACKING: OrderAction = { by: ["maker"], in: ["READY", "SHIPPED"] };
 
-function purchaseField(action: OrderAction, where: (order: PurchaseOrder, client: TaskClient) => boolean = () => true) {
+function purchaseField(
+  action: OrderAction,
+  where: (order: PurchaseOrder, client: TaskClient) => boolean = () => true,
+) {
   return orderField(action, { where: (it, { client }) => isPurchase(it) && where(it, client) }).positional();
 }
 
-async function requirePurchase(client: TaskClient, id: Id<"ordr">, action: OrderAction): Promise<PurchaseOrder> {
+async function requirePurchase(
+  client: TaskClient,
+  id: Id<"ordr">,
+  action: OrderAction,
+): Promise<PurchaseOrder> {
   const order = await requireOrderFor(client, id, action);
   if (isPurchase(order)) return order;
   throw new InputError(`order ${shortId("ordr", id)} was not placed in the shop`, "", "WRONG_STATUS", {
@@ -73,7 +80,9 @@ export function makerReceipts(terms: Terms): number {
 /** What a maker should know before it accepts. Undefined if the buyer has sent a valid address. */
 export function addressWarning({ status }: AddressReading): string | undefined {
   if (status === "missing") return "The buyer has not sent a delivery address yet.";
-  return status === "mismatch" ? "The buyer sent another address than the one that it ordered with." : undefined;
+  return status === "mismatch"
+    ? "The buyer sent another address than the one that it ordered with."
+    : undefined;
 }
 
 async function confirmAcceptance(client: TaskClient, id: Id<"ordr">, order: PurchaseOrder): Promise<void> {
@@ -92,16 +101,23 @@ async function confirmAcceptance(client: TaskClient, id: Id<"ordr">, order: Purc
     title: `Make ${await describeGoods(client, terms)} in ${purchase.colour} ${purchase.material}`,
     lines: [
       ...(size === undefined ? [] : [{ label: "Stated size", value: describeSize(size) }]),
-      { label: "Ship to", value: "town" in address ? `${address.town}, ${address.country}` : purchase.country },
+      {
+        label: "Ship to",
+        value: "town" in address ? `${address.town}, ${address.country}` : purchase.country,
+      },
       await moneyLine(client, "The buyer's price", ordered, currency),
-      ...(expected === undefined ? [] : [await moneyLine(client, "Your rate card's price", expected, currency)]),
+      ...(expected === undefined
+        ? []
+        : [await moneyLine(client, "Your rate card's price", expected, currency)]),
       await moneyLine(client, "You receive, with shipping and tax", makerReceipts(terms), currency),
       await moneyLine(client, "Your deposit, held until the order ends", terms.bond, currency),
     ],
     notes: [
       ...warnings,
       `Ship by ${formatDeadline(terms.dueAt)}. If the file is not as stated, you can cancel without penalty within ${checkTerm}.`,
-      ...(jobReason === undefined ? [] : [`You will need a job on a registered machine, because ${jobReason}.`]),
+      ...(jobReason === undefined
+        ? []
+        : [`You will need a job on a registered machine, because ${jobReason}.`]),
       ...(await licenceNotesFor(client, order)),
     ],
   });
@@ -145,7 +161,11 @@ export const checkPurchaseFile = task({
   async execute(client, { order: id }, run) {
     const order = await requirePurchase(client, id, MAKE);
     const geometry = await measureOrderedFile(client, run, id, await readOrderedPart(client, id, order));
-    return { geometry, mayLeave: mayLeavePurchase(order, client), ...(await checkPurchasePrice(client, order, geometry)) };
+    return {
+      geometry,
+      mayLeave: mayLeavePurchase(order, client),
+      ...(await checkPurchasePrice(client, order, geometry)),
+    };
   },
   report: ({ input, result: { geometry, warning, mayLeave: isOpen } }) => ({
     message: [
@@ -154,12 +174,17 @@ export const checkPurchaseFile = task({
       warning ?? "The price matches your rate card.",
     ].join(" "),
     fields: { ...geometry.dimensions, volume: geometry.volume, isPriceCovered: warning === undefined },
-    next: [suggest(warning !== undefined && isOpen ? "shop.leave" : "shop.made", idToText("ordr", input.order))],
+    next: [
+      suggest(warning !== undefined && isOpen ? "shop.leave" : "shop.made", idToText("ordr", input.order)),
+    ],
   }),
 });
 
 /** A-17: whether the maker can still cancel without penalty. */
-export function mayLeavePurchase({ status, purchase: { checkUntil } }: PurchaseOrder, client: TaskClient): boolean {
+export function mayLeavePurchase(
+  { status, purchase: { checkUntil } }: PurchaseOrder,
+  client: TaskClient,
+): boolean {
   return status === "ACCEPTED" && checkUntil !== undefined && client.now() <= checkUntil;
 }
 
@@ -181,11 +206,14 @@ export const leavePurchase = task({
           await moneyLine(client, "Refund to the buyer", escrowTotal(terms) + terms.arbiterFee, currency),
           await moneyLine(client, "Your deposit, returned", terms.bond, currency),
         ],
-        notes: ["Anyone can see how many orders you have cancelled in this way. An access fee is not refunded."],
+        notes: [
+          "Anyone can see how many orders you have cancelled in this way. An access fee is not refunded.",
+        ],
       });
       return op("order.leaveAfterCheck", { order: id });
     }),
-  report: ({ client, input }) => orderReport(client, input.order, "Cancelled the order. The buyer was refunded."),
+  report: ({ client, input }) =>
+    orderReport(client, input.order, "Cancelled the order. The buyer was refunded."),
 });
 
 export const markPurchaseMade = task({
@@ -206,14 +234,19 @@ export const markPurchaseMade = task({
       const order = await client.require(orders, id);
       const reason = await whyJobIsRequired(client, order);
       if (reason !== undefined)
-        throw new InputError(`the order needs a job on a registered machine, because ${reason}`, "", "JOB_REQUIRED");
+        throw new InputError(
+          `the order needs a job on a registered machine, because ${reason}`,
+          "",
+          "JOB_REQUIRED",
+        );
       const count = await unplannedUnits(client, order);
       if (count === 0)
         throw new InputError("open jobs already cover every unit", "Finish or cancel them.", "WRONG_STATUS", {
           fix: suggest("production.job.finish", idToText("ordr", id)),
         });
       const { maker, version } = order.terms;
-      const isUsed = async (serial: string) => (await client.get(unitSerials, { maker, serial })) !== undefined;
+      const isUsed = async (serial: string) =>
+        (await client.get(unitSerials, { maker, serial })) !== undefined;
       const serials = await nextSerials(serialPrefixOf(await versionTitle(client, version)), count, isUsed);
       await client.confirm({
         title: `Mark ${await describeGoods(client, { version, qty: count })} as made`,
@@ -261,7 +294,11 @@ export const shipPurchase = task({
     return { isCorrection };
   },
   report: ({ client, input, result }) =>
-    orderReport(client, input.order, result.isCorrection ? "Sent the tracking details." : "Marked the order as shipped."),
+    orderReport(
+      client,
+      input.order,
+      result.isCorrection ? "Sent the tracking details." : "Marked the order as shipped.",
+    ),
 });
 
 export const receivePurchase = task({
@@ -281,7 +318,8 @@ export const reportPurchaseProblem = task({
   name: "shop.report",
   title: "Report a problem",
   summary: "Stop the payment for an order that is lost, damaged or wrong, and let an arbiter decide",
-  details: "A message to the maker is often quicker. You and the maker can still agree on a refund afterwards.",
+  details:
+    "A message to the maker is often quicker. You and the maker can still agree on a refund afterwards.",
   examples: ['"Wheel hub" --reason "The parcel never arrived" --as cy'],
   inbox: ["shop.receive"],
   input: { ...disputeOrder.input, order: purchaseField(ORDER_ACTIONS.receive) },

@@ -1,10 +1,10 @@
 export * from "./buy.ts";
+export * from "./fulfilment.ts";
 export * from "./goods.ts";
 export * from "./market.ts";
+export * from "./price-check.ts";
 export { type Choice, type Part, type PartSize, priceLines, type Quote, quote } from "./quote.ts";
 export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";
 export { findTown, type Position, type Town, townsOf } from "./towns.ts";
-export * from "./fulfilment.ts";
-export * from "./price-check.ts";

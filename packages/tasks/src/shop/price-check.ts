@@ -1,8 +1,27 @@
 /** A-14: the buyer states the price of a rate-card order, so the maker's client computes it again. */
 
-import { bytesSource, formatOf, type Geometry, inMillimetres, LENGTH_UNITS, type LengthUnit, MODEL_FORMATS, measureModel, readAllBytes } from "@touchmark/client/files";
+import {
+  bytesSource,
+  formatOf,
+  type Geometry,
+  inMillimetres,
+  LENGTH_UNITS,
+  type LengthUnit,
+  MODEL_FORMATS,
+  measureModel,
+  readAllBytes,
+} from "@touchmark/client/files";
 import { Amount, type Id, idToText } from "@touchmark/core";
-import { bpsOf, chargesOf, type Terms, designVersions, type Order, type Purchase, rateCards, royaltiesAndKitFee } from "@touchmark/state";
+import {
+  bpsOf,
+  chargesOf,
+  designVersions,
+  type Order,
+  type Purchase,
+  rateCards,
+  royaltiesAndKitFee,
+  type Terms,
+} from "@touchmark/state";
 import { fetchFile } from "../files/fetch-file.ts";
 import { defaultFileName, resolveFile } from "../files/file-names.ts";
 import { type PartDetails, readPartDetails } from "../messages/order-details.ts";
@@ -28,7 +47,11 @@ export interface OrderedPart {
   readonly details: PartDetails | undefined;
 }
 
-export async function readOrderedPart(client: TaskClient, id: Id<"ordr">, order: Order): Promise<OrderedPart> {
+export async function readOrderedPart(
+  client: TaskClient,
+  id: Id<"ordr">,
+  order: Order,
+): Promise<OrderedPart> {
   const metadata = await readMetadata(client, order.terms.version);
   // A buyer's message must not replace the measurements of a published design.
   const isOwnPart = (await client.require(designVersions, order.terms.version)).status === "UNLISTED";
@@ -49,7 +72,9 @@ export function describeSize({ dimensions: { width, depth, height }, volume }: P
 export function orderPriceLines(terms: Terms): ReturnType<typeof priceLines> {
   const gross = Amount.of(terms.unitPrice * terms.qty);
   const [royalty, fund] = [Amount.of(royaltiesAndKitFee(terms) * terms.qty), bpsOf(gross, terms.fundBps)];
-  return priceLines({ lines: { making: Amount.of(gross - royalty - fund), royalty, fund, ...chargesOf(terms) } });
+  return priceLines({
+    lines: { making: Amount.of(gross - royalty - fund), royalty, fund, ...chargesOf(terms) },
+  });
 }
 
 export interface PriceCheck {
@@ -76,7 +101,11 @@ export async function checkPurchasePrice(
   const { qty, currency, fundBps } = terms;
   const ordered = Amount.of(terms.unitPrice * qty);
   if (size === undefined)
-    return { ordered, expected: undefined, warning: "The part's size is not known, so its price cannot be checked." };
+    return {
+      ordered,
+      expected: undefined,
+      warning: "The part's size is not known, so its price cannot be checked.",
+    };
   const card = await client.require(rateCards, purchase.card);
   const part = { size, fundBps, royalty: { amount: royaltiesAndKitFee(terms), currency } };
   const price = quote({ ...card, status: "ACTIVE" }, part, { ...purchase, qty });
@@ -86,9 +115,14 @@ export async function checkPurchasePrice(
   }
   const expected = Amount.of(price.unitPrice * qty);
   if (ordered >= expected) return { ordered, expected, warning: undefined };
-  const change = card.revision === purchase.revision ? "" : " You have changed the card since the order was placed.";
+  const change =
+    card.revision === purchase.revision ? "" : " You have changed the card since the order was placed.";
   const shortfall = await client.money(expected - ordered, currency);
-  return { ordered, expected, warning: `The buyer pays ${shortfall} less than your rate card asks.${change}` };
+  return {
+    ordered,
+    expected,
+    warning: `The buyer pays ${shortfall} less than your rate card asks.${change}`,
+  };
 }
 
 /** The file to make, and a name for it. The buyer chooses the name of its own part, so only safe characters stay. */

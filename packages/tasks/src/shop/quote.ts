@@ -181,7 +181,9 @@ export function quote(card: RateCard, part: Part, choice: Choice): Quote | NoQuo
 }
 
 /** The lines to show to a buyer. Shipping is listed even if it is free. */
-export function priceLines({ lines }: Pick<Quote, "lines">): readonly { readonly label: string; readonly amount: Amount }[] {
+export function priceLines({
+  lines,
+}: Pick<Quote, "lines">): readonly { readonly label: string; readonly amount: Amount }[] {
   return (["making", "royalty", "fund", "shipping", "tax"] as const)
     .filter((it) => lines[it] > 0 || it === "shipping")
     .map((it) => ({ label: PRICE_LINE_LABELS[it], amount: lines[it] }));

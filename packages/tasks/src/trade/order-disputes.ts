@@ -134,7 +134,11 @@ export const disputeOrder = task({
           "WRONG_STATUS",
           { fix: suggest("order.receive", idToText("ordr", id), { isCustodyOnly: "true" }) },
         );
-      const { terms } = await requireOrderFor(client, id, purchase ? ORDER_ACTIONS.receive : ORDER_ACTIONS.dispute);
+      const { terms } = await requireOrderFor(
+        client,
+        id,
+        purchase ? ORDER_ACTIONS.receive : ORDER_ACTIONS.dispute,
+      );
       const term = durationInWords(await client.parameter("rulingTerm"));
       await client.confirm({
         title: `Dispute the order for ${await describeGoods(client, terms)}`,

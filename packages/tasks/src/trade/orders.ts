@@ -279,7 +279,9 @@ async function confirmPlacement(client: TaskClient, terms: Terms, isFirm: boolea
   });
 }
 
-const placedOrder = orderField(ORDER_ACTIONS.accept, { where: (it) => it.purchase === undefined }).positional();
+const placedOrder = orderField(ORDER_ACTIONS.accept, {
+  where: (it) => it.purchase === undefined,
+}).positional();
 
 export const acceptOrder = task({
   name: "order.accept",
@@ -325,7 +327,9 @@ async function confirmAcceptance(client: TaskClient, terms: Terms, hasLicence: b
       await moneyLine(client, "Your bond, held until the order ends", bond, currency),
     ],
     notes: [
-      ...(terms.charges === undefined ? [] : ["The buyer stated this price. Accept it in the shop to compare it with your rate card."]),
+      ...(terms.charges === undefined
+        ? []
+        : ["The buyer stated this price. Accept it in the shop to compare it with your rate card."]),
       describeDueDate(terms),
       ...(await describeTerms(client, terms)),
       ...(terms.paymentTerms === undefined ? [] : [await describeCredit(client, terms.buyer)]),

@@ -15,7 +15,7 @@ import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { saveFile } from "../records/save-file.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { type ButtonStyle } from "../ui/button.tsx";
+import type { ButtonStyle } from "../ui/button.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
 import type { Delivery, PurchaseView } from "./purchase-view.ts";
@@ -43,8 +43,17 @@ function Stage({ title, actions, children }: StageProps) {
   );
 }
 
-function OrderTask({ view, ...props }: { readonly view: PurchaseView; readonly task: AnyTask } & ButtonStyle) {
-  return <TaskButton {...props} fixed={{ order: idToText("ordr", view.id) }} currency={view.order.terms.currency} />;
+function OrderTask({
+  view,
+  ...props
+}: { readonly view: PurchaseView; readonly task: AnyTask } & ButtonStyle) {
+  return (
+    <TaskButton
+      {...props}
+      fixed={{ order: idToText("ordr", view.id) }}
+      currency={view.order.terms.currency}
+    />
+  );
 }
 
 const CANCELLATIONS: Readonly<Record<CancellationReason, string>> = {
@@ -63,7 +72,8 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
   if (outcome?.kind === "cancelled")
     return (
       <Stage title="This order was cancelled">
-        {CANCELLATIONS[outcome.reason]} {isBuyer ? "Your money is back in your balance." : "The buyer was refunded."}
+        {CANCELLATIONS[outcome.reason]}{" "}
+        {isBuyer ? "Your money is back in your balance." : "The buyer was refunded."}
       </Stage>
     );
   const refund = payouts.reduce((sum, it) => sum + (it.purpose === "refund" ? it.amount : 0), 0);
@@ -71,7 +81,8 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
     <Stage title="This order is complete">
       {refund > 0 ? (
         <>
-          <Money amount={refund} currency={order.terms.currency} /> went back to {isBuyer ? "your balance" : "the buyer"}.
+          <Money amount={refund} currency={order.terms.currency} /> went back to{" "}
+          {isBuyer ? "your balance" : "the buyer"}.
         </>
       ) : isBuyer ? (
         "The maker has been paid."
@@ -86,7 +97,8 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
 function Problem({ view }: ActionProps) {
   const { status, until } = view.order;
   const deadline = until !== undefined && <Time isDate value={until} />;
-  if (status === "RULED") return <Stage title="The arbiter has decided">The decision below takes effect by {deadline}.</Stage>;
+  if (status === "RULED")
+    return <Stage title="The arbiter has decided">The decision below takes effect by {deadline}.</Stage>;
   const actions = (
     <>
       <OrderTask view={view} task={noteOrder} variant="primary">
@@ -111,13 +123,20 @@ function BuyerStage({ view }: ActionProps) {
   const arrival = <Time isDate value={addNanos(shippedAt ?? terms.dueAt, purchase.transitTime)} />;
   if (status === "PLACED")
     return (
-      <Stage title={<>Waiting for {maker} to accept your order</>} actions={<OrderTask view={view} task={cancelOrder} />}>
+      <Stage
+        title={<>Waiting for {maker} to accept your order</>}
+        actions={<OrderTask view={view} task={cancelOrder} />}
+      >
         Your payment is on hold. You get it back if the order is not accepted by {deadline}.
       </Stage>
     );
   if (shippedAt === undefined)
     return (
-      <Stage title={status === "READY" ? "Your order is made, and will ship soon" : <>{maker} is making your order</>}>
+      <Stage
+        title={
+          status === "READY" ? "Your order is made, and will ship soon" : <>{maker} is making your order</>
+        }
+      >
         It should arrive by {arrival}. You get your money back if it has not shipped by {deadline}.
       </Stage>
     );
@@ -128,7 +147,10 @@ function BuyerStage({ view }: ActionProps) {
     </>
   );
   return (
-    <Stage title={status === "SHIPPED" ? "Your order is on its way" : "Is everything as you ordered it?"} actions={actions}>
+    <Stage
+      title={status === "SHIPPED" ? "Your order is on its way" : "Is everything as you ordered it?"}
+      actions={actions}
+    >
       {status === "SHIPPED" && <>It should arrive by {arrival}. </>}
       If it is lost or wrong, report it by {deadline}. After that, the maker is paid.
     </Stage>
@@ -148,8 +170,8 @@ function NewOrder({ view, delivery }: ActionProps) {
     <>
       {warnings.map((it) => it && <Notice tone="warning">{it}</Notice>)}
       <Stage title="You have a new order" actions={actions}>
-        The buyer has paid{delivery?.price && !delivery.price.warning && " the price on your rate card"}. Accept by{" "}
-        <Time value={acceptBy} />, and ship by <Time value={dueAt} />.
+        The buyer has paid{delivery?.price && !delivery.price.warning && " the price on your rate card"}.
+        Accept by <Time value={acceptBy} />, and ship by <Time value={dueAt} />.
       </Stage>
     </>
   );
@@ -195,13 +217,19 @@ function MakerStage(props: ActionProps) {
   if (status === "PLACED") return <NewOrder {...props} />;
   if (status === "ACCEPTED" || status === "MAKING")
     return (
-      <Read read={(client) => shop.whyJobIsRequired(client, view.order)} inputs={[view.order.licence !== undefined]}>
+      <Read
+        read={(client) => shop.whyJobIsRequired(client, view.order)}
+        inputs={[view.order.licence !== undefined]}
+      >
         {(reason) => <Making {...props} jobReason={reason} />}
       </Read>
     );
   if (status === "READY")
     return (
-      <Stage title="Ship the order" actions={<OrderTask view={view} task={shop.shipPurchase} variant="primary" />}>
+      <Stage
+        title="Ship the order"
+        actions={<OrderTask view={view} task={shop.shipPurchase} variant="primary" />}
+      >
         Send the parcel to the delivery address by <Time value={terms.dueAt} />.
       </Stage>
     );
@@ -212,7 +240,8 @@ function MakerStage(props: ActionProps) {
   );
   return (
     <Stage title="Waiting for the buyer to confirm receipt" actions={correction}>
-      You are paid then, or on {until !== undefined && <Time isDate value={until} />} if the buyer reports no problem.
+      You are paid then, or on {until !== undefined && <Time isDate value={until} />} if the buyer reports no
+      problem.
     </Stage>
   );
 }

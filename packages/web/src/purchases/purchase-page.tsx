@@ -44,7 +44,8 @@ function stepsOf({ order }: PurchaseView): readonly Step[] {
   ];
   const completed = usual.filter(([, state]) => state === "done");
   if (status === "CANCELLED") return [...completed, ["Cancelled", "problem"]];
-  if (dispute !== undefined) return [...completed.slice(-3), ["Problem", "problem"], step("Resolved", status === "SETTLED")];
+  if (dispute !== undefined)
+    return [...completed.slice(-3), ["Problem", "problem"], step("Resolved", status === "SETTLED")];
   return status === "SETTLED" && deliveredAt === undefined ? [...completed, step("Completed", true)] : usual;
 }
 
@@ -59,7 +60,9 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
       <div class="with-picture purchase-product">
         <DesignImage version={terms.version} />
         <div>
-          <h2>{part?.details ? <bdi>{part.details.fileName}</bdi> : <DesignLink version={terms.version} />}</h2>
+          <h2>
+            {part?.details ? <bdi>{part.details.fileName}</bdi> : <DesignLink version={terms.version} />}
+          </h2>
           <p class="muted small">
             <bdi>{capitalize(purchase.colour)}</bdi> <bdi>{purchase.material}</bdi>, quantity {terms.qty}
           </p>
@@ -73,14 +76,22 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
         ))}
         <AmountRow isTotal label="Total" amount={orderTotal(terms)} currency={currency} />
         {outcome === undefined && party === "maker" && (
-          <AmountRow label="You receive" note="with shipping and tax" amount={makerReceipts(terms)} currency={currency} />
+          <AmountRow
+            label="You receive"
+            note="with shipping and tax"
+            amount={makerReceipts(terms)}
+            currency={currency}
+          />
         )}
         {outcome === undefined && deposit > 0 && (
           <AmountRow label="Refundable deposit" amount={deposit} currency={currency} />
         )}
       </dl>
       {hasPassports && units.length > 0 && (
-        <Disclosure summary={units.length === 1 ? "Product passport" : "Product passports"} startsOpen={units.length <= OPEN_PASSPORTS_MAX}>
+        <Disclosure
+          summary={units.length === 1 ? "Product passport" : "Product passports"}
+          startsOpen={units.length <= OPEN_PASSPORTS_MAX}
+        >
           <ul class="row disclosed small">
             {units.map(({ id, serial }) => (
               <li key={serial}>
@@ -118,7 +129,9 @@ function Address({ view, reading }: ViewProps & { readonly reading: AddressReadi
     <>
       <div>{country}</div>
       <div class="muted">
-        {reading.status === "mismatch" ? "The address that was sent is not the one on the order." : "The address is not available."}
+        {reading.status === "mismatch"
+          ? "The address that was sent is not the one on the order."
+          : "The address is not available."}
       </div>
     </>
   );
@@ -132,7 +145,10 @@ function Shipment({ view, delivery: { address, tracking } }: ViewProps & { reado
       items={[
         ["Address", <Address view={view} reading={address} />],
         ["Shipped", shippedAt !== undefined && <Time isDate value={shippedAt} />],
-        ["Expected by", isAwaited && <Time isDate value={addNanos(shippedAt ?? terms.dueAt, purchase.transitTime)} />],
+        [
+          "Expected by",
+          isAwaited && <Time isDate value={addNanos(shippedAt ?? terms.dueAt, purchase.transitTime)} />,
+        ],
         ["Received", deliveredAt !== undefined && <Time isDate value={deliveredAt} />],
         ["Carrier", tracking && <bdi>{tracking.carrier}</bdi>],
         ["Tracking number", tracking?.number ? <bdi>{tracking.number}</bdi> : undefined],

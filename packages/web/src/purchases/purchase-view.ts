@@ -19,7 +19,12 @@ export async function readDelivery(client: TaskClient, id: Id<"ordr">, isMaker: 
     readOrderedPart(client, id, order),
   ]);
   const isToCheck = isMaker && order.status === "PLACED" && isPurchase(order);
-  return { address, tracking, part, price: isToCheck ? await checkPurchasePrice(client, order, part.size) : undefined };
+  return {
+    address,
+    tracking,
+    part,
+    price: isToCheck ? await checkPurchasePrice(client, order, part.size) : undefined,
+  };
 }
 
 export type Delivery = Awaited<ReturnType<typeof readDelivery>>;

@@ -7,8 +7,8 @@ import {
   defaultRateCard,
   describeSize,
   draftRateCard,
-  NO_DISCOUNTS,
   joinCardRow,
+  NO_DISCOUNTS,
   noQuoteError,
   priceLines,
   quote,
@@ -25,7 +25,6 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { countryName, countryOptions } from "../identity/countries.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
-import { capitalize } from "../ui/text.ts";
 import { parseId } from "../records/ids.ts";
 import { AmountRow } from "../records/payouts.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
@@ -37,6 +36,7 @@ import { Select, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
 import "./purchases.css";
 
 const BACK = { href: "/workshop/rate-card", label: "Rate card" };
@@ -78,7 +78,12 @@ export function RateCardPage() {
         {() => (
           <>
             {card === undefined && codes !== undefined && codes.length > 1 && (
-              <Select label="Currency" options={codes.map((it) => ({ value: it, label: it }))} value={code ?? ""} onChange={choose} />
+              <Select
+                label="Currency"
+                options={codes.map((it) => ({ value: it, label: it }))}
+                value={code ?? ""}
+                onChange={choose}
+              />
             )}
             {code !== undefined && (
               <Read read={(client) => readStart(client, card, code)} inputs={[card, code]}>
@@ -123,10 +128,20 @@ function Rows({ fields, name, noun, columns }: RowsProps) {
         <fieldset class="rate-row" aria-label={`${capitalize(noun)} ${index + 1}`}>
           <div class="columns">
             {columns.map((column, at) => (
-              <TextField {...column} value={row[at] ?? ""} onChange={(it) => change(rows.with(index, withCell(row, at, it)))} />
+              <TextField
+                {...column}
+                value={row[at] ?? ""}
+                onChange={(it) => change(rows.with(index, withCell(row, at, it)))}
+              />
             ))}
           </div>
-          <Button disabled={rows.length === 1 && name !== "discounts"} variant="quiet" icon={X} label={`Remove ${noun} ${index + 1}`} onClick={() => change(rows.toSpliced(index, 1))} />
+          <Button
+            disabled={rows.length === 1 && name !== "discounts"}
+            variant="quiet"
+            icon={X}
+            label={`Remove ${noun} ${index + 1}`}
+            onClick={() => change(rows.toSpliced(index, 1))}
+          />
         </fieldset>
       ))}
       <div>
@@ -196,7 +211,10 @@ function RateCardForm({ card, currency, initial }: Start) {
           <Card title="Materials" description="The price is for the volume of the finished part.">
             <Rows fields={fields} name="materials" noun="material" columns={materials} />
           </Card>
-          <Card title="Shipping" description="List countries by their codes, such as GB, CH. You can also write EU, or world for all others.">
+          <Card
+            title="Shipping"
+            description="List countries by their codes, such as GB, CH. You can also write EU, or world for all others."
+          >
             <Rows fields={fields} name="zones" noun="shipping zone" columns={zones} />
           </Card>
           <Card title="Fees and tax">
@@ -230,7 +248,10 @@ function Preview({ entries }: { readonly entries: Entries }) {
     return () => clearTimeout(timer);
   }, [JSON.stringify(entries)]);
   const hasTown = [settled["town"]].flat().join("") !== "";
-  const load = useRead(async (client) => (hasTown ? await readExample(client, settled) : undefined), [JSON.stringify(settled)]);
+  const load = useRead(
+    async (client) => (hasTown ? await readExample(client, settled) : undefined),
+    [JSON.stringify(settled)],
+  );
   return (
     <div class="rate-preview" aria-live="polite">
       <Card title="Example price" description={`For one bracket of ${describeSize(EXAMPLE)}.`}>
@@ -247,8 +268,8 @@ function Preview({ entries }: { readonly entries: Entries }) {
                   <AmountRow isTotal label="The buyer pays" amount={price.total} currency={price.currency} />
                 </dl>
                 <p class="muted small">
-                  In {price.material}, delivered to {countryName(price.country)}. You receive all of it except the
-                  network fee. A designer's royalty is added on top.
+                  In {price.material}, delivered to {countryName(price.country)}. You receive all of it except
+                  the network fee. A designer's royalty is added on top.
                 </p>
               </>
             )

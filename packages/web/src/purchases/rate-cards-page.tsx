@@ -5,15 +5,15 @@ import type { Found } from "@touchmark/tasks";
 import { ownRateCards, withdrawRateCard } from "@touchmark/tasks/shop";
 import { Tag } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
-import { countryName } from "../identity/countries.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { Page } from "../ui/page.tsx";
+import { countryName } from "../identity/countries.ts";
 import { Money } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
+import { Page } from "../ui/page.tsx";
 import { EmptyCard } from "../ui/states.tsx";
 
 const NEW_CARD_PATH = "/workshop/rate-card/new";
@@ -29,7 +29,11 @@ function OwnCard({ id, record }: Found<"card", RateCard>) {
   return (
     <Card
       title={<bdi>{process}</bdi>}
-      actions={<Badge tone={isActive ? "success" : "neutral"}>{isActive ? "Taking orders" : "Not taking orders"}</Badge>}
+      actions={
+        <Badge tone={isActive ? "success" : "neutral"}>
+          {isActive ? "Taking orders" : "Not taking orders"}
+        </Badge>
+      }
       details={[
         ["Ships from", `${location.town}, ${countryName(location.country)}`],
         ["Largest part", `${size.x} × ${size.y} × ${size.z} mm`],
@@ -39,7 +43,9 @@ function OwnCard({ id, record }: Found<"card", RateCard>) {
       ]}
     >
       <div class="row">
-        <ButtonLink href={`/workshop/rate-card/${card}`}>{isActive ? "Change prices" : "Take orders again"}</ButtonLink>
+        <ButtonLink href={`/workshop/rate-card/${card}`}>
+          {isActive ? "Change prices" : "Take orders again"}
+        </ButtonLink>
         {isActive && <TaskButton variant="quiet" task={withdrawRateCard} fixed={{ card }} />}
       </div>
     </Card>
@@ -76,12 +82,13 @@ function OwnCards({ cards }: { readonly cards: readonly Found<"card", RateCard>[
 export function RateCardsPage() {
   return (
     <Page narrow title="Rate card" description="Your prices in the shop.">
-<SignedIn to="set your prices">
-      {() => (
-        <Read live read={ownRateCards}>
-          {(cards) => <OwnCards cards={cards} />}
-        </Read>
-      )}
-    </SignedIn></Page>
+      <SignedIn to="set your prices">
+        {() => (
+          <Read live read={ownRateCards}>
+            {(cards) => <OwnCards cards={cards} />}
+          </Read>
+        )}
+      </SignedIn>
+    </Page>
   );
 }

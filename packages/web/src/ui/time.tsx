@@ -3,7 +3,12 @@ import type { Nanos } from "@touchmark/core";
 
 const NANOS_PER_MS = 1_000_000n;
 const ABSOLUTE = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "short" });
-const DATE = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", month: "short", year: "numeric" });
+const DATE = new Intl.DateTimeFormat("en-GB", {
+  weekday: "short",
+  day: "numeric",
+  month: "short",
+  year: "numeric",
+});
 const RELATIVE = new Intl.RelativeTimeFormat("en-GB");
 /** A unit is used once the distance is twice its length. */
 const UNIT_SECONDS = [

@@ -13,6 +13,7 @@ import { useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { OrderExport, OrderFinance } from "../finance/order-finance.tsx";
 import { ProductionPanel } from "../production/production-panel.tsx";
+import { PurchasePage } from "../purchases/purchase-page.tsx";
 import { DesignLine } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.tsx";
@@ -136,13 +137,23 @@ function OrderDetails({ view: { id, order, party: viewer } }: { readonly view: O
 function OrderRecord({ view }: { readonly view: OrderView }) {
   const { id, order, termNotes } = view;
   return (
-      <div class="with-aside">
-        <div class="stack">
-          <Card>
-            <OrderSteps order={order} />
-            <NextStep view={view}>
-              <OrderTasks view={view} />
-            </NextStep>
+    <div class="with-aside">
+      <div class="stack">
+        <Card>
+          <OrderSteps order={order} />
+          <NextStep view={view}>
+            <OrderTasks view={view} />
+          </NextStep>
+        </Card>
+        <PendingDecisions view={view} />
+        {order.committedAt !== undefined && <ProductionPanel order={id} />}
+        {view.parts.length > 0 && (
+          <Card title="Parts" description="The order ships only when each unit has its parts.">
+            <OrderParts
+              order={id}
+              parts={view.parts}
+              canSource={view.party === "maker" && isInProduction(order)}
+            />
           </Card>
           <PendingDecisions view={view} />
           {order.committedAt !== undefined && <ProductionPanel order={id} />}
@@ -168,7 +179,20 @@ function OrderRecord({ view }: { readonly view: OrderView }) {
             <Notes notes={termNotes} />
           </Card>
         </div>
+        )}
+        <Payment view={view} />
+        <OrderFinance page={view} />
+        <OrderExport id={id} page={view} />
+        <OrderDocuments view={view} />
       </div>
+      <div class="stack">
+        <OrderDetails view={view} />
+        <OrderTimeline view={view} />
+        <Card title="Terms">
+          <Notes notes={termNotes} />
+        </Card>
+      </div>
+    </div>
   );
 }
 

@@ -50,7 +50,8 @@ function ProvenUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly 
   const check = useAuthenticity(id, record.seq);
   const authenticity = valueOfLoad(check);
   const sealBadges = seals.length > 0 && seals.map((it) => <SealBadge status={it.record.status} />);
-  const isDelivery = offer?.what === "custody" && isMe(me, offer.to) && (record.status === "MADE" || isMe(me, owner));
+  const isDelivery =
+    offer?.what === "custody" && isMe(me, offer.to) && (record.status === "MADE" || isMe(me, owner));
   return (
     <>
       <div class="with-picture">

@@ -83,7 +83,9 @@ function Units({ me }: { readonly me: Me }) {
           <>
             {offered.length > 0 && (
               <>
-                <h2>{offered.every((it) => it.record.status === "MADE") ? "On the way" : "Offered to you"}</h2>
+                <h2>
+                  {offered.every((it) => it.record.status === "MADE") ? "On the way" : "Offered to you"}
+                </h2>
                 <UnitGrid rows={offered} me={me} />
                 {held.length > 0 && <h2>Yours</h2>}
               </>

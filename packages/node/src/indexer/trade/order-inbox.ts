@@ -38,7 +38,11 @@ export function* orderEntries(
     if (isMe(ctx, terms.buyer)) yield entry("shop.receive", until, "The maker is paid in full.");
   } else if (status === "SHIPPED") yield* transitEntries(ctx, order);
   else if (status === "PLACED" && isMe(ctx, terms.maker))
-    yield entry(purchase ? "shop.accept" : "order.accept", until, "The order is cancelled and the buyer refunded.");
+    yield entry(
+      purchase ? "shop.accept" : "order.accept",
+      until,
+      "The order is cancelled and the buyer refunded.",
+    );
   else if (status === "DELIVERED" && isMe(ctx, terms.buyer))
     yield entry("order.confirm", until, "The order settles and you pay in full.");
   else if (status === "RULED" && isParty)
@@ -63,6 +67,10 @@ function beforeShipping(
   return entry(action, until, `The order is cancelled or disputed${loss}.`);
 }
 
+function makingAction(ctx: InboxContext, order: Order): InboxEntry["action"] {
+  return jobRequirement(ctx, order) === undefined ? "shop.make" : "order.make";
+}
+
 function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntry> {
   const { terms, status } = order;
   const due = (action: InboxEntry["action"]) => beforeShipping(ctx, order, action);
@@ -70,8 +78,7 @@ function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntr
   const planned = order.jobs
     .map((id) => ctx.require(jobs, id))
     .reduce((sum, it) => sum + it.qty - it.made, 0);
-  if (isMaker && order.units.length + planned < terms.qty)
-    yield due(jobRequirement(ctx, order) === undefined ? "shop.make" : "order.make");
+  if (isMaker && order.units.length + planned < terms.qty) yield due(makingAction(ctx, order));
   const made = order.units.map((id) => ({ id, ...ctx.require(units, id), seals: sealsOf(ctx, id) }));
   // BM-2: installing a part resets an inspection, so the inspector waits for the parts.
   const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it)) : made;

@@ -13,10 +13,17 @@ function declare(it: FabricationFixture, order: Id<"ordr">, count = 2): Id<"job"
 
 function restrictFile(it: FabricationFixture): void {
   const registration = { size: 10, mediaType: "model/stl", digest: digestOf("file"), encryption: undefined };
-  const file = idIn(it.mustSend("Mia", { kind: "file.register", ...registration }), "file.registered", "file", "file");
+  const file = idIn(
+    it.mustSend("Mia", { kind: "file.register", ...registration }),
+    "file.registered",
+    "file",
+    "file",
+  );
   const record: FileRecord = must(it.view.get(files, file), "the file");
   it.ledger.plant(files, file, { ...record, restriction: { kind: "machine", standard: it.standard } });
-  it.ledger.plant(attachments, { kind: "version", id: it.version }, [{ role: "content", file, digest: record.digest }]);
+  it.ledger.plant(attachments, { kind: "version", id: it.version }, [
+    { role: "content", file, digest: record.digest },
+  ]);
 }
 
 describe("declared units", () => {
@@ -49,7 +56,8 @@ describe("declared units", () => {
     "an order that is not on a rate card": (it) => it.plantPurchase({ purchase: undefined }),
     "an order for certified material": (it) => it.plantPurchase({}, { lotStandards: [it.standard] }),
     "an order with machine settings": (it) => it.plantPurchase({}, { kit: toId("kit", new Uint8Array(20)) }),
-    "a licence for one machine": (it) => it.plantPurchase({ licence: it.plantLicence({ machine: it.printer }) }),
+    "a licence for one machine": (it) =>
+      it.plantPurchase({ licence: it.plantLicence({ machine: it.printer }) }),
     "a design with required steps": (it) => {
       const order = it.plantPurchase();
       it.plantVersion({ requiredSteps: ["print"] });

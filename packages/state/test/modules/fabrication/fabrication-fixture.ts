@@ -298,11 +298,17 @@ export class FabricationFixture extends CertificationWorld {
 
   /** Plants an accepted rate-card order of two units in PA12, for a version that requires no steps. */
   plantPurchase(changes: Partial<Order> = {}, terms: Partial<Terms> = {}): Id<"ordr"> {
-    this.plantVersion({ ...must(this.view.get(designVersions, this.version), "the version"), requiredSteps: [] });
+    this.plantVersion({
+      ...must(this.view.get(designVersions, this.version), "the version"),
+      requiredSteps: [],
+    });
     const choice = { card: idOf("card", "prices"), revision: 1, material: "pa12", colour: "white" };
     const delivery = { country: "DE", addressDigest: digestOf("address"), transitTime: Duration.of(DAY) };
     const purchase = { ...choice, ...delivery, checkUntil: undefined };
-    return this.plantOrder({ purchase, ...changes }, { inspector: undefined, releaseInspection: false, ...terms });
+    return this.plantOrder(
+      { purchase, ...changes },
+      { inspector: undefined, releaseInspection: false, ...terms },
+    );
   }
 
   declareOp(order: Id<"ordr">, count = 2): Named {
