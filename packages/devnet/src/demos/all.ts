@@ -8,10 +8,12 @@ import { runPowerByTheHourDemo } from "./power-by-the-hour.ts";
 import { runRecallDemo } from "./recall.ts";
 import { runRemanufactureDemo } from "./remanufacture.ts";
 import { runRewardsDemo } from "./rewards.ts";
+import { runShopDemo } from "./shop.ts";
 
 /** The demos that `devnet --demo NAME` runs. Each throws `mismatchError` if a result is wrong. */
 export const DEMOS: Readonly<Record<string, (demo: Demo) => Promise<void>>> = {
   payments: runPaymentsDemo,
+  shop: runShopDemo,
   "chain-finance": runChainFinanceDemo,
   rewards: runRewardsDemo,
   fleet: runFleetDemo,

@@ -36,7 +36,7 @@ function specification(lengthMm: number, mass: string) {
 }
 
 /** A repeated demo publishes a new version, so the catalogue has no duplicates and the prices are as expected. */
-async function publishOrRevise(
+export async function publishOrRevise(
   client: TaskClient,
   input: Input<typeof createDesign.input>,
 ): Promise<PublishedDesign> {

@@ -20,7 +20,6 @@ import { CopyableId, ParticipantLink, ParticipantName } from "../records/links.t
 import { Money } from "../records/money.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { StaffActions } from "../records/staff-actions.tsx";
-import { PurchasePage } from "../purchases/purchase-page.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { OrderDocuments } from "../trade/order-documents.tsx";
 import { NextStep } from "../trade/order-next-step.tsx";
@@ -155,30 +154,6 @@ function OrderRecord({ view }: { readonly view: OrderView }) {
               canSource={view.party === "maker" && isInProduction(order)}
             />
           </Card>
-          <PendingDecisions view={view} />
-          {order.committedAt !== undefined && <ProductionPanel order={id} />}
-          {view.parts.length > 0 && (
-            <Card title="Parts" description="The order ships only when each unit has its parts.">
-              <OrderParts
-                order={id}
-                parts={view.parts}
-                canSource={view.party === "maker" && isInProduction(order)}
-              />
-            </Card>
-          )}
-          <Payment view={view} />
-          <OrderFinance page={view} />
-          <OrderExport id={id} page={view} />
-          <OrderDocuments view={view} />
-        </div>
-        <div class="stack">
-          <OrderDetails view={view} />
-          <OrderTimeline view={view} />
-          <StaffActions record={id} />
-          <Card title="Terms">
-            <Notes notes={termNotes} />
-          </Card>
-        </div>
         )}
         <Payment view={view} />
         <OrderFinance page={view} />
@@ -188,6 +163,7 @@ function OrderRecord({ view }: { readonly view: OrderView }) {
       <div class="stack">
         <OrderDetails view={view} />
         <OrderTimeline view={view} />
+        <StaffActions record={id} />
         <Card title="Terms">
           <Notes notes={termNotes} />
         </Card>
