@@ -40,6 +40,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/governance/:proposal": async () => (await import("../governance/proposal-page.tsx")).ProposalPage,
   "/join": async () => (await import("../identity/join-page.tsx")).JoinPage,
   "/sign-in": loadSignInPage,
+  "/privacy": async () => (await import("../identity/privacy-page.tsx")).PrivacyPage,
   "/account": async () => (await import("../identity/account-page.tsx")).AccountPage,
   "/recover": async () => (await import("../identity/recover-page.tsx")).RecoverPage,
   "/account/staff": async () => (await import("../identity/staff-page.tsx")).StaffPage,

@@ -28,6 +28,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/participants/:account",
     "/join",
     "/sign-in",
+    "/privacy",
     "/orders",
     "/p/:unit",
     "/p/unknown",
