@@ -19,8 +19,8 @@ const INPUTS = [
   "tsconfig.base.json",
 ];
 const DEVNET_NODE = "http://127.0.0.1:7702";
-/** In KB. The 3D viewer and the SDK are each one large chunk. */
-const CHUNK_SIZE_WARNING = 1_000;
+/** In KB. The 3D viewer, the SDK and the list of towns are each one large chunk. */
+const CHUNK_SIZE_WARNING = 1_500;
 
 const CONFIG: InlineConfig = {
   root: ROOT,

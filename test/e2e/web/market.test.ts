@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
-import { idToText } from "@touchmark/core";
+import { idToText, must } from "@touchmark/core";
 import { resolveVersion } from "@touchmark/tasks";
 import { readDesignPage } from "@touchmark/tasks/designs";
 import { expect, test } from "vitest";
@@ -16,8 +16,13 @@ test("a visitor searches and sorts the catalogue, and follows a remix to its mak
   await settled(page);
   expect(await titles.allInnerTexts()).toEqual(["Herringbone gear, 24 teeth", "Spur gear, 24 teeth"]);
 
+  const listed = /from (\S+ EUR), delivered/.exec(
+    await page.locator(".design-card").first().innerText(),
+  )?.[1];
   await titles.first().click();
-  await page.getByText("From 10.90 EUR").waitFor();
+  await page.locator(".shop-price").getByText(must(listed, "a delivered price")).waitFor();
+  await page.getByText("Offers from makers").click();
+  await page.getByRole("region", { name: "Offers" }).getByText("10.90 EUR").waitFor();
   await settled(page);
   const text = await page.locator("main").innerText();
   expect(text).toMatch(/To ben\s+1\.35 EUR\s+To ada for Spur gear, 24 teeth\s+0\.15 EUR/);

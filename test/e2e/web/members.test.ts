@@ -43,7 +43,7 @@ async function expectTexts(page: Page, expected: Readonly<Record<string, string>
 test("a visitor is asked to sign in, and a member's session reads only its own records and pays up to its limit", async () => {
   const page = await openAsVisitor();
   await expectTexts(page, {
-    "/designs/:version": "Sign in to see makers' prices",
+    "/designs/:version": "with shipping and tax",
     "/orders/:order": "Sign in to see",
   });
   expect(await page.getByLabel("Act as").count()).toBe(0);

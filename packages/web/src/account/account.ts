@@ -16,6 +16,7 @@ import {
   ownNameOf,
 } from "./connection.ts";
 import { devnetSigner, loadDevnetParticipants } from "./devnet-participants.ts";
+import { deleteCheckout, watchCheckout } from "./saved-checkout.ts";
 import { storedKey, storedKeys, watchStoredKeys } from "./stored-keys.ts";
 
 export interface Me {
@@ -77,7 +78,7 @@ const me = computed((): Me | undefined => {
 export async function loadAccount(): Promise<void> {
   // Public pages must work even if the browser denies storage or the key has been replaced.
   try {
-    await Promise.all([loadDevnetParticipants(), watchStoredKeys()]);
+    await Promise.all([loadDevnetParticipants(), watchStoredKeys(), watchCheckout()]);
     const key = devnetKey(localStorage.getItem(ACTING_AS) ?? "") ?? previousKey();
     connection.value = key && (await connect(key));
     const company = idFromText("acct", sessionStorage.getItem(WORKING_FOR) ?? "");
@@ -159,6 +160,8 @@ export function useActingConnection(): Connection | undefined {
 /** Without a connection, the tab continues as a visitor. */
 export function switchTo(next: Connection | undefined): void {
   const key = next?.key;
+  // The next person at this browser must not find the address.
+  if (next === undefined && connection.peek() !== undefined) void deleteCheckout();
   localStorage.setItem(ACTING_AS, key?.kind === "devnet" ? key.name : "");
   // A test participant leaves the user's own key signed in for other tabs.
   if (key?.kind !== "devnet") localStorage.setItem(SIGNED_IN_AS, key?.file.publicKey ?? "");

@@ -25,7 +25,10 @@ export interface Action<T> {
   /** Parse the form here too, so that an `InputError` appears in the dialog. */
   readonly run: (client: TaskClient) => Promise<T>;
   readonly onDone?: ((result: T) => void) | undefined;
-  /** Skips the review. Only for signing in, when the user has just unlocked the key for that purpose. */
+  /**
+   * The user has agreed on the page, and `run` cannot sign for more than the page has shown. The dialog then lists no
+   * operations, and asks only if it must unlock a key.
+   */
   readonly isApproved?: boolean | undefined;
 }
 
@@ -114,7 +117,12 @@ class Task {
   }
 
   show(step: ActionStep): void {
-    shownAction.value = { title: this.title, actor: this.actor, step, signed: this.signed };
+    shownAction.value = {
+      title: this.title,
+      actor: this.actor,
+      step,
+      signed: this.isApproved ? [] : this.signed,
+    };
   }
 
   private progress(progress: Progress): void {
@@ -126,9 +134,10 @@ class Task {
   private async ask(review: Review, chain: Chain): Promise<boolean> {
     if (this.stopped.signal.aborted) return false;
     if (this.isApproved && review.passphrase === undefined) return true;
+    const shown = this.isApproved ? { ...review, ops: [] } : review;
     this.isAsking = true;
     const isApproved = await new Promise<boolean>((answer) =>
-      this.show({ kind: "review", review, chain, answer }),
+      this.show({ kind: "review", review: shown, chain, answer }),
     );
     this.isAsking = false;
     this.progress({ message: "Preparing" });

@@ -3,7 +3,10 @@
  * Its channels share the database, because a member uses the same key in them.
  */
 import type { OutboxEntry } from "@touchmark/client";
+import type { Geometry, LengthUnit } from "@touchmark/client/files";
 import type { KeyFile, WebCryptoKey, WrappedKey } from "@touchmark/client/keys";
+import type { Amount, Id } from "@touchmark/core";
+import type { DeliveryAddress } from "@touchmark/tasks/messages";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import { network } from "../network/network.ts";
 
@@ -29,11 +32,37 @@ export interface StoredKey extends SignIn {
   readonly channels?: Readonly<Record<string, SignIn>> | undefined;
 }
 
+/** An order that the user has chosen but not yet placed. */
+export interface Checkout {
+  readonly id: string;
+  /** In milliseconds since 1970. */
+  readonly startedAt: number;
+  readonly goods:
+    | { readonly kind: "design"; readonly title: string; readonly version: Id<"vers"> }
+    | { readonly kind: "file"; readonly title: string; readonly unit: LengthUnit; readonly size: Geometry };
+  readonly card: Id<"card">;
+  readonly material: string;
+  readonly colour: string;
+  readonly qty: number;
+  readonly address: Omit<DeliveryAddress, "phone">;
+  readonly attempt?: OrderAttempt;
+}
+
+/** What the checkout page showed when the user last chose to place the order. */
+export interface OrderAttempt {
+  readonly address: Checkout["address"];
+  readonly revision: number;
+  readonly maxDueNow: Amount;
+  readonly currency: string;
+}
+
 /** `owner` comes from `ownerOn`. */
 interface Tables extends DBSchema {
   keys: { key: string; value: StoredKey };
   entries: { key: [owner: string, name: string, key: string]; value: OutboxEntry };
   chunks: { key: [owner: string, name: string, index: number]; value: { blob: Blob; savedAt: number } };
+  checkout: { key: string; value: Checkout };
+  checkoutFile: { key: string; value: File };
 }
 
 const VERSION = 1;
@@ -49,6 +78,8 @@ export function database(): Promise<IDBPDatabase<Tables>> {
       db.createObjectStore("keys", { keyPath: "file.publicKey" });
       db.createObjectStore("entries");
       db.createObjectStore("chunks");
+      db.createObjectStore("checkout");
+      db.createObjectStore("checkoutFile");
     },
   });
   return opened;

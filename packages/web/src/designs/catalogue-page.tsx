@@ -2,12 +2,15 @@ import { DESIGN_SORTS, SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
 import { parseMoney } from "@touchmark/client/text";
 import type { TaskClient } from "@touchmark/tasks";
 import { Box, Search, SearchX, Upload, X } from "lucide-preact";
-import { useClient } from "../account/account.ts";
+import { useClient, useMe } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { ListingNote } from "../records/own-records.tsx";
+import { CountryField } from "../shop/destination.tsx";
+import { ResumeNotice } from "../shop/resume-notice.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { DecimalField, Select, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
@@ -47,17 +50,21 @@ export function CataloguePage() {
   const client = useClient();
   const { query, url, linkTo } = useSearchQuery();
   const found = useLoad(() => findDesigns(client, query), [client, url]);
-  const publish = (
-    <ButtonLink href="/publish" icon={Upload}>
-      Publish a design
-    </ButtonLink>
+  const actions = (
+    <>
+      {useMe()?.roles.includes("designer") && <ButtonLink href="/publish">Publish a design</ButtonLink>}
+      <ButtonLink href="/upload" icon={Upload}>
+        Upload for a price
+      </ButtonLink>
+    </>
   );
   return (
     <Page
-      title="Designs"
-      description="Parts and products that independent makers can produce for you."
-      actions={publish}
+      title="Shop"
+      description="Designs from everywhere, made to order by a maker near you."
+      actions={actions}
     >
+      <ResumeNotice />
       {url === "/" && <Welcome />}
       <Filters />
       {query["tag"] && (
@@ -97,6 +104,7 @@ function Filters() {
   const { submit, text, choice } = useSearchForm();
   const codes = valueOfLoad(useCurrencyCodes()) ?? [];
   const currency = choice("currency").value || (codes.length === 1 ? codes[0] : undefined);
+  const isNarrowed = ["policy", "currency", "max"].some((it) => text(it).value !== "");
   return (
     <search>
       <Form onSubmit={submit}>
@@ -104,26 +112,31 @@ function Filters() {
           <div class="filter-wide">
             <TextField label="Search" type="search" example="Title, tag or designer" {...text("q")} />
           </div>
-          <Select
-            label="Access"
-            options={[{ value: "", label: "All designs" }, ...POLICIES]}
-            {...choice("policy")}
-          />
-          {codes.length > 1 && (
-            <Select
-              label="Currency"
-              options={[{ value: "", label: "Any" }, ...codes.map((it) => ({ value: it, label: it }))]}
-              {...choice("currency")}
-            />
-          )}
-          {currency && (
-            <DecimalField label="Royalty up to" example={`Any ${currency} amount`} {...text("max")} />
-          )}
+          <CountryField />
           <Select label="Sort by" options={SORTS} {...choice("sort")} />
           <Button submit icon={Search}>
             Search
           </Button>
         </div>
+        <Disclosure class="small" summary="More filters" startsOpen={isNarrowed}>
+          <div class="filters disclosed">
+            <Select
+              label="Access"
+              options={[{ value: "", label: "All designs" }, ...POLICIES]}
+              {...choice("policy")}
+            />
+            {codes.length > 1 && (
+              <Select
+                label="Currency"
+                options={[{ value: "", label: "Any" }, ...codes.map((it) => ({ value: it, label: it }))]}
+                {...choice("currency")}
+              />
+            )}
+            {currency && (
+              <DecimalField label="Royalty up to" example={`Any ${currency} amount`} {...text("max")} />
+            )}
+          </div>
+        </Disclosure>
       </Form>
     </search>
   );

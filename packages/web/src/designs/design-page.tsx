@@ -8,21 +8,29 @@ import { imagesAmong, tasksIn } from "@touchmark/tasks";
 import * as designTasks from "@touchmark/tasks/designs";
 import { readDesignPage } from "@touchmark/tasks/designs";
 import { validCertificates } from "@touchmark/tasks/identity";
+import { designPart, type Market, type MarketPart } from "@touchmark/tasks/shop";
 import { BadgeCheck } from "lucide-preact";
+import type { ComponentChildren } from "preact";
+import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../records/links.tsx";
+import { BuyCard } from "../shop/buy-card.tsx";
+import { MakerList } from "../shop/maker-list.tsx";
+import { useStartCheckout } from "../shop/place-order.ts";
+import { useMarket, usePrices } from "../shop/prices.ts";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { BillCard } from "../trade/bill-card.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
-import { lines } from "../ui/details.tsx";
+import { Details, lines } from "../ui/details.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
-import { Loaded } from "../ui/states.tsx";
+import { Loaded, LoadFailure, Loading } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { readModelInWorker } from "../viewer/examine-model.ts";
@@ -31,12 +39,12 @@ import { LoadingModel, ModelViewer } from "../viewer/model-viewer.tsx";
 import { Authorship } from "./authorship.tsx";
 import { DesignFile } from "./design-file.tsx";
 import { Lineage } from "./design-lineage.tsx";
-import { Offers, OrderCard, useOffers } from "./design-offers.tsx";
+import { Offers, OrderCard, OtherWaysToOrder, RoyaltyCard, useOffers } from "./design-offers.tsx";
 import type { DesignView } from "./design-view.ts";
 import { Gallery } from "./gallery.tsx";
 import { PolicyBadge } from "./policies.tsx";
 
-const BACK = { href: "/", label: "Designs" };
+const BACK = { href: "/", label: "Shop" };
 /** The notices about authorship have the buttons of the other two. */
 const TASKS = tasksIn(designTasks).filter(
   (it) => it !== designTasks.appealContest && it !== designTasks.confirmAuthorship,
@@ -65,9 +73,8 @@ export function DesignPage() {
       by <ParticipantLink id={view.page.design.owner} />
     </>
   );
-  const badge = view && <PolicyBadge policy={view.page.version.policy} />;
   return (
-    <Page title={view?.title ?? "Design"} badge={badge} description={byline} back={BACK}>
+    <Page title={view?.title ?? "Design"} description={byline} back={BACK}>
       <Loaded load={load}>{(it) => <Sections {...it} onDone={load.reload} />}</Loaded>
     </Page>
   );
@@ -76,14 +83,68 @@ export function DesignPage() {
 type SectionsProps = DesignView & { readonly onDone: () => void };
 
 function Sections(view: SectionsProps) {
-  const offers = useOffers(view);
+  const { version, metadata } = view.page;
+  const [offers, market] = [useOffers(view), useMarket()];
+  const part = useMemo(() => designPart(version, metadata), [version, metadata]);
+  const cards = valueOfLoad(market);
+  if (version.status === "RETIRED") return <Layout view={view} />;
+  if (market.status === "loading") return <Loading />;
+  if (typeof part !== "string" && cards !== undefined && !cards.isEmpty)
+    return (
+      <ShopSections
+        view={view}
+        market={cards}
+        part={part}
+        other={<OtherWaysToOrder {...view} offers={offers} />}
+      />
+    );
+  const failure = market.status === "failed" && <LoadFailure error={market.error} onRetry={market.reload} />;
+  return (
+    <Layout
+      view={view}
+      buying={[failure, <OrderCard {...view} offers={offers} />]}
+      other={<Offers {...view} offers={offers} />}
+    />
+  );
+}
+
+interface LayoutProps {
+  readonly view: SectionsProps;
+  readonly buying?: ComponentChildren;
+  readonly makers?: ComponentChildren;
+  /** Further ways to order. */
+  readonly other?: ComponentChildren;
+}
+
+function ShopSections({
+  market,
+  part,
+  ...layout
+}: LayoutProps & { readonly market: Market; readonly part: MarketPart }) {
+  const { id: version, title } = layout.view;
+  const props = {
+    prices: usePrices(market, part),
+    onBuy: useStartCheckout({ kind: "design", title, version }),
+  };
+  return <Layout {...layout} buying={<BuyCard {...props} />} makers={<MakerList {...props} />} />;
+}
+
+function Layout({ view, buying, makers, other }: LayoutProps) {
   return (
     <>
       <StatusNotices {...view} />
       <div class="design-layout">
-        <DesignGallery {...view} />
-        <div class="design-aside stack">
-          <OrderCard {...view} offers={offers} />
+        <div class="design-column">
+          <DesignGallery {...view} />
+          {makers}
+          <About {...view} />
+          <BillCard id={view.id} bill={view.page.bill} />
+          <Specification {...view} />
+          {other}
+        </div>
+        <div class="design-column">
+          {buying && <div class="design-buying stack">{buying}</div>}
+          <RoyaltyCard {...view} />
           <DesignFile {...view} />
           <Lineage {...view} />
           <div class="row">
@@ -96,12 +157,6 @@ function Sections(view: SectionsProps) {
               onDone={view.onDone}
             />
           </div>
-        </div>
-        <div class="stack">
-          <About {...view} />
-          {view.page.version.status !== "RETIRED" && <Offers {...view} offers={offers} />}
-          <BillCard id={view.id} bill={view.page.bill} />
-          <Specification {...view} />
         </div>
       </div>
     </>
@@ -252,9 +307,15 @@ function Specification({ id, idText, page: { version, metadata } }: DesignView) 
         ["Certified to", certified !== undefined && certified.length > 0 && certified],
         ["Authors", shares.length > 1 && authors],
         ["Royalty shares", shares.length > 1 && lines(shares)],
+        ["Access to the file", <PolicyBadge policy={version.policy} />],
         ["Published", <Time value={version.claimedAt} />],
-        [`Version ${version.seq}`, <CopyableId kind="vers" id={id} />],
       ]}
-    />
+    >
+      <Disclosure summary="Details">
+        <div class="disclosed">
+          <Details items={[[`Version ${version.seq}`, <CopyableId kind="vers" id={id} />]]} />
+        </div>
+      </Disclosure>
+    </Card>
   );
 }

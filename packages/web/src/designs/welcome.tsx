@@ -1,7 +1,7 @@
 import { BadgeCheck, Factory, PencilRuler, X } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useMe } from "../account/account.ts";
-import { Button, ButtonLink } from "../ui/button.tsx";
+import { Button } from "../ui/button.tsx";
 
 const DISMISSED = "touchmark.welcome-dismissed";
 const STEPS = [
@@ -35,11 +35,6 @@ export function Welcome() {
             </p>
           </div>
         ))}
-      </div>
-      <div>
-        <ButtonLink variant="primary" href="/join">
-          Get started
-        </ButtonLink>
       </div>
     </section>
   );

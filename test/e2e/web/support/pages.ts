@@ -24,6 +24,8 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
   "": [
     "/",
     "/designs/:version",
+    "/upload",
+    "/checkout",
     "/makers",
     "/participants/:account",
     "/join",

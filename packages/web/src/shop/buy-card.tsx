@@ -1,0 +1,116 @@
+import { ORDER_UNITS_MAX } from "@touchmark/state";
+import type { MakerQuote } from "@touchmark/tasks/shop";
+import { ShieldCheck, ShoppingCart } from "lucide-preact";
+import { valueOfLoad } from "../network/use-load.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Button } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Select, TextField } from "../ui/forms/fields.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loaded, LoadingText } from "../ui/states.tsx";
+import { capitalize } from "../ui/text.ts";
+import { DeliveryDate } from "./delivery-date.tsx";
+import { CountryField } from "./destination.tsx";
+import type { Prices } from "./prices.ts";
+import "./shop.css";
+
+export interface BuyProps {
+  readonly prices: Prices;
+  readonly onBuy: (quote: MakerQuote, qty: number) => unknown;
+}
+
+const LOADING = (
+  <div>
+    <p class="shop-price">
+      <LoadingText />
+    </p>
+    <p class="small">
+      <LoadingText />
+    </p>
+  </div>
+);
+
+function BestPrice({ best }: { readonly best: MakerQuote }) {
+  return (
+    <div aria-live="polite">
+      <p>
+        <span class="shop-price">
+          <Money amount={best.total} currency={best.currency} />
+        </span>{" "}
+        <span class="muted small">with shipping and tax</span>
+      </p>
+      <p class="small">
+        Arrives by{" "}
+        <strong>
+          <DeliveryDate after={best.deliveryTime} />
+        </strong>{" "}
+        from <ParticipantLink id={best.card.maker} /> in <bdi>{best.card.location.town}</bdi>
+      </p>
+    </div>
+  );
+}
+
+function NoPrice({ prices }: Pick<BuyProps, "prices">) {
+  const { message, advice } = prices.whyNone();
+  return (
+    <Notice tone="warning" title={capitalize(message)}>
+      {advice}
+    </Notice>
+  );
+}
+
+/** The lowest delivered price, the choices that it depends on, and the button that buys at that price. */
+export function BuyCard({ prices, onBuy }: BuyProps) {
+  const { materials, options, setOptions, qty, quotes } = prices;
+  const cheapest = valueOfLoad(quotes)?.[0];
+  const colours = materials.find((it) => it.name === options.material)?.colours ?? [];
+  return (
+    <Card>
+      <Loaded load={quotes} loading={LOADING}>
+        {([best]) => (best === undefined ? <NoPrice prices={prices} /> : <BestPrice best={best} />)}
+      </Loaded>
+      <div class="shop-options">
+        {materials.length > 0 && (
+          <>
+            <Select
+              label="Material"
+              options={materials.map(({ name }) => ({ value: name, label: name }))}
+              value={options.material}
+              onChange={(material) => setOptions({ material })}
+            />
+            <Select
+              label="Colour"
+              options={colours.map((it) => ({ value: it, label: capitalize(it) }))}
+              value={options.colour}
+              onChange={(colour) => setOptions({ colour })}
+            />
+            <TextField
+              label="Quantity"
+              inputMode="numeric"
+              value={options.qty}
+              onChange={(text) => setOptions({ qty: text })}
+              error={qty === undefined ? `Enter a number from 1 to ${ORDER_UNITS_MAX}.` : undefined}
+            />
+          </>
+        )}
+        <CountryField />
+      </div>
+      {materials.length > 0 && (
+        <>
+          <Button
+            variant="primary"
+            icon={ShoppingCart}
+            disabled={cheapest === undefined || qty === undefined}
+            onClick={() => cheapest && qty && onBuy(cheapest, qty)}
+          >
+            Buy now
+          </Button>
+          <p class="with-icon muted small">
+            <ShieldCheck size={16} /> The maker is paid only after delivery.
+          </p>
+        </>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,67 @@
+import { type MakerQuote, priceLines } from "@touchmark/tasks/shop";
+import { FileBox } from "lucide-preact";
+import type { Checkout } from "../account/database.ts";
+import { DesignImage } from "../records/design-image.tsx";
+import { ParticipantName } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { Details } from "../ui/details.tsx";
+import { capitalize } from "../ui/text.ts";
+import { geometryDetails } from "../viewer/geometry-details.ts";
+import { DeliveryDate } from "./delivery-date.tsx";
+import "./shop.css";
+
+export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
+  const { goods, qty, material, colour } = checkout;
+  return (
+    <>
+      <div class="with-picture">
+        {goods.kind === "design" ? (
+          <DesignImage version={goods.version} />
+        ) : (
+          <span class="design-image">
+            <FileBox strokeWidth={1.25} />
+          </span>
+        )}
+        <div>
+          <strong>
+            {qty} × <bdi>{goods.title}</bdi>
+          </strong>
+          <p class="muted small">
+            <bdi>{capitalize(colour)}</bdi> <bdi>{material}</bdi>
+          </p>
+        </div>
+      </div>
+      {goods.kind === "file" && <Details items={geometryDetails(goods.size)} />}
+    </>
+  );
+}
+
+/** Each sum adds up the lines above it. */
+export function CheckoutPrice({ price }: { readonly price: MakerQuote }) {
+  const { card, currency, total, deposit, dueNow } = price;
+  const line = (label: string, amount: number, isSum = false) => (
+    <div class={isSum ? "price-sum" : undefined}>
+      <dt>{label}</dt>
+      <dd>
+        <Money amount={amount} currency={currency} />
+      </dd>
+    </div>
+  );
+  return (
+    <>
+      <p class="small">
+        Made by <ParticipantName id={card.maker} /> in <bdi>{card.location.town}</bdi>. Arrives by{" "}
+        <strong>
+          <DeliveryDate after={price.deliveryTime} />
+        </strong>
+        .
+      </p>
+      <dl class="price-lines">
+        {priceLines(price).map((it) => line(it.label, it.amount))}
+        {line("Total", total, true)}
+        {deposit > 0 && line("Refundable deposit", deposit)}
+        {deposit > 0 && line("To pay now", dueNow, true)}
+      </dl>
+    </>
+  );
+}

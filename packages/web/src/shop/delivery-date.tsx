@@ -1,0 +1,11 @@
+import type { Duration } from "@touchmark/core";
+import { useClient } from "../account/account.ts";
+import { dateOf } from "../ui/time.tsx";
+
+const DAY_AND_MONTH = new Intl.DateTimeFormat("en-GB", { weekday: "short", day: "numeric", month: "short" });
+
+/** The day on which an order that is placed now should arrive. */
+export function DeliveryDate({ after }: { readonly after: Duration }) {
+  const date = dateOf(useClient().after(after));
+  return <time dateTime={date.toISOString()}>{DAY_AND_MONTH.format(date)}</time>;
+}

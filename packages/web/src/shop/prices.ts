@@ -1,0 +1,57 @@
+/** The buyer's choices for a part, and the makers' prices for them. */
+import type { InputError } from "@touchmark/client";
+import { ORDER_UNITS_MAX } from "@touchmark/state";
+import {
+  type MakerQuote,
+  Market,
+  type MarketPart,
+  type MaterialOption,
+  noQuoteError,
+} from "@touchmark/tasks/shop";
+import { useState } from "preact/hooks";
+import { useRead } from "../account/reads.tsx";
+import { type Load, useLoad } from "../network/use-load.ts";
+import { destination, useOrigin } from "./destination.tsx";
+
+export function useMarket(): Load<Market> {
+  return useRead((client) => Market.load(client));
+}
+
+/** As the form has them. An empty or unavailable material or colour means the cheapest. */
+interface Options {
+  readonly material: string;
+  readonly colour: string;
+  readonly qty: string;
+}
+
+export interface Prices {
+  readonly materials: readonly MaterialOption[];
+  readonly options: Options;
+  readonly setOptions: (changes: Partial<Options>) => void;
+  /** Undefined while the field does not hold a valid quantity. */
+  readonly qty: number | undefined;
+  /** Cheapest first. */
+  readonly quotes: Load<readonly MakerQuote[]>;
+  /** The explanation for an empty `quotes`. */
+  readonly whyNone: () => InputError;
+}
+
+/** `part` must keep its identity between renders. */
+export function usePrices(market: Market, part: MarketPart): Prices {
+  const [entered, setEntered] = useState<Options>({ material: "", colour: "", qty: "1" });
+  const [{ country }, position] = [destination.value, useOrigin()];
+  const materials = market.materials(part, country);
+  const material = materials.find((it) => it.name === entered.material) ?? materials[0];
+  const colour = material?.colours.find((it) => it === entered.colour) ?? material?.colours[0];
+  const number = /^\d+$/.test(entered.qty.trim()) ? Number(entered.qty) : 0;
+  const qty = number >= 1 && number <= ORDER_UNITS_MAX ? number : undefined;
+  const choice = { qty: qty ?? 1, country, material: material?.name, colour, position };
+  return {
+    materials,
+    options: { material: material?.name ?? "", colour: colour ?? "", qty: entered.qty },
+    setOptions: (changes) => setEntered({ ...entered, ...changes }),
+    qty,
+    quotes: useLoad(() => market.quotes(part, choice), [market, part, ...Object.values(choice)]),
+    whyNone: () => noQuoteError(market.obstacle(part, choice), choice),
+  };
+}

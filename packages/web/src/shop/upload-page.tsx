@@ -1,0 +1,54 @@
+import type { Market } from "@touchmark/tasks/shop";
+import { Lock } from "lucide-preact";
+import { useMemo, useState } from "preact/hooks";
+import { Card } from "../ui/card.tsx";
+import { Page } from "../ui/page.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { ModelUpload, type UploadedPart } from "../viewer/model-upload.tsx";
+import { BuyCard } from "./buy-card.tsx";
+import { MakerList } from "./maker-list.tsx";
+import { useStartCheckout } from "./place-order.ts";
+import { useMarket, usePrices } from "./prices.ts";
+import { ResumeNotice } from "./resume-notice.tsx";
+
+export function UploadPage() {
+  const [uploaded, setUploaded] = useState<UploadedPart>();
+  const market = useMarket();
+  return (
+    <Page
+      title="Upload for a price"
+      description="See at once what makers charge to make and deliver your own part."
+    >
+      <ResumeNotice />
+      <div class="with-aside">
+        <Card>
+          <ModelUpload onChange={setUploaded} />
+        </Card>
+        {uploaded === undefined ? (
+          <Card title="Your file stays private">
+            <p class="with-icon muted small">
+              <Lock size={16} />
+              This browser measures the part and computes the prices. When you order, the file is encrypted
+              for the maker that you choose. It never appears in the shop.
+            </p>
+          </Card>
+        ) : (
+          <Loaded load={market}>{(it) => <UploadPrices market={it} uploaded={uploaded} />}</Loaded>
+        )}
+      </div>
+    </Page>
+  );
+}
+
+function UploadPrices({ market, uploaded }: { readonly market: Market; readonly uploaded: UploadedPart }) {
+  const { file, unit, measurements: size } = uploaded;
+  const part = useMemo(() => ({ size }), [size]);
+  const prices = usePrices(market, part);
+  const onBuy = useStartCheckout({ kind: "file", title: file.name, unit, size }, file);
+  return (
+    <>
+      <BuyCard prices={prices} onBuy={onBuy} />
+      <MakerList prices={prices} onBuy={onBuy} />
+    </>
+  );
+}
