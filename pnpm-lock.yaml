@@ -611,6 +611,9 @@ importers:
       '@touchmark/devnet':
         specifier: workspace:*
         version: link:../packages/devnet
+      '@touchmark/integrations':
+        specifier: workspace:*
+        version: link:../packages/integrations
       '@touchmark/node':
         specifier: workspace:*
         version: link:../packages/node

@@ -166,6 +166,34 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     expect(await customerCount(story)).toBe(3);
   },
 
+  async "I-7 I-24 a customer gets emails after signing up, and can ask the registrar for a recovery"(story) {
+    const first = await startServers(story);
+    const { participant = "" } = await signUp(story, EMAIL, CUSTOMER);
+    const registrar = await story.as("registrar");
+    const server = await identity.chooseRegistrarServer(registrar, "customer");
+    const sent = await identity.sendEmailCode(registrar, server, EMAIL);
+    const confirmation = { ...sent, code: await emailedCode(story.actors, EMAIL) };
+    const input = { server, confirmation, signer: signerOf(newKey()) };
+    const forged = { ...input, confirmation: { ...confirmation, email: "other@example.org" } };
+    await expect(identity.findAccount(registrar, forged)).rejects.toMatchObject({ code: "CODE_INVALID" });
+    const request = await identity.sendRecoveryRequest(registrar, input);
+    const listAs = async (name: string) => identity.listRecoveryRequests(registrar, await story.actors.signer(name));
+    await expect(listAs("cy")).rejects.toMatchObject({ code: "NOT_PERMITTED" });
+    expect(await listAs("registrar")).toMatchObject([{ key: request.key, email: EMAIL }]);
+
+    // A server starts with a round of notifications, so the story need not wait for the next one.
+    await first.stop();
+    await identity.recoverAccount(registrar, { request });
+    await story.run(`participant staff invite ${participant} --role buyer --as cy`);
+    await startServers(story);
+    const subjects = async () => (await mailTo(story.actors, EMAIL)).slice(0, 2).map((it) => it.subject);
+    await expect
+      .poll(subjects, RESUMED)
+      .toEqual(["Something waits for you on Touchmark", "Someone is recovering your Touchmark account"]);
+    await story.run("participant object --as dana");
+    expect(await listAs("registrar")).toEqual([]);
+  },
+
   async "I-18 the server does not start with the registrar's own key"(story) {
     writeFileSync("registrar.yaml", "registrar:\n  smtp-host: 127.0.0.1\n  from: registrar@example.org\n");
     const error = await story.failure("integrations serve --config registrar.yaml --as registrar");
