@@ -100,6 +100,7 @@ const signUpCommand = command("participant sign-up", {
   const confirmation = await confirmEmail(client, server, sent, code);
   const signer = await openOrCreateKey(cli, key, flags);
   const account = await signUp(client, { ...profile, server, confirmation, signer });
+  cli.session.readAccess.prefer(key);
   if (account !== undefined)
     await enableNotifications(new TaskClient({ ...client.options, key: signer }), {});
   const outcome =
