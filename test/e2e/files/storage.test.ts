@@ -1,4 +1,4 @@
-/** File storage on four validators and a follower. Validator 3 keeps its files in SeaweedFS. */
+/** File storage and mailboxes on four validators and a follower. Validator 3 keeps its files in SeaweedFS. */
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,6 +14,9 @@ import {
 } from "@touchmark/client/files";
 import { bytesToHex, equalBytes, must } from "@touchmark/core";
 import { files } from "@touchmark/state";
+import { trustGenesis } from "@touchmark/client/light";
+import { TaskClient } from "@touchmark/tasks";
+import { loadSecret, saveSecret, setUpMessages } from "@touchmark/tasks/messages";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { contentOf, randomFile, storedPath } from "../../../packages/node/test/files/fixtures.ts";
@@ -153,4 +156,23 @@ test("a file uploaded to a follower can be blocked on one node, and is deleted w
   const before = await stored();
   expect(await cluster.send(cluster.party(0), op("file.remove", { file: file.id }), 0)).toBe("ok");
   await cluster.until("the deletion", async () => (await stored()) === before - 1);
+});
+
+test("MS-5 a secret that is sent through a follower survives kill -9, and reaches a validator that was down", async () => {
+  const { network } = cluster;
+  const trusted = trustGenesis(network.genesis.json);
+  const key = { ...cluster.party(0), decryptionKey: () => new Uint8Array(32).fill(1) };
+  const clientOn = (api: Api) => new TaskClient({ apis: [api], trusted, key });
+  const [secret, viaFollower] = [randomFile(100), clientOn(follower)];
+  await setUpMessages(viaFollower, {});
+  await network.kill(2);
+  await saveSecret(viaFollower, "salt", secret);
+  await network.kill(1);
+  for (const node of [1, 2]) network.start(node, ...WITH_FOLLOWER);
+  for (const node of [1, 2]) {
+    await network.healthy(node);
+    const client = clientOn(apiOf(node));
+    await cluster.until("the copy", async () => (await loadSecret(client, "salt")) !== undefined);
+    expect(await loadSecret(client, "salt")).toEqual(new Uint8Array(secret));
+  }
 });

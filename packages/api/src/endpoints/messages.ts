@@ -17,7 +17,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type ChainHasher, chainDigest, choice, countSchema, registry, type Scope } from "@touchmark/state";
+import { type ChainHasher, chainDigest, choice, countSchema, type Delegation, registry, roleCovers } from "@touchmark/state";
 import { jsonBytesMax, schemaBody } from "../declaration/body.ts";
 import { jsonResponse, post } from "../declaration/endpoint.ts";
 
@@ -94,10 +94,10 @@ export function isOrderTopic(kind: Topic["kind"]): boolean {
   return kind === "order" || kind === "address";
 }
 
-/** MS-12: whether a delegation with this scope opens the delegator's order conversations. */
-export function coversOrderMessages({ ops, objects }: Pick<Scope, "ops" | "objects">): boolean {
-  const note = registry.operations.find((it) => it.name === "order.note");
-  return objects === undefined && note !== undefined && ops.includes(note.number);
+/** MS-12: whether the delegation opens the delegator's order conversations. */
+export function coversOrderMessages({ ops, objects, staff }: Delegation): boolean {
+  if (staff !== undefined) return roleCovers(staff.role, "order.note");
+  return objects === undefined && ops.includes(registry.operation("order.note").number);
 }
 
 export const storedCopies = tuple({

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Envelope } from "@touchmark/api";
-import { isPeerKey, type PeerKey } from "@touchmark/consensus";
-import { assert, encode, equalBytes, Height, must } from "@touchmark/core";
+import { type PeerKey, toValidatorKey } from "@touchmark/consensus";
+import { encode, equalBytes, Height, must } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { keyOf } from "../../../state/test/support/parties.ts";
 import { messageRequest } from "../../src/messages/message-protocol.ts";
@@ -16,9 +16,7 @@ const VALIDATORS = 4;
 const [FOLLOWER, FAR_FOLLOWER] = [4, 5];
 
 function peerKey(node: number): PeerKey {
-  const key = keyOf(`node ${node}`);
-  assert(isPeerKey(key), "a peer key");
-  return key;
+  return toValidatorKey(keyOf(`node ${node}`));
 }
 
 class Network extends MessageWorld {

@@ -4,6 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { delegations } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { shareOrderKeys } from "../messages/staff.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -30,6 +31,7 @@ export const createDelegation = task({
       await client.confirm({ title: `Let ${name} act for you`, lines: await describeScope(client, scope) });
       return op("delegation.offer", { to, ...scope });
     });
+    await shareOrderKeys(client);
     return { delegation: receipt.id("dlgt", "delegation.offered", "delegation") };
   },
   report: async ({ client, shown, result }) => ({

@@ -13,6 +13,7 @@ import {
   type StaffRole,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { shareOrderKeys } from "../messages/staff.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -102,8 +103,8 @@ export const inviteStaff = task({
       .default("365d")
       .flag("expires"),
   },
-  execute: (client, { member: to, role, limit: amount, currency, period, validFor }, run) =>
-    run.submitOnly(async () => {
+  async execute(client, { member: to, role, limit: amount, currency, period, validFor }, run) {
+    const receipt = await run.submitOnly(async () => {
       const limit =
         amount === undefined ? undefined : { amount, currency: (await client.currency(currency)).code };
       const terms = { role, limit, period };
@@ -113,7 +114,10 @@ export const inviteStaff = task({
         notes: ["Check with the person that this account is theirs."],
       });
       return op("delegation.invite", { to, ...terms, until: client.after(validFor) });
-    }),
+    });
+    await shareOrderKeys(client);
+    return receipt;
+  },
   report: async ({ client, shown }) => ({
     message: `Invited ${shown.member}, who must accept.`,
     next: [{ ...suggest("participant.staff.accept", idToText("acct", await client.me())), by: shown.member }],

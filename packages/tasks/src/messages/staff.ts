@@ -35,7 +35,7 @@ export const shareOrderMessages = task({
   title: "Share order messages with staff",
   summary: "Let the staff who handle your orders read and write their messages",
   details:
-    "It applies to each delegate that may send order.note and has set up messages. Signing in to the web app does the same.",
+    "It applies to staff and delegates that may send order.note and have set up messages. An invitation and a sign-in to the web app do the same.",
   examples: ["--as mia"],
   input: {},
   async execute(client, _, run) {

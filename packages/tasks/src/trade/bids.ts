@@ -109,7 +109,7 @@ export const createBid = task({
   title: "Place a bid",
   summary: "Bid on an RFQ, or lower your open bid",
   details:
-    "A sealed bid must be revealed after bidding closes. Its secret is saved in your home directory or your browser.",
+    "A sealed bid must be revealed after bidding closes. Its secret is saved on this device and, if you have set up messages, in your mailbox.",
   examples: ['"Wheel hub" --price 11.50 --as mia', '"Wheel hub" --price 11.50 --wait --as max'],
   inbox: ["rfq.bid"],
   input: {

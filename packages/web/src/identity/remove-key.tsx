@@ -37,8 +37,8 @@ export function RemoveKeyButton({ stored }: { readonly stored: StoredKey }) {
           <Form submitLabel="Remove the key" variant="danger" onCancel={close} onSubmit={remove}>
             <p>
               You will need your passkey, or the backup and its passphrase, to sign in again. The backup does
-              not contain unfinished tasks or the secrets of sealed bids, so reveal your bids first. Machine
-              keys and chips stay in this browser until you clear its data.
+              not contain unfinished tasks, so finish them first. Machine keys and chips stay in this browser
+              until you clear its data.
             </p>
             <Checkbox
               label="I have a passkey or a backup, or no longer need this key"

@@ -111,7 +111,7 @@ function Machines({ me }: { readonly me: Me }) {
             )}
             <Card
               title="Machines"
-              description="Each machine signs its own work. A key that this browser creates stays here, and cannot be exported."
+              description="Each machine signs its own work. Your account keeps an encrypted copy of a key that you create here."
               actions={
                 <TaskButton task={createMachine} icon={Plus} variant="primary" provide={provideNewKey} />
               }

@@ -7,6 +7,7 @@ import { isConnected } from "../network/updates.ts";
 import { Notice } from "../ui/notice.tsx";
 import { ThemeButton } from "../ui/theme.tsx";
 import { Toasts } from "../ui/toasts.tsx";
+import { UnreadLink } from "../messages/unread-link.tsx";
 import { InboxLink } from "../views/inbox-link.tsx";
 import { AccountNotices } from "./account-notices.tsx";
 import { ActionDialog } from "./action-dialog.tsx";
@@ -52,6 +53,7 @@ function Shell() {
         <ChainSwitcher />
         <span class="top-bar-space" />
         <ThemeButton />
+        {traits.includes("participant") && <UnreadLink />}
         {traits.includes("participant") && <InboxLink />}
         <AccountMenu />
       </header>

@@ -80,7 +80,7 @@ export function RfqNextStep({ view }: { readonly view: RfqView }) {
       {rfq.until !== undefined && rfq.bidding.kind === "sealed" && ownBid?.status === "SEALED" && (
         <Notice tone="warning" title="You must reveal your bid">
           Reveal it after bidding closes and by <Time value={rfq.bidding.revealsBy} />, or you lose your
-          deposit. Use the browser that you bid with, because only it knows your price.
+          deposit.
         </Notice>
       )}
       {unmetCriteria.length > 0 && (

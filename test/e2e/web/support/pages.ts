@@ -52,6 +52,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/rewards/new",
     "/rewards/:reward",
     "/inbox",
+    "/messages",
     "/tasks",
     "/tasks/finance.receivable.sell",
     "/balances",
