@@ -4,7 +4,16 @@ import { join } from "node:path";
 import { type Envelope, mailboxPage, queryMailbox } from "@touchmark/api";
 import { Api, op } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
-import { Amount, bytesToHex, type Digest, type Id, idToText, must, toJson, utf8ToBytes } from "@touchmark/core";
+import {
+  Amount,
+  bytesToHex,
+  type Digest,
+  type Id,
+  idToText,
+  must,
+  toJson,
+  utf8ToBytes,
+} from "@touchmark/core";
 import { designVersions, messageKeys, rateCards } from "@touchmark/state";
 import { memoryStore, resolve, TaskClient } from "@touchmark/tasks";
 import * as messages from "@touchmark/tasks/messages";
@@ -30,8 +39,20 @@ async function place(story: Story, addressDigest: Digest = messages.addressDiges
   const { name: material, colours } = must(record.materials[0], "a material");
   const receipt = await cy.submit("buy", {}, async () =>
     op("order.buy", {
-      ...{ card, revision: record.revision, qty: 1, material, colour: must(colours[0], "a colour"), country: "DE" },
-      ...{ unitPrice: Amount.of(3_000), shipping: Amount.of(490), tax: Amount.of(0), maxDuesPerUnit: Amount.of(0) },
+      ...{
+        card,
+        revision: record.revision,
+        qty: 1,
+        material,
+        colour: must(colours[0], "a colour"),
+        country: "DE",
+      },
+      ...{
+        unitPrice: Amount.of(3_000),
+        shipping: Amount.of(490),
+        tax: Amount.of(0),
+        maxDuesPerUnit: Amount.of(0),
+      },
       version: (await resolve(cy, designVersions, "Wheel hub")).id,
       addressDigest,
     }),
@@ -59,7 +80,9 @@ function servedOnly(story: Story, name: string, items: readonly Envelope[]): Pro
 }
 
 async function texts(client: TaskClient, order: Id<"ordr">): Promise<readonly string[]> {
-  return (await messages.readConversation(client, { kind: "order", id: order })).map(messages.describeMessage);
+  return (await messages.readConversation(client, { kind: "order", id: order })).map(
+    messages.describeMessage,
+  );
 }
 
 async function say(story: Story, line: string): Promise<void> {
@@ -69,12 +92,16 @@ async function say(story: Story, line: string): Promise<void> {
 
 taskStories("messages", {
   async "a customer asks a maker, who answers and blocks it"(story) {
-    expect(await story.failure('message send Hello --to otto --as cy')).toContain("otto cannot receive messages yet");
+    expect(await story.failure("message send Hello --to otto --as cy")).toContain(
+      "otto cannot receive messages yet",
+    );
     await story.example(messages.setUpMessages, { dana: "otto" });
     await story.example(messages.sendMessage);
     await say(story, '"Yes.\n2030 cy to mia \u001b[2J" --to cy --as mia');
     const shown = await story.run("message show --with mia --as cy");
-    expect(shown).toMatch(/cy to mia\n {2}\| Can you print in PETG\?\n.*mia to cy\n {2}\| Yes\.\n {2}\| 2030/);
+    expect(shown).toMatch(
+      /cy to mia\n {2}\| Can you print in PETG\?\n.*mia to cy\n {2}\| Yes\.\n {2}\| 2030/,
+    );
     expect(shown).not.toContain("\u001b[2J");
     await story.example(messages.blockSender);
     expect(await story.run("message list --as mia")).toMatch(/cy +enquiry +2 .*Blocked: cy/s);
@@ -84,15 +111,23 @@ taskStories("messages", {
     expect(await story.run("message list --as mia")).toMatch(/alice +enquiry +1 /);
   },
 
-  async "MS-9 the maker sees the town before accepting, and the address afterwards, also of a blocked buyer"(story) {
+  async "MS-9 the maker sees the town before accepting, and the address afterwards, also of a blocked buyer"(
+    story,
+  ) {
     await openShop(story);
     const [cy, mia, order] = [await story.as("cy"), await story.as("mia"), await place(story)];
     expect(await messages.readAddress(mia, order.id)).toEqual({ status: "missing" });
     await story.run("message block cy --as mia");
     for (let attempt = 0; attempt < 3; attempt++) await messages.sendAddress(cy, order.id, HOME, SALT);
-    expect(await messages.readAddress(mia, order.id)).toEqual({ status: "withheld", town: "Berlin", country: "DE" });
+    expect(await messages.readAddress(mia, order.id)).toEqual({
+      status: "withheld",
+      town: "Berlin",
+      country: "DE",
+    });
     const served = await listEnvelopes(mia, { kinds: ["address"] }, true);
-    expect(served.filter((it) => it.box.length > 0).map((it) => it.header.topic)).toMatchObject([{ isFull: false }]);
+    expect(served.filter((it) => it.box.length > 0).map((it) => it.header.topic)).toMatchObject([
+      { isFull: false },
+    ]);
     expect(await messages.readAddress(cy, order.id)).toMatchObject({ status: "complete", address: HOME });
     await story.run(`order accept ${order.text} --as mia`);
     expect(await messages.readAddress(mia, order.id)).toMatchObject({ status: "complete", address: HOME });
@@ -103,7 +138,9 @@ taskStories("messages", {
     const script = messages.sendTracking(mia, order.id, { ...tracking, link: "javascript:alert(1)" });
     await expect(script).rejects.toThrow("link");
 
-    const files = readdirSync(story.home, { recursive: true, withFileTypes: true }).filter((it) => it.isFile());
+    const files = readdirSync(story.home, { recursive: true, withFileTypes: true }).filter((it) =>
+      it.isFile(),
+    );
     const stored = files.map((it) => readFileSync(join(it.parentPath, it.name)));
     expect(stored.filter((it) => it.includes("age-encryption.org")).length).toBeGreaterThan(0);
     expect(stored.filter((it) => it.includes(HOME.street) || it.includes(HOME.name))).toEqual([]);
@@ -128,7 +165,10 @@ taskStories("messages", {
     expect(await messages.readAddress(mia, honest.id)).toMatchObject({ status: "complete", address: HOME });
 
     const sent = await readMessages(cy, { kinds: ["address"], id: honest.id });
-    const town = must(sent.map((it) => it.body).find((it) => it.kind === "destination"), "a destination");
+    const town = must(
+      sent.map((it) => it.body).find((it) => it.kind === "destination"),
+      "a destination",
+    );
     await postMessage(cy, { topic: topic(lying.id), to, body: elsewhere });
     await postMessage(cy, { topic: topic(lying.id, false), to, body: { ...town, town: "Hamburg" } });
     expect(await messages.readAddress(mia, lying.id)).toEqual({ status: "mismatch" });
@@ -142,16 +182,20 @@ taskStories("messages", {
     await openShop(story);
     const [cy, mia, max] = [await story.as("cy"), await story.as("mia"), await story.as("max")];
     const [first, second, to] = [await place(story), await place(story), await mia.me()];
-    const keyOf = async (it: TaskClient) => bytesToHex(must(await cy.get(messageKeys, await it.me()), "a key").orderKey);
+    const keyOf = async (it: TaskClient) =>
+      bytesToHex(must(await cy.get(messageKeys, await it.me()), "a key").orderKey);
     const [real, swapped] = [await keyOf(mia), await keyOf(max)];
-    const deceived = await through(story, "cy", (_, body) => body.replaceAll(real, swapped));
+    const deceived = await through(story, "cy", (_, json) => json.replaceAll(real, swapped));
     await expect(messages.sendMessage(deceived, { order: first.id, text: "Secret" })).rejects.toMatchObject({
-      code: expect.stringMatching(/^PROOF/),
+      code: "UNPROVEN",
     });
 
     const body = { kind: "text", text: "Please cancel" } as const;
     const sealed = await sealMessage(cy, { topic: { kind: "order", id: first.id }, to, body });
-    const moved = { ...sealed, header: { ...sealed.header, topic: { kind: "order", id: second.id } } } as const;
+    const moved = {
+      ...sealed,
+      header: { ...sealed.header, topic: { kind: "order", id: second.id } },
+    } as const;
     const reader = await servedOnly(story, "mia", [sealed, sealed, moved]);
     expect([await texts(reader, first.id), await texts(reader, second.id)]).toEqual([["Please cancel"], []]);
 
@@ -166,13 +210,18 @@ taskStories("messages", {
     ]);
   },
 
-  async "MS-10 MS-13 the arbiter verifies shown messages after a rotation, and messages end with the retention"(story) {
+  async "MS-10 MS-13 the arbiter verifies shown messages after a rotation, and messages end with the retention"(
+    story,
+  ) {
     await openShop(story);
     const [cy, arbiter, order] = [await story.as("cy"), await story.as("arbiter"), await place(story)];
     await messages.sendAddress(cy, order.id, HOME, SALT);
     await story.run(`order accept ${order.text} --as mia`);
     await say(story, `"It will be black." --order ${order.text} --as mia`);
-    expect(await story.failure(`message send Hello --order ${order.text} --to cy --as max`)).toMatch(/party|private/);
+    const intrusion = { order: order.id, to: await cy.me(), text: "Hello" };
+    await expect(messages.sendMessage(await story.as("max"), intrusion)).rejects.toMatchObject({
+      code: "MESSAGE_DENIED",
+    });
     await story.run(`production job start ${order.text} --machine mia-printer --as mia`);
     await story.run('production job finish "Wheel hub" --as mia');
     await story.run(`order ship ${order.text} --as mia`);
@@ -180,16 +229,29 @@ taskStories("messages", {
     await story.run("participant rotate --as mia");
     story.advance("1h");
     await story.example(messages.showToArbiter);
+    await story.run(`message disclose ${order.text} --as cy`);
+    expect(await readMessages(arbiter, { kinds: ["order"] })).toHaveLength(1);
     const shown = await story.run(`message show --order ${order.text} --as arbiter`);
-    expect(shown).toMatch(/verified signatures: 3\..*as in the order.*Torstr\. 1.*mia to cy\n.*It will be black\./s);
+    expect(shown).toMatch(
+      /verified signatures: 3\..*as in the order.*Torstr\. 1.*mia to cy\n.*It will be black\./s,
+    );
 
     const promise = must((await readMessages(cy, { kinds: ["order"], id: order.id }))[0], "a message");
     const altered = Buffer.from(promise.plaintext).toString("latin1").replace("black", "white");
-    const items = [{ header: promise.header, signature: promise.signature, plaintext: Uint8Array.from(Buffer.from(altered, "latin1")) }];
+    const items = [
+      {
+        header: promise.header,
+        signature: promise.signature,
+        plaintext: Uint8Array.from(Buffer.from(altered, "latin1")),
+      },
+    ];
     story.advance("1s");
     const topic = { kind: "order", id: order.id } as const;
     await postMessage(cy, { topic, to: await arbiter.me(), body: { kind: "evidence", items } });
-    expect((await messages.readConversation(arbiter, topic)).at(-1)).toMatchObject({ shown: [], rejected: 1 });
+    expect((await messages.readConversation(arbiter, topic)).at(-1)).toMatchObject({
+      shown: [],
+      rejected: 1,
+    });
 
     await story.run(`order rule ${order.text} --refund 25% --reason "Wrong colour" --as arbiter`);
     story.advance("30d");
@@ -213,24 +275,33 @@ taskStories("messages", {
     expect(await messages.listSecrets(await servedOnly(story, "mia", [forged]), "")).toEqual(new Map());
 
     await story.run("participant rotate --key mia-new --as mia");
-    const key = signerOf(await story.actors.secret("mia"));
+    const key = signerOf(await story.actors.secret("mia-new"));
     const apis = [new Api({ url: story.url, credentials: { signer: key } })];
     const device = new TaskClient({ ...mia.options, apis, key, store: memoryStore() });
     expect(await messages.loadSecret(device, "note")).toEqual(utf8ToBytes("second"));
     const subject = must((await messages.listConversations(device))[0], "a conversation").subject;
-    expect((await messages.readConversation(device, subject)).map(messages.describeMessage)).toEqual(["Is grey fine?"]);
+    expect((await messages.readConversation(device, subject)).map(messages.describeMessage)).toEqual([
+      "Is grey fine?",
+    ]);
     await messages.saveSecret(device, "note", new Uint8Array());
     expect(await messages.loadSecret(device, "note")).toBeUndefined();
     story.advance("6m");
-    expect(subject.kind === "rfq" && (await revealBid(device, { rfq: subject.id }))).toMatchObject({ unitPrice: 1_150 });
+    expect(subject.kind === "rfq" && (await revealBid(device, { rfq: subject.id }))).toMatchObject({
+      unitPrice: 1_150,
+    });
   },
 
-  async "MS-12 staff read and write the company's order messages, and nothing else, while they are on its staff"(story) {
+  async "MS-12 staff read and write the company's order messages, and nothing else, while they are on its staff"(
+    story,
+  ) {
     await openShop(story);
     const order = await place(story);
     await say(story, `"When do you ship?" --order ${order.text} --as cy`);
     await say(story, '"A private question" --to mia --as cy');
-    for (const [name, role] of [["ben", "production"], ["sue", "finance"]]) {
+    for (const [name, role] of [
+      ["ben", "production"],
+      ["sue", "finance"],
+    ]) {
       await story.run(`participant staff invite ${name} --role ${role} --as mia`);
       await story.run(`participant staff accept mia --as ${name}`);
     }
@@ -239,13 +310,24 @@ taskStories("messages", {
     expect(await story.failure(`${show} --as sue`)).toContain("not a party");
     expect(await story.failure("message show --for mia --as ben")).toContain("not a party");
     await say(story, `Tomorrow --order ${order.text} --for mia --as ben`);
-    expect(await story.run(`message show --order ${order.text} --as cy`)).toContain("mia (written by ben) to cy");
+    expect(await story.run(`message show --order ${order.text} --as cy`)).toContain(
+      "mia (written by ben) to cy",
+    );
     await story.example(messages.shareOrderMessages);
     await story.run("participant staff remove ben --as mia");
-    const ben = new TaskClient({ ...(await story.as("ben")).options, for: await (await story.as("mia")).me() });
+    const ben = new TaskClient({
+      ...(await story.as("ben")).options,
+      for: await (await story.as("mia")).me(),
+    });
     const body = { kind: "text", text: "Pay me directly" } as const;
-    const late = postMessage(ben, { topic: { kind: "order", id: order.id }, to: await (await story.as("cy")).me(), body });
+    const late = postMessage(ben, {
+      topic: { kind: "order", id: order.id },
+      to: await (await story.as("cy")).me(),
+      body,
+    });
     await expect(late).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
-    await expect(listEnvelopes(ben, { kinds: ["order"] }, true)).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
+    await expect(listEnvelopes(ben, { kinds: ["order"] }, true)).rejects.toMatchObject({
+      code: "MESSAGE_DENIED",
+    });
   },
 });

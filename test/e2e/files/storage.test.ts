@@ -12,9 +12,9 @@ import {
   uploadFile,
   waitForCopies,
 } from "@touchmark/client/files";
+import { trustGenesis } from "@touchmark/client/light";
 import { bytesToHex, equalBytes, must } from "@touchmark/core";
 import { files } from "@touchmark/state";
-import { trustGenesis } from "@touchmark/client/light";
 import { TaskClient } from "@touchmark/tasks";
 import { loadSecret, saveSecret, setUpMessages } from "@touchmark/tasks/messages";
 import { afterAll, beforeAll, expect, test } from "vitest";

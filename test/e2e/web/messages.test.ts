@@ -51,7 +51,7 @@ test("MS-11 an empty browser has the machine key, and a restored chip leaves the
   await first.getByText(record().uid).waitFor();
 
   const second = await openBrowser(url, "/workshop", "max");
-  await second.locator("tr", { hasText: serial }).getByText("Available here").waitFor();
+  await second.locator("tr", { hasText: serial }).getByText("Key available").waitFor();
   await goTo(second, "/workshop/seals");
   await confirm(second, "Restore chips", "Restore");
   await second.getByText(record().uid).waitFor();

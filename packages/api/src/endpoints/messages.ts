@@ -17,7 +17,15 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { type ChainHasher, chainDigest, choice, countSchema, type Delegation, registry, roleCovers } from "@touchmark/state";
+import {
+  type ChainHasher,
+  chainDigest,
+  choice,
+  countSchema,
+  type Delegation,
+  registry,
+  roleCovers,
+} from "@touchmark/state";
 import { jsonBytesMax, schemaBody } from "../declaration/body.ts";
 import { jsonResponse, post } from "../declaration/endpoint.ts";
 

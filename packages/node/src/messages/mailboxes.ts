@@ -1,7 +1,7 @@
 /** The mailboxes on one validator: the ledger's rules, blocks, quotas and retention applied to its store. */
 import { type Envelope, type MessageHeader, messageId, type SignedQuery, type Topic } from "@touchmark/api";
-import { compareBytes } from "@touchmark/core";
-import { isCustomer, participants } from "@touchmark/state";
+import { compareBytes, equalBytes, must } from "@touchmark/core";
+import { isCustomer, orders, participants } from "@touchmark/state";
 import {
   type Arrival,
   checkMessage,
@@ -21,7 +21,9 @@ export const MESSAGE_QUOTAS = {
   /** What one author may hold in each pool, by its status. Anyone can register an unverified account. */
   author: { verified: 256 * MIB, admitted: 2 * MIB, unverified: 16 * KIB },
   /** From one author to one recipient about one order. */
-  orderConversation: 1 * MIB,
+  orderConversation: 256 * KIB,
+  /** The same to an arbiter. It has room for both sides of a full conversation, so a flood cannot hide evidence. */
+  toArbiter: 1 * MIB,
   /** From one author to one recipient, without an order. */
   unsolicitedFromOne: 256 * KIB,
   /** To one recipient from all authors, for each kind of subject other than an order. */
@@ -124,7 +126,11 @@ export class Mailboxes {
     const standing =
       participant?.memberSince !== undefined ? "verified" : isAdmitted ? "admitted" : "unverified";
     if (!fits({ kinds: pool, author }, quotas.author[standing])) return false;
-    if (topic.kind === "order") return fits(conversationOf(header), quotas.orderConversation);
+    if (topic.kind === "order") {
+      const { arbiter, backupArbiter } = must(state.get(orders, topic.id), "a checked order").terms;
+      const isToArbiter = [arbiter, backupArbiter].some((it) => equalBytes(it, recipient));
+      return fits(conversationOf(header), isToArbiter ? quotas.toArbiter : quotas.orderConversation);
+    }
     return (
       REPLACING.includes(topic.kind) ||
       (fits({ kinds: pool, author, recipient }, quotas.unsolicitedFromOne) &&

@@ -19,7 +19,9 @@ test("MS-3 a message with a changed header or box, or another's signature, is re
   ];
   expect(mailboxes.add(message, "new")).toBeUndefined();
   for (const it of forged) expect(mailboxes.add(it, "copied")).toBe("MESSAGE_SIGNATURE");
-  expect(mailboxes.add(world.message("Ben", "Mia", { from: message.header.from }), "copied")).toBe("MESSAGE_DENIED");
+  expect(mailboxes.add(world.message("Ben", "Mia", { from: message.header.from }), "copied")).toBe(
+    "MESSAGE_DENIED",
+  );
   expect(mailboxes.add(message, "new")).toBeUndefined();
   expect(mailboxes.list(world.query("Mia"))).toEqual([message]);
 });
@@ -51,7 +53,11 @@ test("MS-6 an enquiry goes to a maker or answers one, and needs a verified or ad
   const world = new MessageWorld();
   const mailboxes = world.mailboxes();
   const send = (from: string, to: string) => mailboxes.add(world.message(from, to), "new");
-  expect([send("Mia", "Cy"), send("Cy", "Mia"), send("Mia", "Cy")]).toEqual(["MESSAGE_DENIED", undefined, undefined]);
+  expect([send("Mia", "Cy"), send("Cy", "Mia"), send("Mia", "Cy")]).toEqual([
+    "MESSAGE_DENIED",
+    undefined,
+    undefined,
+  ]);
   plantAccount(world.ledger, world.ledger.id("Ben"), { status: "UNVERIFIED" });
   expect(send("Ben", "Mia")).toBe("MESSAGE_DENIED");
   plantAccount(world.ledger, world.ledger.id("Ben"), { status: "ADMITTED" });
@@ -63,7 +69,13 @@ test("MS-6 one sender cannot fill a mailbox, and a full mailbox keeps its messag
   const size = sizeOf(world.message("Cy", "Mia"));
   const mailboxes = world.mailboxes({ unsolicitedFromOne: 2 * size, unsolicited: 3 * size });
   const send = (from: string) => mailboxes.add(world.message(from, "Mia"), "new") ?? "ok";
-  expect(["Cy", "Cy", "Cy", "Ben", "Max"].map(send)).toEqual(["ok", "ok", "MESSAGE_QUOTA", "ok", "MESSAGE_QUOTA"]);
+  expect(["Cy", "Cy", "Cy", "Ben", "Max"].map(send)).toEqual([
+    "ok",
+    "ok",
+    "MESSAGE_QUOTA",
+    "ok",
+    "MESSAGE_QUOTA",
+  ]);
   expect(mailboxes.list(world.query("Mia"))).toHaveLength(3);
   expect(mailboxes.add(world.message("Mia", "Mia", SECRET), "new")).toBeUndefined();
 });

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Envelope } from "@touchmark/api";
-import { type PeerKey, toValidatorKey } from "@touchmark/consensus";
-import { encode, equalBytes, Height, must } from "@touchmark/core";
+import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
+import { assert, encode, equalBytes, Height, must } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { keyOf } from "../../../state/test/support/parties.ts";
 import { messageRequest } from "../../src/messages/message-protocol.ts";
@@ -16,7 +16,9 @@ const VALIDATORS = 4;
 const [FOLLOWER, FAR_FOLLOWER] = [4, 5];
 
 function peerKey(node: number): PeerKey {
-  return toValidatorKey(keyOf(`node ${node}`));
+  const key = keyOf(`node ${node}`);
+  assert(isValidatorKey(key), "a peer key");
+  return key;
 }
 
 class Network extends MessageWorld {
@@ -62,7 +64,9 @@ class Network extends MessageWorld {
         status: async () => ({ isValidator: node < VALIDATORS, isCaughtUp: true }),
         request: async (to, body) => {
           const other = all.findIndex((it) => equalBytes(peerKey(it), to));
-          return down.has(other) || down.has(node) ? undefined : await this.node(other).servePeer(peerKey(node), body);
+          return down.has(other) || down.has(node)
+            ? undefined
+            : await this.node(other).servePeer(peerKey(node), body);
         },
       },
       now: () => this.ledger.now,
@@ -108,7 +112,10 @@ test("MS-5 followers relay requests, keep nothing, and cannot ask for copies", a
   expect(await network.node(0).servePeer(peerKey(FOLLOWER), sync)).toBeUndefined();
   expect(await network.node(0).servePeer(peerKey(1), sync)).toBeDefined();
   for (let node = 0; node < VALIDATORS; node++) network.down.add(node);
-  expect(await network.store(FAR_FOLLOWER, message)).toEqual({ kind: "refused", code: "MAILBOX_UNAVAILABLE" });
+  expect(await network.store(FAR_FOLLOWER, message)).toEqual({
+    kind: "refused",
+    code: "MAILBOX_UNAVAILABLE",
+  });
 });
 
 test("MS-5 a node with a nearly full disk refuses messages", async () => {

@@ -53,7 +53,11 @@ export class MessageWorld {
       ...{ keyNumber: this.keyNumber(from), sentAt: ledger.now, contentDigest: digest, boxDigest: digest },
       ...changes,
     };
-    return { header, signature: signerOf(`${from} ${header.keyNumber}`).sign(messageId(this.chain, header)), box };
+    return {
+      header,
+      signature: signerOf(`${from} ${header.keyNumber}`).sign(messageId(this.chain, header)),
+      box,
+    };
   }
 
   query(reader: string, changes: Partial<MailboxQuery> = {}): SignedQuery {

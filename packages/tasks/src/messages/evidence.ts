@@ -6,6 +6,7 @@ import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import { task } from "../runtime/task.ts";
 import { EVIDENCE_BYTES_MAX, EVIDENCE_ITEMS_MAX, type SignedPlaintext } from "./content.ts";
+import { readConversation } from "./conversations.ts";
 import { postMessage, readMessages } from "./mailbox.ts";
 
 /** An upper bound on an encoded header with its signature. */
@@ -54,7 +55,11 @@ export const showToArbiter = task({
     // The other party could otherwise send an item that is too large to pass on.
     const items = messages.filter((it) => it.body.kind !== "evidence");
     if (items.length === 0) throw new InputError("the order has no messages", "", "NOT_FOUND");
-    for (const part of inParts(items))
+    const earlier = await readConversation(client, { kind: "order", id: order }, to);
+    const shown = new Set(
+      earlier.flatMap((it) => (equalBytes(it.header.to, to) ? it.shown : [])).map((it) => it.id),
+    );
+    for (const part of inParts(items.filter((it) => !shown.has(it.id))))
       await postMessage(client, {
         topic: { kind: "order", id: order },
         to,
