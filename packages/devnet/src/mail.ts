@@ -12,7 +12,7 @@ const MAILS_MAX = 200;
 const MAIL_BYTES_MAX = 262_144;
 const REFRESH_SECONDS = 3;
 
-export interface DevnetMail {
+interface DevnetMail {
   readonly to: string;
   readonly subject: string;
   readonly text: string;

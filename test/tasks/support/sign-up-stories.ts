@@ -9,7 +9,7 @@ import { People } from "@touchmark/integrations";
 import { participants } from "@touchmark/state";
 import * as identity from "@touchmark/tasks/identity";
 import { expect, onTestFinished } from "vitest";
-import { emailedCode, mailTo } from "../../support/mail.ts";
+import { emailedCode, mailTo } from "@touchmark/devnet";
 import { storyScope } from "./network.ts";
 import type { Story } from "./story.ts";
 

@@ -1,4 +1,3 @@
-import { must } from "@touchmark/core";
 import { designVersions } from "../../records/designs.ts";
 import { attachments, files } from "../../records/files.ts";
 import { licences } from "../../records/licences.ts";
@@ -16,7 +15,8 @@ export function jobRequirement(state: StateView, { purchase, terms, licence }: O
   if (terms.kit !== undefined) return "the order names machine settings";
   // A job without lots would satisfy every standard for lots.
   if (terms.lotStandards.length > 0) return "the order requires certified material";
-  const { requiredSteps, materials } = must(state.get(designVersions, terms.version), "the version of an order");
+  // A client calls this with the entries that it has proven so far.
+  const { requiredSteps = [], materials = [] } = state.get(designVersions, terms.version) ?? {};
   if (requiredSteps.length > 0) return "the design requires process steps that a machine records";
   const isListed = materials.some((it) => lowerCase(it.class) === lowerCase(purchase.material));
   if (materials.length > 0 && !isListed) return "the design does not list the ordered material";
