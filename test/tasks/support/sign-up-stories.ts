@@ -156,8 +156,8 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     const server = await identity.chooseRegistrarServer(registrar, "customer");
     const sent = await identity.sendEmailCode(registrar, server, EMAIL);
     const confirmation = { ...sent, code: await emailedCode(story.actors, EMAIL) };
-    const apply = (signer: AsyncSigner) =>
-      identity.signUp(registrar, { name: NAME, country: "DE", server, confirmation, signer });
+    const apply = (key: AsyncSigner) =>
+      identity.signUp(registrar, { name: NAME, country: "DE", server, confirmation, signer: key });
     await expect(apply(await story.actors.signer("cy"))).rejects.toMatchObject({ code: "KEY_USED" });
     const signer = signerOf(newKey());
     const account = must(await apply(signer), "an account");

@@ -92,7 +92,7 @@ export class Passkeys {
     const parts = Buffer.from(signed, "base64url")
       .toString("hex")
       .match(new RegExp(`.{${2 * CHALLENGE_BYTES}}`, "g"));
-    const own = parts?.find((it) => (this.challenges.get(it) ?? 0) >= nowMs);
+    const own = parts?.find((it) => (this.challenges.get(it) ?? Number.NEGATIVE_INFINITY) >= nowMs);
     return own !== undefined && this.challenges.delete(own);
   }
 }
