@@ -18,7 +18,7 @@ export async function startBankServer(story: Story): Promise<void> {
   const bank = { currency: "EUR", iban: ISSUER_IBAN, holder: "Issuer", inbox, outbox, "poll-interval": "1h" };
   const config = ConfigSection.parse(
     "bank.yaml",
-    JSON.stringify({ port: await claimPorts(), history: "none", bank }),
+    JSON.stringify({ port: (await claimPorts()) + 1, history: "none", bank }),
     "",
   );
   const plan = planServer(INTEGRATIONS, config, { nodeUrl: story.url, dataDirectory: directory });
