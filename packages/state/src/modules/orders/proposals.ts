@@ -79,6 +79,10 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   // Payments to third parties (`lines`) can always change, because none is paid until the order ships.
   const changesFee = change.inspectionFee !== before.inspectionFee;
   check(!(order.isInspectionPaid && changesFee), "ALREADY_PAID");
+  // A-15: such a payment leaves the escrow before settlement, so no ruling could refund it.
+  check(order.purchase === undefined || change.lines.length === 0, "WRONG_STATUS", {
+    reason: "a rate-card order has no payments to third parties",
+  });
   checkTerms(ctx, terms);
   const missing = unplannedUnits(ctx, { ...order, terms });
   if (missing < 0) refuse("QUANTITY_EXCEEDED", { missing });

@@ -1,5 +1,14 @@
 /** A-13: publishing, changing and withdrawing rate cards. Existing orders never change with their card. */
-import { Amount, addNanos, Duration, type Id, type Nanos, optional } from "@touchmark/core";
+import {
+  Amount,
+  addNanos,
+  DAY,
+  Duration,
+  durationToText,
+  type Id,
+  type Nanos,
+  optional,
+} from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -11,6 +20,9 @@ import { type RateCard, rateCardFields, rateCardId, rateCards } from "../../reco
 import { isOwnBackup } from "../identity/arbiters.ts";
 import { closeObject, openObject, requireIndependent, requireRole } from "../identity/guards.ts";
 import { checkConditions, requireRosterArbiters } from "./placement.ts";
+
+/** The buyer does not negotiate the terms, and gets no refund from an idle maker until this period ends. */
+const GRACE_PERIOD_MAX = Duration.of(30n * DAY);
 
 const cardFields = { card: rateCardId, maker: acct, revision: countSchema } as const;
 const cardSet = event("rateCard.published", 2300, cardFields, "public");
@@ -60,6 +72,10 @@ function checkCard(ctx: Context, card: RateCard): void {
   });
   check(terms.acceptWithin > 0n && terms.acceptWithin <= leadTime, "DEADLINE_OUT_OF_BOUNDS", {
     reason: "the time to accept must be above zero and at most the lead time",
+  });
+  check(terms.lateMax <= GRACE_PERIOD_MAX, "DEADLINE_OUT_OF_BOUNDS", {
+    field: "lateMax",
+    max: durationToText(GRACE_PERIOD_MAX),
   });
   for (const { transitTime } of zones) checkConditions(ctx, standardTermsOf(card, transitTime, ctx.now));
   requireRosterArbiters(ctx, terms);

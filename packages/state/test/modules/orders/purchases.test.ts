@@ -49,6 +49,12 @@ describe("rate cards", () => {
     ]);
   });
 
+  test("A-13 a card cannot lock a buyer's money with a long grace period", () => {
+    const it = new PurchaseFixture();
+    const codes = [30, 31].map((count) => it.code("Mia", it.cardOp({}, { lateMax: days(count) })));
+    expect(codes).toEqual(["ok", "DEADLINE_OUT_OF_BOUNDS"]);
+  });
+
   test("A-13 a maker cannot avoid the fund's share with an arbitrary tax rate", () => {
     const it = new PurchaseFixture();
     const encodeWith = (taxBps: number) => () => encode(registry.operationSchema, it.cardOp({ taxBps }));
@@ -216,6 +222,17 @@ describe("shipping and tax", () => {
     it.amendQuantity(order, 1);
     expect(it.held("Cy")).toEqual([2_500 + 475 + 600]);
     it.expectInvariants();
+  });
+
+  test("A-15 an amendment cannot move the price into a payment that leaves the escrow on shipping", () => {
+    const it = new PurchaseFixture();
+    const order = it.bought();
+    const { qty, dueAt, lateMax, inspectionFee, configDigest } = it.terms(order);
+    const lines = [{ payee: it.ledger.id("Mia"), amount: amount(3_000), when: "shipped" }];
+    const terms = { qty, unitPrice: amount(500), dueAt, lateMax, inspectionFee, lines, configDigest };
+    const proposal = { kind: "amend", terms };
+    it.mustSend("Mia", { kind: "order.propose", order, proposal });
+    expect(it.code("Cy", { kind: "order.approve", order, proposal })).toBe("WRONG_STATUS");
   });
 
   test("A-16 shipping and tax neither secure nor repay an advance", () => {
