@@ -118,7 +118,8 @@ test("an interrupted publication resumes, and reveals the file's digest only aft
   }
   const { design, version } = await createDesign(await clientOf("ada", durable), input);
   expect(await observer.require(designs, design)).toMatchObject({ seq: 1 });
-  expect(await usageOf("ada")).toEqual({ open: before.open + 1, bytes: before.bytes + 2 * 65_536 });
+  // The design file, its catalogue entry and its rendered picture are each stored once.
+  expect(await usageOf("ada")).toEqual({ open: before.open + 1, bytes: before.bytes + 3 * 65_536 });
   const copy = join(directory, "strut-copy.stl");
   await as("mia", "file", "download", "strut", "--out", copy);
   expect(readFileSync(copy)).toEqual(content);
