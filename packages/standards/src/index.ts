@@ -46,4 +46,5 @@ export { recordUri } from "./record-uri.ts";
 export type { Charge, LedgerParty } from "./ubl/charge.ts";
 export { ublInvoice } from "./ubl/invoice.ts";
 export { type Parties, parseParties } from "./ubl/parties.ts";
+export { totalsOf } from "./ubl/totals.ts";
 export { childAt, descendants, malformedInput, parseXml, type XmlElement } from "./xml/xml-document.ts";

@@ -2,11 +2,11 @@
 
 import { DAY, idToText } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
+import { totalsOf } from "@touchmark/standards";
 import { type Keyspace, PAY_IN_FULL } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/finance";
 import { expect, test } from "vitest";
-import { totalsOf } from "../../../packages/standards/src/ubl/totals.ts";
 import {
   FinanceFixture,
   NET_60,

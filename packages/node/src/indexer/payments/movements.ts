@@ -98,17 +98,15 @@ const settlement: PaymentsOf = (it, state) => {
   // Under payment terms, the maker's share moves when the invoice is paid.
   const earned = it.each("invoice").length > 0 ? 0 : it.number("earned");
   const price = earned + it.number("fund") + it.number("royalties") + it.number("kitFee");
-  const charges = it
-    .each("charges")
-    .flatMap((amounts) =>
-      (["shipping", "tax"] as const).map((reason) => ({
-        ...order,
-        reason,
-        from: buyer,
-        to: maker,
-        amount: amounts.number(reason),
-      })),
-    );
+  const charges = it.each("charges").flatMap((amounts) =>
+    (["shipping", "tax"] as const).map((reason) => ({
+      ...order,
+      reason,
+      from: buyer,
+      to: maker,
+      amount: amounts.number(reason),
+    })),
+  );
   return [
     { ...order, reason: "order", from: buyer, amount: price },
     { ...order, reason: "order", to: maker, amount: earned },

@@ -40,7 +40,7 @@ describe("rate cards", () => {
       it.cardOp({}, { window: days(1) }),
       it.cardOp({ leadTime: days(720) }),
       it.cardOp({}, { arbiter: it.ledger.id("Max") }),
-      it.cardOp({ currency: "XXX" }),
+      it.cardOp({ currency: "CHF" }),
     ];
     expect(cards.map((op) => it.code("Mia", op))).toEqual([
       ...["DUPLICATE", "DUPLICATE", "INVALID_BOUNDS", "INVALID_BOUNDS"],
