@@ -187,7 +187,7 @@ async function confirmPurchase(
 export function purchaseTerms({ terms }: RateCard): readonly string[] {
   return [
     `You get everything back if the maker does not accept within ${durationInWords(terms.acceptWithin)}.`,
-    `The maker is paid after delivery. You then have ${durationInWords(terms.window)} to report a problem.`,
+    "The maker is paid when you confirm delivery, or when your time to report a problem has passed.",
     ...(terms.arbiterFee > 0
       ? ["The deposit comes back to you, unless an arbiter decides a dispute against you."]
       : []),

@@ -3,7 +3,15 @@ export * from "./fulfilment.ts";
 export * from "./goods.ts";
 export * from "./market.ts";
 export * from "./price-check.ts";
-export { type Choice, type Part, type PartSize, priceLines, type Quote, quote } from "./quote.ts";
+export {
+  type Choice,
+  distanceToMaker,
+  type Part,
+  type PartSize,
+  priceLines,
+  type Quote,
+  quote,
+} from "./quote.ts";
 export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
 export * from "./reviews.ts";

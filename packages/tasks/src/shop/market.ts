@@ -1,4 +1,4 @@
-/** Compares makers. The node lists the rate cards, and learns nothing about the part or the buyer's choices. */
+/** Compares makers. No request carries the part or the buyer's choices. The node sees only which cards are proven. */
 import { PAGE_MAX } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { bytesToKey, compareBytes, equalBytes, type Id } from "@touchmark/core";

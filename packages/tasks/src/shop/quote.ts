@@ -137,10 +137,14 @@ function chooseMaterial(card: RateCard, part: Part, { material, colour }: Choice
   return cheapest ?? (named.length === 0 ? "material" : "colour");
 }
 
+export function distanceToMaker({ location: { latitude, longitude } }: RateCard, from: Position): number {
+  return distanceKm(from, { latitude: latitude / COORDINATE_SCALE, longitude: longitude / COORDINATE_SCALE });
+}
+
 /** The maker receives at least its rates, because the royalty and the fund's share are added on top. */
 export function quote(card: RateCard, part: Part, choice: Choice): Quote | NoQuote {
   const none = (reason: Obstacle): NoQuote => ({ kind: "none", reason });
-  const { currency, taxBps, location } = card;
+  const { currency, taxBps } = card;
   const { qty, position } = choice;
   if (card.status !== "ACTIVE") return none("withdrawn");
   if (part.royalty !== undefined && part.royalty.currency !== currency) return none("currency");
@@ -161,10 +165,6 @@ export function quote(card: RateCard, part: Part, choice: Choice): Quote | NoQuo
   const [royalty, fund] = [Amount.of(Number(royalties)), bpsOf(gross, part.fundBps)];
   const { shipping, tax } = chargesOf({ qty, unitPrice, charges: { shipping: zone.price, taxBps } });
   const total = Amount.of(gross + shipping + tax);
-  const workshop = {
-    latitude: location.latitude / COORDINATE_SCALE,
-    longitude: location.longitude / COORDINATE_SCALE,
-  };
   return {
     kind: "quote",
     currency,
@@ -176,7 +176,7 @@ export function quote(card: RateCard, part: Part, choice: Choice): Quote | NoQuo
     dueNow: Amount.of(total + deposit),
     unitPrice,
     deliveryTime: Duration.of(card.leadTime + zone.transitTime),
-    distanceKm: position && distanceKm(position, workshop),
+    distanceKm: position && distanceToMaker(card, position),
   };
 }
 

@@ -5,7 +5,6 @@ import { Box, Search, SearchX, Upload, X } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
-import { ListingNote } from "../records/own-records.tsx";
 import { CountryField } from "../shop/destination.tsx";
 import { ResumeNotice } from "../shop/resume-notice.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
@@ -92,7 +91,6 @@ export function CataloguePage() {
               />
             )}
             <Pager next={next} />
-            {items.length > 0 && <ListingNote isComplete />}
           </>
         )}
       </Loaded>

@@ -107,7 +107,7 @@ export function BuyCard({ prices, onBuy }: BuyProps) {
             Buy now
           </Button>
           <p class="with-icon muted small">
-            <ShieldCheck size={16} /> The maker is paid only after delivery.
+            <ShieldCheck size={16} /> Your payment is held until delivery.
           </p>
         </>
       )}

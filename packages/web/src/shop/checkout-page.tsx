@@ -138,7 +138,14 @@ function CheckoutForm({ checkout, place }: CheckoutProps & { readonly place: Pla
   };
   return (
     <div class="with-aside checkout">
-      <Card title="Your order">
+      <Card
+        title="Your order"
+        actions={
+          <Button small variant="quiet" onClick={deleteCheckout}>
+            Discard
+          </Button>
+        }
+      >
         <CheckoutGoods checkout={checkout} />
         <Loaded load={load}>{(it) => <CheckoutPrice price={it} />}</Loaded>
       </Card>

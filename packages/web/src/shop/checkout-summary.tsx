@@ -50,11 +50,12 @@ export function CheckoutPrice({ price }: { readonly price: MakerQuote }) {
   return (
     <>
       <p class="small">
-        Made by <ParticipantName id={card.maker} /> in <bdi>{card.location.town}</bdi>. Arrives by{" "}
+        Made by <ParticipantName id={card.maker} /> in <bdi>{card.location.town}</bdi>
+        <br />
+        Arrives by{" "}
         <strong>
           <DeliveryDate after={price.deliveryTime} />
         </strong>
-        .
       </p>
       <dl class="price-lines">
         {priceLines(price).map((it) => line(it.label, it.amount))}

@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
 import type { Rating as RatingRecord } from "@touchmark/state";
-import { averageStars, loadRatings, type MakerQuote } from "@touchmark/tasks/shop";
+import { averageStars, distanceToMaker, loadRatings, type MakerQuote } from "@touchmark/tasks/shop";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
 import { countryName } from "../identity/countries.ts";
@@ -15,7 +15,7 @@ import { Loading } from "../ui/states.tsx";
 import { formatCount } from "../ui/text.ts";
 import type { BuyProps } from "./buy-card.tsx";
 import { DeliveryDate } from "./delivery-date.tsx";
-import { TownField } from "./destination.tsx";
+import { TownField, useOrigin } from "./destination.tsx";
 
 const SORTS = [
   { value: "total", label: "Lowest price" },
@@ -57,9 +57,9 @@ function MakerRow({
         </p>
         <p class="muted small">
           <bdi>{card.location.town}</bdi>, {countryName(card.location.country)}
-          {distanceKm !== undefined && <span class="number"> · {formatCount(distanceKm)} km</span>}
         </p>
         <p class="muted small">
+          {distanceKm !== undefined && `${formatCount(distanceKm)} km away · `}
           <bdi>{card.process}</bdi>
         </p>
       </div>
@@ -90,7 +90,12 @@ function MakerRow({
 /** Every maker's price for the buyer's choices. `BuyCard` explains why there is none. */
 export function MakerList({ prices: { quotes, qty, materials }, onBuy }: BuyProps) {
   const [sort, setSort] = useState<Sort>("total");
-  const found = valueOfLoad(quotes);
+  // The towns load after the prices, which must not wait for them.
+  const origin = useOrigin();
+  const found = valueOfLoad(quotes)?.map((it) => ({
+    ...it,
+    distanceKm: origin && distanceToMaker(it.card, origin),
+  }));
   const makers = sort === "rating" ? (found ?? []).map((it) => it.card.maker) : [];
   const makersText = makers.map((it) => idToText("acct", it)).join();
   const ratings = valueOfLoad(useRead((client) => loadRatings(client, makers), [makersText]));

@@ -42,11 +42,11 @@ export function useStartCheckout(goods: Checkout["goods"], file?: File) {
       showToast("Finish your previous order first.", "warning");
       return route("/checkout");
     }
-    const { country, town } = destination.value;
+    const { country } = destination.value;
     const address =
       earlier?.address.country === country
         ? earlier.address
-        : { name: "", street: "", postcode: "", town, country };
+        : { name: "", street: "", postcode: "", town: "", country };
     const id = bytesToHex(crypto.getRandomValues(new Uint8Array(ID_BYTES)));
     await saveCheckout({ id, startedAt: Date.now(), goods, card, material, colour, qty, address }, file);
     route("/checkout");

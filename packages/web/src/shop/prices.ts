@@ -11,7 +11,7 @@ import {
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
 import { type Load, useLoad } from "../network/use-load.ts";
-import { destination, useOrigin } from "./destination.tsx";
+import { destination } from "./destination.tsx";
 
 export function useMarket(): Load<Market> {
   return useRead((client) => Market.load(client));
@@ -39,13 +39,13 @@ export interface Prices {
 /** `part` must keep its identity between renders. */
 export function usePrices(market: Market, part: MarketPart): Prices {
   const [entered, setEntered] = useState<Options>({ material: "", colour: "", qty: "1" });
-  const [{ country }, position] = [destination.value, useOrigin()];
+  const { country } = destination.value;
   const materials = market.materials(part, country);
   const material = materials.find((it) => it.name === entered.material) ?? materials[0];
   const colour = material?.colours.find((it) => it === entered.colour) ?? material?.colours[0];
   const number = /^\d+$/.test(entered.qty.trim()) ? Number(entered.qty) : 0;
   const qty = number >= 1 && number <= ORDER_UNITS_MAX ? number : undefined;
-  const choice = { qty: qty ?? 1, country, material: material?.name, colour, position };
+  const choice = { qty: qty ?? 1, country, material: material?.name, colour };
   return {
     materials,
     options: { material: material?.name ?? "", colour: colour ?? "", qty: entered.qty },
