@@ -70,7 +70,7 @@ taskStories("shop", {
     expect(await readTracking(cy, id)).toMatchObject({ carrier: "DHL", number: "00340434161094042557" });
     expect(await story.example(shop.receivePurchase)).toMatchObject({ status: "SETTLED" });
     expect(await changes()).toEqual({ ada: 200 });
-    expect(await story.run("unit verify WHEEL-HUB-2 --as cy")).toContain("by its own declaration");
+    expect(await story.run("unit thread WHEEL-HUB-2 --as cy")).toContain("by its own declaration");
   },
 
   async "a maker is warned of a low price, finds a false size and leaves, and a buyer reports a lost parcel"(

@@ -24,7 +24,6 @@ const HINGE = {
   policy: "licensed",
   tags: ["hinge", "furniture", "spare-part"],
   remixBps: 3_333,
-  steps: ["print"],
 } as const;
 
 function specification(lengthMm: number, mass: string) {

@@ -68,7 +68,8 @@ async function requirePurchase(
 
 /** J-7: why the order needs a job on a registered machine. Undefined if its maker can mark it as made. */
 export function whyJobIsRequired(client: TaskClient, order: Order): Promise<string | undefined> {
-  return withProvenState(client, (state) => jobRequirement(state, order));
+  // The file of a buyer's own part is private until the order is accepted.
+  return withProvenState(client, (state) => jobRequirement(state, order), { isDenialAbsent: true });
 }
 
 /** What the maker receives if it ships on time, with shipping and the tax that it must pass on. */

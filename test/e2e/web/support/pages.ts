@@ -73,6 +73,8 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
   mia: [
     "/assemblies",
     "/workshop",
+    "/workshop/rate-card",
+    "/workshop/rate-card/:card",
     "/workshop/materials",
     "/workshop/seals",
     "/workshop/offers",
@@ -171,6 +173,7 @@ function recordsFor(actors: Actors, cy: TaskClient, order: Found<"ordr", Order>)
       });
       return idToText("rcll", recall);
     },
+    card: () => "new",
     financedOrder: async () => (await financedOrder(version, actors)).financedOrder,
     invoice: async () => (await financedOrder(version, actors)).invoice,
     height: async () => `${(await block()).height}`,
