@@ -14,8 +14,8 @@ import {
   toJson,
   utf8ToBytes,
 } from "@touchmark/core";
-import { designVersions, messageKeys, rateCards } from "@touchmark/state";
-import { memoryStore, resolve, TaskClient } from "@touchmark/tasks";
+import { designVersions, messageKeys, orders, rateCards } from "@touchmark/state";
+import { memoryStore, participantName, resolve, TaskClient } from "@touchmark/tasks";
 import * as messages from "@touchmark/tasks/messages";
 import { revealBid } from "@touchmark/tasks/trade";
 import { expect } from "vitest";
@@ -214,7 +214,9 @@ taskStories("messages", {
     story,
   ) {
     await openShop(story);
-    const [cy, arbiter, order] = [await story.as("cy"), await story.as("arbiter"), await place(story)];
+    const [cy, order] = [await story.as("cy"), await place(story)];
+    const arbiterName = await participantName(cy, (await cy.require(orders, order.id)).terms.arbiter);
+    const arbiter = await story.as(arbiterName);
     await messages.sendAddress(cy, order.id, HOME, SALT);
     await story.run(`order accept ${order.text} --as mia`);
     await say(story, `"It will be black." --order ${order.text} --as mia`);
@@ -231,7 +233,7 @@ taskStories("messages", {
     await story.example(messages.showToArbiter);
     await story.run(`message disclose ${order.text} --as cy`);
     expect(await readMessages(arbiter, { kinds: ["order"] })).toHaveLength(1);
-    const shown = await story.run(`message show --order ${order.text} --as arbiter`);
+    const shown = await story.run(`message show --order ${order.text} --as ${arbiterName}`);
     expect(shown).toMatch(
       /verified signatures: 3\..*as in the order.*Torstr\. 1.*mia to cy\n.*It will be black\./s,
     );
@@ -253,7 +255,7 @@ taskStories("messages", {
       rejected: 1,
     });
 
-    await story.run(`order rule ${order.text} --refund 25% --reason "Wrong colour" --as arbiter`);
+    await story.run(`order rule ${order.text} --refund 25% --reason "Wrong colour" --as ${arbiterName}`);
     story.advance("30d");
     story.advance("179d");
     await say(story, `Thanks --order ${order.text} --as cy`);

@@ -46,7 +46,10 @@ test("MS-11 an empty browser has the machine key, and a restored chip leaves the
   onTestFinished(async () => void (await retireMachine(max, { machine })));
   await goTo(first, "/workshop/seals");
   await button(first, "Load chip files").click();
-  await first.getByLabel("Chip files").setInputFiles(upload("chip.json", JSON.stringify(record())));
+  await first
+    .getByRole("dialog")
+    .getByLabel("Chip files")
+    .setInputFiles(upload("chip.json", JSON.stringify(record())));
   await button(first.getByRole("dialog"), "Load").click();
   await first.getByText(record().uid).waitFor();
 

@@ -25,6 +25,7 @@ import {
   type Delegation,
   registry,
   roleCovers,
+  type StaffRole,
 } from "@touchmark/state";
 import { jsonBytesMax, schemaBody } from "../declaration/body.ts";
 import { jsonResponse, post } from "../declaration/endpoint.ts";
@@ -102,9 +103,13 @@ export function isOrderTopic(kind: Topic["kind"]): boolean {
   return kind === "order" || kind === "address";
 }
 
+export function staffHandlesOrders(role: StaffRole): boolean {
+  return roleCovers(role, "order.note");
+}
+
 /** MS-12: whether the delegation opens the delegator's order conversations. */
 export function coversOrderMessages({ ops, objects, staff }: Delegation): boolean {
-  if (staff !== undefined) return roleCovers(staff.role, "order.note");
+  if (staff !== undefined) return staffHandlesOrders(staff.role);
   return objects === undefined && ops.includes(registry.operation("order.note").number);
 }
 

@@ -82,6 +82,9 @@ function Sections({ id, record }: ParticipantView) {
         ]}
       />
       {roles.includes("maker") && <MakerReviews maker={id} />}
+      {roles.includes("maker") && me?.idText !== idToText("acct", id) && (
+        <Conversation subject={{ kind: "enquiry" }} peer={id} title="Ask this maker" />
+      )}
       <Loaded load={profile}>
         {(it) =>
           it === undefined ? (
@@ -112,9 +115,6 @@ function Sections({ id, record }: ParticipantView) {
           )
         }
       </Loaded>
-      {roles.includes("maker") && me?.idText !== idToText("acct", id) && (
-        <Conversation subject={{ kind: "enquiry" }} peer={id} title="Ask this maker" />
-      )}
       <Designs id={id} isDesigner={roles.includes("designer")} />
     </>
   );
