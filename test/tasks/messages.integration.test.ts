@@ -17,10 +17,9 @@ import {
 import { designVersions, messageKeys, orders, rateCards } from "@touchmark/state";
 import { memoryStore, participantName, resolve, TaskClient } from "@touchmark/tasks";
 import * as messages from "@touchmark/tasks/messages";
+import { listEnvelopes, postMessage, readMessages, sealMessage } from "@touchmark/tasks/messages";
 import { revealBid } from "@touchmark/tasks/trade";
-import { expect } from "vitest";
-import { sealMessage } from "../../packages/tasks/src/messages/envelopes.ts";
-import { listEnvelopes, postMessage, readMessages } from "../../packages/tasks/src/messages/mailbox.ts";
+import { describe, expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
 
 const HOME = { name: "Cy Young", street: "Torstr. 1", postcode: "10119", town: "Berlin", country: "DE" };
@@ -90,7 +89,7 @@ async function say(story: Story, line: string): Promise<void> {
   await story.run(`message send ${line}`);
 }
 
-taskStories("messages", {
+const STORIES: Parameters<typeof taskStories>[1] = {
   async "a customer asks a maker, who answers and blocks it"(story) {
     expect(await story.failure("message send Hello --to otto --as cy")).toContain(
       "otto cannot receive messages yet",
@@ -332,4 +331,7 @@ taskStories("messages", {
       code: "MESSAGE_DENIED",
     });
   },
-});
+};
+
+describe("MS-4 MS-9 MS-10 MS-12 conversations, addresses, evidence and staff", () =>
+  taskStories("messages", STORIES));

@@ -15,6 +15,7 @@ import { balances, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { ROUTES } from "../../src/api/routes/table.ts";
 import { keyOf } from "../execution/test-chain.ts";
+import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../messages/support.ts";
 import { type Doc, schemaErrors } from "./json-schema.ts";
 import { call, EUR, hexTxid, payment, startNode, type TestNode, txidOf } from "./node.ts";
 
@@ -221,6 +222,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       `/v1/designs/${idToText("dsgn", toId("dsgn", new Uint8Array(20)))}/offer`,
       404,
     ),
+    { route: "POST /v1/messages", path: "/v1/messages", status: 403, body: UNSIGNED_MESSAGE },
+    { route: "POST /v1/messages/query", path: "/v1/messages/query", status: 403, body: UNSIGNED_QUERY },
     get("/v1/files/{id}/content", `${unknownFile}/content`, 404),
     get("/v1/files/{id}/copies", `${unknownFile}/copies`, 404),
     {

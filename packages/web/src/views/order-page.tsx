@@ -12,6 +12,7 @@ import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { OrderExport, OrderFinance } from "../finance/order-finance.tsx";
+import { Conversation } from "../messages/conversation.tsx";
 import { ProductionPanel } from "../production/production-panel.tsx";
 import { PurchasePage } from "../purchases/purchase-page.tsx";
 import { DesignLine } from "../records/design-image.tsx";
@@ -186,6 +187,12 @@ function LoadedOrder({ view }: { readonly view: OrderView }) {
   return (
     <Page title={title} badge={<OrderBadge status={order.status} />} description={description} back={BACK}>
       {record}
+      {view.party !== undefined && (
+        <Conversation
+          subject={view.id}
+          others={isBuyerOrMaker(view) ? [] : [order.terms.buyer, order.terms.maker]}
+        />
+      )}
     </Page>
   );
 }

@@ -12,6 +12,7 @@ import {
   publicUnits,
   storeKey,
 } from "@touchmark/state";
+import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../../../../packages/node/test/messages/support.ts";
 import { DESIGN_PRICE, idOf, OPERATOR, PAYMENT, type World } from "./access-world.ts";
 
 /** The HTTP status, or `without` for a 200 whose body lacks the case's `evidence`. */
@@ -296,6 +297,9 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       caseOf(PARTY_RECORD, `${encrypted}/content`, { evidence: "age-encryption.org" }),
     ],
     ["GET /v1/files/{id}/copies", caseOf(PARTY_RECORD, `${encrypted}/copies`, { evidence: "copies" })],
+    // MS-8: only the signature counts, so neither a token nor an API key gives access.
+    ["POST /v1/messages", caseOf([403, 403, 403, 403], "/v1/messages", post(UNSIGNED_MESSAGE))],
+    ["POST /v1/messages/query", caseOf([403, 403, 403, 403], "/v1/messages/query", post(UNSIGNED_QUERY))],
     // Only the chunk's signature counts, and this one is invalid.
     [
       "POST /v1/files/{id}/content",

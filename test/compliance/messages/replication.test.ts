@@ -4,11 +4,14 @@ import type { Envelope } from "@touchmark/api";
 import { isValidatorKey, type PeerKey } from "@touchmark/consensus";
 import { assert, encode, equalBytes, Height, must } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
-import { keyOf } from "../../../state/test/support/parties.ts";
-import { messageRequest } from "../../src/messages/message-protocol.ts";
-import { MessageService } from "../../src/messages/message-service.ts";
-import { copyMessages, MessageStore } from "../../src/messages/message-store.ts";
-import { temporaryDirectory } from "../execution/threads.ts";
+import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
+import {
+  copyMessages,
+  MessageService,
+  MessageStore,
+  messageRequest,
+} from "../../../packages/node/test/messages/support.ts";
+import { keyOf } from "../../../packages/state/test/support/parties.ts";
 import { MessageWorld, RETENTION } from "./world.ts";
 
 const VALIDATORS = 4;

@@ -12,12 +12,11 @@ import {
 import { DAY, Duration, must, utf8ToBytes } from "@touchmark/core";
 import { messageKeys } from "@touchmark/state";
 import { onTestFinished } from "vitest";
-import { messageKey, sendOk } from "../../../state/test/modules/identity/world.ts";
-import { Ledger } from "../../../state/test/support/ledger.ts";
-import { signerOf } from "../../../state/test/support/parties.ts";
-import { Mailboxes, MESSAGE_QUOTAS } from "../../src/messages/mailboxes.ts";
-import { MessageStore } from "../../src/messages/message-store.ts";
-import { temporaryDirectory } from "../execution/threads.ts";
+import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
+import { Mailboxes, MESSAGE_QUOTAS, MessageStore } from "../../../packages/node/test/messages/support.ts";
+import { messageKey, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
+import { Ledger } from "../../../packages/state/test/support/ledger.ts";
+import { signerOf } from "../../../packages/state/test/support/parties.ts";
 
 export const RETENTION = Duration.of(180n * DAY);
 const ENQUIRY: Topic = { kind: "enquiry" };

@@ -1,10 +1,10 @@
 import { MAILBOX_PAGE_MAX, messageId } from "@touchmark/api";
 import { DAY, HOUR, MINUTE, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { messageKey, rotation, sendOk } from "../../../state/test/modules/identity/world.ts";
-import { plantAccount } from "../../../state/test/support/accounts.ts";
-import { digestOf } from "../../../state/test/support/parties.ts";
-import { sizeOf } from "../../src/messages/message-store.ts";
+import { sizeOf } from "../../../packages/node/test/messages/support.ts";
+import { messageKey, rotation, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
+import { plantAccount } from "../../../packages/state/test/support/accounts.ts";
+import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { MessageWorld, RETENTION } from "./world.ts";
 
 const SECRET = { topic: { kind: "secret", id: digestOf("slot") } } as const;
