@@ -26,7 +26,6 @@ const importCommand = databaseCommand("integrations bank import <files...>", {
 const reviewCommand = databaseCommand("integrations bank review", {
   summary: "List the bank entries that need your decision",
   examples: ["integrations bank review --as bank"],
-  csv: true,
 }).onOpen(({ cli, db, library }) => {
   const rows = library.BankStore.existing(db)
     .entries("review")
@@ -46,7 +45,7 @@ const reviewCommand = databaseCommand("integrations bank review", {
   const reasons = Object.entries(library.REVIEW_REASONS).filter(([name]) =>
     rows.some((it) => it.reason === name),
   );
-  if (!cli.session.isCsv) cli.out.note(...reasons.map(([name, text]) => `${name}: ${text}`));
+  cli.out.note(...reasons.map(([name, text]) => `${name}: ${text}`));
 });
 
 const assignCommand = databaseCommand("integrations bank assign <entry> <participant>", {

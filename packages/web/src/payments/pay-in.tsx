@@ -29,7 +29,7 @@ function QrCode({ text }: { readonly text: string }) {
         <rect width={size} height={size} fill="#fff" />
         <path d={path} fill="#000" shape-rendering="crispEdges" />
       </svg>
-      <figcaption class="muted small">Scan with your banking app</figcaption>
+      <figcaption class="muted small">Scan in a banking app</figcaption>
     </figure>
   );
 }
@@ -109,10 +109,10 @@ function Progress({ currency, amount, onFunded }: PayInProps) {
 export function PayIn({ currency, amount, onFunded }: PayInProps) {
   return (
     <div class="stack pay-in">
+      <Progress key={`${currency} ${amount}`} currency={currency} amount={amount} onFunded={onFunded} />
       <Read read={(client) => readPayInInstructions(client, currency, amount)} inputs={[currency, amount]}>
         {(details) => <Instructions currency={currency} details={details} />}
       </Read>
-      <Progress key={`${currency} ${amount}`} currency={currency} amount={amount} onFunded={onFunded} />
     </div>
   );
 }

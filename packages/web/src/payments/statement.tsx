@@ -24,7 +24,7 @@ import "./payments.css";
 const REASONS: Readonly<Record<MovementReason, string>> = {
   transfer: "Transfer",
   hold: "Payment from a hold",
-  mint: "Credited by the issuer",
+  mint: "Money added",
   burn: "Withdrawn from circulation",
   redemption: "Withdrawn to your bank",
   order: "Order",

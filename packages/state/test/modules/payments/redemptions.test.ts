@@ -4,7 +4,7 @@ import { readValidatorSet, recoveryCount } from "../../../src/engine/validators.
 import { usageOf } from "../../../src/records/identity.ts";
 import { currencies, holds } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
-import { session } from "../../refusals/cases.ts";
+import { change, session } from "../../refusals/cases.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -36,6 +36,14 @@ test("BK-3 a session cannot withdraw, even if its scope lists the operation", ()
   expect(codeOf(ledger.send(session(ledger, "Cy", 524), { ...REDEEM, amount: amount(1) }))).toBe(
     "NOT_PERMITTED",
   );
+});
+
+test("BK-3 an admitted customer can receive money from the bank and withdraw it", () => {
+  const ledger = fundedLedger({});
+  change(ledger, "Cy", { status: "ADMITTED", memberSince: undefined });
+  const credit = { id: digestOf("credit"), payer: digestOf("iban") };
+  const mint = { kind: "currency.mint", currency: "EUR", to: ledger.id("Cy"), amount: amount(100), credit } as const;
+  expect([ledger.send("Iss", mint), ledger.send("Cy", REDEEM)].map(codeOf)).toEqual(["ok", "ok"]);
 });
 
 test("BK-3 a redemption that is not locked is refunded after its term and records a default", () => {
