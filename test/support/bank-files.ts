@@ -4,7 +4,7 @@ export const ISSUER_IBAN = "NL26VAYB8060476890";
 export const PAYER_IBAN = "DE02120300000000202051";
 export const PAYER_NAME = "Erika Mustermann";
 
-export interface DetailOptions {
+interface DetailOptions {
   readonly amount?: string;
   readonly text?: string;
   readonly paymentId?: string;

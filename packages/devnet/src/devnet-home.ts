@@ -142,6 +142,10 @@ export function webUrl(devnet: Pick<Devnet, "portBase">, index: number): string 
   return apiUrl(devnet, index).replace("127.0.0.1", "localhost");
 }
 
+export function testBankUrl(devnet: Pick<Devnet, "portBase">): string {
+  return `http://localhost:${servicePort(devnet, "testBank")}`;
+}
+
 export function mailViewerUrl(devnet: Pick<Devnet, "portBase">): string {
   return `http://localhost:${servicePort(devnet, "mailViewer")}`;
 }

@@ -18,6 +18,7 @@ export {
   nodeHome,
   openDevnet,
   openFollower,
+  testBankUrl,
   webUrl,
 } from "./devnet-home.ts";
 export { giveMoney } from "./faucet.ts";

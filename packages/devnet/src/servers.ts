@@ -76,13 +76,12 @@ export class DevnetServers {
 
   private async startIssuer(): Promise<void> {
     const port = servicePort(this.actors.devnet, "issuer");
-    const { TestBank } = await import("./test-bank/test-bank.ts");
-    const { serveTestBank } = await import("./test-bank/http.ts");
+    const { TestBank } = await import("./test-bank.ts");
+    const { serveTestBank } = await import("./test-bank-http.ts");
     const bank = new TestBank(this.actors);
     this.cleanups.push(() => bank.stop());
-    const { url, close } = await serveTestBank(bank, servicePort(this.actors.devnet, "testBank"));
-    this.cleanups.push(close);
-    await this.serve({ owner: "bank", port, sections: { bank: bank.issuerSettings(url) } });
+    this.cleanups.push(await serveTestBank(bank, servicePort(this.actors.devnet, "testBank")));
+    await this.serve({ owner: "bank", port, sections: { bank: bank.issuerSettings() } });
   }
 
   /** The data directory is the default of `touchmark integrations --as OWNER`, so those commands work on it. */

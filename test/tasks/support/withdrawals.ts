@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { ConfigSection, op } from "@touchmark/client";
 import { ZERO_DIGEST } from "@touchmark/core";
-import { INTEGRATIONS, planServer, startServer } from "../../../packages/integrations/src/index.ts";
+import { INTEGRATIONS, planServer, startServer } from "@touchmark/integrations";
 import { holds } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { onTestFinished } from "vitest";

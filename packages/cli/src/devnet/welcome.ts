@@ -2,7 +2,14 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { passportUrl } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
-import { apiUrl, type Devnet, listedParticipants, mailViewerUrl, webUrl } from "@touchmark/devnet";
+import {
+  apiUrl,
+  type Devnet,
+  listedParticipants,
+  mailViewerUrl,
+  testBankUrl,
+  webUrl,
+} from "@touchmark/devnet";
 import { Networks } from "../session/networks.ts";
 import type { Session } from "../session/session.ts";
 import { objectOf } from "../terminal/output.ts";
@@ -56,7 +63,9 @@ export function printWelcome(
     `  Marketplace  ${url}/`,
     ...(unit === undefined ? [] : [`  Passport     ${passportUrl(url, unit)}`]),
     `  Explorer     ${url}/explorer`,
-    ...(hasServers ? [`  Test mailbox ${mailViewerUrl(devnet)}/`] : []),
+    ...(hasServers
+      ? [`  Test mailbox ${mailViewerUrl(devnet)}/`, `  Test bank    ${testBankUrl(devnet)}/`]
+      : []),
   );
   if (devnet.access === "members")
     out.note("", "Private records need sign-in: pass --as NAME when you read.");

@@ -1,178 +1,41 @@
-/** The issuer's worker on an in-memory ledger, with real files and a real database. */
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** The parts of the bank feature that the tests in `test/compliance/bank` run against an in-memory ledger. */
 import { join } from "node:path";
-import { previewError } from "@touchmark/client";
-import { type Id, toId } from "@touchmark/core";
-import { holds, participants } from "@touchmark/state";
-import { payInReference, payoutDigest } from "@touchmark/tasks/payments";
-import { onTestFinished } from "vitest";
-import { ISSUER_IBAN, PAYER_IBAN, PAYER_NAME } from "../../../../test/support/bank-files.ts";
-import { readAll } from "../../../state/src/store/store.ts";
-import { createdId } from "../../../state/test/modules/identity/world.ts";
-import type { Ledger } from "../../../state/test/support/ledger.ts";
-import { amount, free, fundedLedger } from "../../../state/test/support/money.ts";
-import { digestOf } from "../../../state/test/support/parties.ts";
+import { type Id, ZERO_DIGEST } from "@touchmark/core";
+import { ISSUER_IBAN } from "../../../../test/support/bank-files.ts";
 import type { Bank } from "../../src/bank/bank.ts";
-import { shortEntryId } from "../../src/bank/entry.ts";
 import type { IssuerLedger } from "../../src/bank/ledger.ts";
 import { Outbox } from "../../src/bank/outbox.ts";
 import { BankStore } from "../../src/bank/store.ts";
 import { WithdrawalStore } from "../../src/bank/withdrawal-store.ts";
-import { applyEvent } from "../../src/bank/withdrawals.ts";
-import { BankWorker } from "../../src/bank/worker.ts";
 import { Database } from "../../src/server/database.ts";
+
+export { applyEvent } from "../../src/bank/withdrawals.ts";
+export { BankWorker } from "../../src/bank/worker.ts";
+export type { Bank, IssuerLedger };
 
 export const OWN_IBAN = "GB82WEST12345698765432";
 
-export class TestIssuer {
-  /** Mia starts with 100 EUR. */
-  ledger: Ledger = fundedLedger({ Mia: 10_000 });
-  readonly directory = mkdtempSync(join(tmpdir(), "touchmark-bank-"));
-  readonly logged: string[] = [];
-  /** Makes the next transaction end the pass, as a crash would. */
-  crash: "before" | "after" | undefined;
-  /** Replaces the next read of a hold, as a node with old state would. */
-  staleHold: Awaited<ReturnType<IssuerLedger["hold"]>>;
-  bank: Bank;
-  private worker: BankWorker;
-  private files = 0;
-
-  constructor() {
-    mkdirSync(this.path("inbox"));
-    this.bank = this.open();
-    this.worker = new BankWorker(this.bank);
-    onTestFinished(() => {
-      this.bank.store.db.close();
-      rmSync(this.directory, { recursive: true });
-    });
-  }
-
-  path(...names: readonly string[]): string {
-    return join(this.directory, ...names);
-  }
-
-  reference(name: string): string {
-    return payInReference(this.ledger.id(name));
-  }
-
-  free(name: string): number {
-    return free(this.ledger, name);
-  }
-
-  /** Puts the files into the inbox, and runs one pass of the worker. */
-  async run(...files: readonly string[]): Promise<void> {
-    for (const xml of files) writeFileSync(this.path("inbox", `${1_000 + this.files++}.xml`), xml);
-    const { store } = this.bank;
-    const events = this.ledger.blocks.flatMap((it) => it.receipts).flatMap((it) => it.events);
-    for (const event of events.slice(store.eventSeq)) applyEvent(this.bank, event, this.ledger.now);
-    store.eventSeq = events.length;
-    await this.worker.runOnce();
-  }
-
-  /** The reasons of the entries in the review queue. */
-  get review(): readonly (string | undefined)[] {
-    return this.bank.store.entries("review").map((it) => it.reason);
-  }
-
-  get reviewIds(): readonly string[] {
-    return this.bank.store.entries("review").map(shortEntryId);
-  }
-
-  /** Removes and returns the payment files, as the bank's software would. */
-  collect(): readonly string[] {
-    const names = readdirSync(this.path("outbox")).filter((it) => it.endsWith(".xml"));
-    const texts = names.map((it) => readFileSync(this.path("outbox", it), "utf8"));
-    for (const name of names) rmSync(this.path("outbox", name));
-    return texts;
-  }
-
-  /** Mia withdraws 40 EUR. `sender` tells the server the bank account. */
-  withdraw(sender = "Mia"): Id<"hold"> {
-    const payout = { salt: digestOf(`salt ${this.files++}`), holder: PAYER_NAME, iban: PAYER_IBAN };
-    const digest = payoutDigest("test", payout);
-    this.bank.withdrawals.addPayout(this.ledger.id(sender), digest, payout);
-    const receipt = this.ledger.send("Mia", {
-      kind: "pay.redeem",
-      currency: "EUR",
-      amount: amount(4_000),
-      payout: digest,
-    });
-    return toId("hold", createdId(receipt, "hold"));
-  }
-
-  backUp(): void {
-    this.restart(() => cpSync(this.path("data"), this.path("backup"), { recursive: true }));
-  }
-
-  restore(): void {
-    this.restart(() => cpSync(this.path("backup"), this.path("data"), { recursive: true }));
-  }
-
-  loseDatabase(): void {
-    this.restart(() => rmSync(this.path("data"), { recursive: true }));
-  }
-
-  /** The bytes of the database's files. */
-  get stored(): string {
-    return readdirSync(this.path("data"))
-      .map((it) => readFileSync(this.path("data", it), "latin1"))
-      .join("");
-  }
-
-  private restart(whileStopped: () => void): void {
-    this.bank.store.db.close();
-    whileStopped();
-    this.bank = this.open();
-    this.worker = new BankWorker(this.bank);
-  }
-
-  private open(): Bank {
-    const db = new Database(this.path("data"));
-    const [inbox, outbox] = [this.path("inbox"), this.path("outbox")];
-    const log = (message: string) => void this.logged.push(message);
-    return {
-      account: {
-        ...{
-          currency: "EUR",
-          code: "EUR",
-          decimals: 2,
-          holder: "Issuer",
-          iban: ISSUER_IBAN,
-          ownAccounts: [OWN_IBAN],
-        },
-        ...{ inbox, outbox, archive: undefined, pollMs: 0, testBank: undefined },
-      },
-      issuer: this.ledger.id("Iss"),
-      ledger: this.port(),
-      store: new BankStore(db, "EUR"),
-      withdrawals: new WithdrawalStore(db),
-      outbox: new Outbox(outbox),
-      secret: digestOf("secret"),
-      log: { info: log, warn: log },
-    };
-  }
-
-  private port(): IssuerLedger {
-    const ids = () => Promise.resolve([...readAll(this.ledger.store, participants)].map(([id]) => id));
-    return {
-      get: (space, key) => Promise.resolve(this.ledger.view.get(space, key)),
-      hold: (id) => {
-        const { staleHold } = this;
-        this.staleHold = undefined;
-        return Promise.resolve(staleHold ?? this.ledger.view.get(holds, id));
-      },
-      now: () => this.ledger.now,
-      submit: (ops) => {
-        const { crash } = this;
-        this.crash = undefined;
-        const refusal = crash === "before" ? undefined : this.ledger.send("Iss", ...ops).refusal;
-        if (crash !== undefined) return Promise.reject(new Error("crashed"));
-        return refusal === undefined ? Promise.resolve() : Promise.reject(previewError(ops, refusal));
-      },
-      async *participants() {
-        yield await ids();
-      },
-    };
-  }
+/** It uses `data`, `inbox` and `outbox` in the directory. */
+export function openBank(
+  directory: string,
+  issuer: Id<"acct">,
+  ledger: IssuerLedger,
+  logged: string[],
+): Bank {
+  const db = new Database(join(directory, "data"));
+  const [inbox, outbox] = [join(directory, "inbox"), join(directory, "outbox")];
+  const log = (message: string) => void logged.push(message);
+  return {
+    account: {
+      ...{ currency: "EUR", code: "EUR", decimals: 2, holder: "Issuer", iban: ISSUER_IBAN },
+      ...{ ownAccounts: [OWN_IBAN], inbox, outbox, archive: undefined, pollMs: 0, testBank: undefined },
+    },
+    issuer,
+    ledger,
+    store: new BankStore(db, "EUR"),
+    withdrawals: new WithdrawalStore(db),
+    outbox: new Outbox(outbox),
+    secret: ZERO_DIGEST,
+    log: { info: log, warn: log },
+  };
 }

@@ -140,15 +140,15 @@ export class StatementReader {
   }
 
   private balance(element: XmlElement): BankStatement["closingBalance"] {
-    const { value, currency } = this.amount(this.require(element, "Amt"));
+    const { value, currency } = this.amount(this.onlyChild(element, "Amt"));
     const date = dateOf(childAt(element, "Dt")) ?? this.fail(element, "the balance has no date");
     return { value: this.isCredit(element) ? value : -value, currency, date };
   }
 
   private entry(entry: XmlElement): readonly BankTransaction[] {
-    const [total, isCredit] = [this.amount(this.require(entry, "Amt")), this.isCredit(entry)];
+    const [total, isCredit] = [this.amount(this.onlyChild(entry, "Amt")), this.isCredit(entry)];
     // Version 7 moved the status into `Cd`.
-    const status = textAt(entry, "Sts", "Cd") ?? this.require(entry, "Sts").text;
+    const status = textAt(entry, "Sts", "Cd") ?? this.onlyChild(entry, "Sts").text;
     if (status === "INFO") return [];
     const [details, batches] = [descendants(entry, "TxDtls"), descendants(entry, "Btch")];
     const entryReference = referenceAt(entry, "AcctSvcrRef");
@@ -201,12 +201,12 @@ export class StatementReader {
   }
 
   private isCredit(parent: XmlElement): boolean {
-    const indicator = this.require(parent, "CdtDbtInd");
+    const indicator = this.onlyChild(parent, "CdtDbtInd");
     if (indicator.text !== "CRDT" && indicator.text !== "DBIT") this.fail(indicator, "expected CRDT or DBIT");
     return indicator.text === "CRDT";
   }
 
-  private require(parent: XmlElement, name: string): XmlElement {
+  private onlyChild(parent: XmlElement, name: string): XmlElement {
     const [only, second] = childrenNamed(parent, name);
     if (only !== undefined && second === undefined) return only;
     return this.fail(parent, `<${parent.name}> must have exactly one <${name}>`);

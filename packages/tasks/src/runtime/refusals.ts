@@ -128,10 +128,14 @@ function missingRole(participant: string, role: string): Explanation {
 /** `needed` and `free` are formatted amounts. */
 export async function missingFunds(client: TaskClient, currency: string, needed: string, free: string) {
   const { issuer, bridged } = await client.require(currencies, currency);
-  const hasBank = (await client.get(servers, SINGLETON_KEY))?.some((it) => equalBytes(it.participant, issuer));
+  const hasBank = (await client.get(servers, SINGLETON_KEY))?.some((it) =>
+    equalBytes(it.participant, issuer),
+  );
   const source = bridged
     ? "Deposit more to the channel."
-    : hasBank ? "Add money by bank transfer." : `Ask the currency's issuer, ${await nameOf(client, issuer)}, for more.`;
+    : hasBank
+      ? "Add money by bank transfer."
+      : `Ask the currency's issuer, ${await nameOf(client, issuer)}, for more.`;
   return {
     reason: `this needs ${needed}, but you have ${free} free`,
     advice: `${source} Money on hold cannot be spent.`,

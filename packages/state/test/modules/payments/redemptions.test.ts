@@ -8,6 +8,7 @@ import { change, session } from "../../refusals/cases.ts";
 import { codeOf, eventsOf, type Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger, held } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
+import { enact, open } from "../governance/support.ts";
 import { createdId, later } from "../identity/world.ts";
 
 const LOCK = digestOf("lock");
@@ -42,7 +43,13 @@ test("BK-3 an admitted customer can receive money from the bank and withdraw it"
   const ledger = fundedLedger({});
   change(ledger, "Cy", { status: "ADMITTED", memberSince: undefined });
   const credit = { id: digestOf("credit"), payer: digestOf("iban") };
-  const mint = { kind: "currency.mint", currency: "EUR", to: ledger.id("Cy"), amount: amount(100), credit } as const;
+  const mint = {
+    kind: "currency.mint",
+    currency: "EUR",
+    to: ledger.id("Cy"),
+    amount: amount(100),
+    credit,
+  } as const;
   expect([ledger.send("Iss", mint), ledger.send("Cy", REDEEM)].map(codeOf)).toEqual(["ok", "ok"]);
 });
 
@@ -89,6 +96,17 @@ test("BK-5 an issuer that declines a redemption does not default", () => {
   const { ledger, hold } = requested();
   expect(codeOf(ledger.send("Iss", { kind: "currency.refund", hold, lock: undefined }))).toBe("ok");
   expect(ledger.wait(10n * DAY).receipts).toEqual([]);
+  expect(totals(ledger)).toEqual([100, 100, 0, 0]);
+});
+
+test("BK-6 a proposal refunds a lock only after the redemption term", () => {
+  const { ledger, hold } = requested();
+  const release = { kind: "redemption.release", hold } as const;
+  lock(ledger, hold);
+  ledger.wait(4n * DAY);
+  expect(codeOf(open(ledger, "Reg", release))).toBe("LOCK_TOO_RECENT");
+  ledger.wait(DAY);
+  expect(enact(ledger, release)).toBe("EXECUTED");
   expect(totals(ledger)).toEqual([100, 100, 0, 0]);
 });
 

@@ -108,7 +108,7 @@ const LOCK = ZERO_DIGEST;
 function byIssuer(world: World, isLocked: boolean, build: (hold: Id<"hold">) => Op): WalkAction | undefined {
   const found = world.pickLikely(
     holds,
-    ({ owner }) => owner.kind === "redemption" && (owner.lock !== undefined) === isLocked,
+    (it) => it.owner.kind === "redemption" && (it.owner.lock !== undefined) === isLocked,
   );
   if (found === undefined) return undefined;
   const [hold, { owner, payer }] = found;

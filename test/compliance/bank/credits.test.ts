@@ -1,20 +1,15 @@
 import { readdirSync, utimesSync, writeFileSync } from "node:fs";
 import { addNanos, DAY, Duration, Prng } from "@touchmark/core";
+import { reconcile, resumePayments } from "@touchmark/integrations";
 import { inGroups } from "@touchmark/standards/bank";
 import { payerAccounts, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
 import { expect, test } from "vitest";
-import {
-  notificationXml,
-  PAYER_IBAN,
-  PAYER_NAME,
-  statementXml,
-} from "../../../../test/support/bank-files.ts";
-import { close } from "../../../state/test/refusals/cases.ts";
-import { amount, fundedLedger } from "../../../state/test/support/money.ts";
-import { digestOf } from "../../../state/test/support/parties.ts";
-import { resumePayments } from "../../src/bank/ledger.ts";
-import { reconcile } from "../../src/bank/report.ts";
-import { OWN_IBAN, TestIssuer } from "./support.ts";
+import { OWN_IBAN } from "../../../packages/integrations/test/bank/support.ts";
+import { close } from "../../../packages/state/test/refusals/cases.ts";
+import { amount, fundedLedger } from "../../../packages/state/test/support/money.ts";
+import { digestOf } from "../../../packages/state/test/support/parties.ts";
+import { notificationXml, PAYER_IBAN, PAYER_NAME, statementXml } from "../../support/bank-files.ts";
+import { TestIssuer } from "./issuer.ts";
 
 function setup() {
   const issuer = new TestIssuer();

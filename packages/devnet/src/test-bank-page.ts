@@ -2,8 +2,8 @@
 import { randomInt } from "node:crypto";
 import { formatMoney } from "@touchmark/client/text";
 import { inGroups } from "@touchmark/standards/bank";
-import { type Booking, EURO } from "./files.ts";
 import { CLOSED_IBAN, ISSUER_ACCOUNT, type TestBank, testIban } from "./test-bank.ts";
+import { type Booking, EURO } from "./test-bank-files.ts";
 
 /** Each visitor gets another account, because rankings count buyers by the accounts that they paid from. */
 const PAYER_ACCOUNTS = [1_000_000_000, 9_999_999_999] as const;

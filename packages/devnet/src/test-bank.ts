@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { createDirectory, writeDurably } from "@touchmark/client/native";
 import { Amount } from "@touchmark/core";
 import { withCheckDigits } from "@touchmark/standards/bank";
-import type { Actors } from "../actors.ts";
-import { CURRENCY } from "../devnet-home.ts";
-import { coverWithReserves, faucetDirectory } from "../faucet.ts";
-import { type Booking, camt053, camt054, pain002, readPain001, type Statement } from "./files.ts";
+import type { Actors } from "./actors.ts";
+import { CURRENCY, testBankUrl } from "./devnet-home.ts";
+import { coverWithReserves, faucetDirectory } from "./faucet.ts";
+import { type Booking, camt053, camt054, pain002, readPain001, type Statement } from "./test-bank-files.ts";
 
 /** No German bank has the code 00000000, so real money cannot be sent to these accounts. */
 export function testIban(accountNumber: number): string {
@@ -54,7 +54,7 @@ export class TestBank {
   }
 
   /** The `bank` section of the issuer's configuration. */
-  issuerSettings(url: string): object {
+  issuerSettings(): object {
     return {
       ...ISSUER_ACCOUNT,
       currency: CURRENCY,
@@ -62,7 +62,7 @@ export class TestBank {
       outbox: this.path("outbox"),
       "own-accounts": FAUCET.iban,
       "poll-interval": `${POLL_MS}ms`,
-      "test-bank": url,
+      "test-bank": testBankUrl(this.actors.devnet),
     };
   }
 

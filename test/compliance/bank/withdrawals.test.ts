@@ -1,15 +1,10 @@
 import { toId } from "@touchmark/core";
+import { resumePayments } from "@touchmark/integrations";
 import { currencies, holds, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
 import { holdOfPayment, paymentIdOf } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
-import {
-  PAYER_IBAN,
-  PAYER_NAME,
-  statementXml,
-  statusReportXml,
-} from "../../../../test/support/bank-files.ts";
-import { resumePayments } from "../../src/bank/ledger.ts";
-import { TestIssuer } from "./support.ts";
+import { PAYER_IBAN, PAYER_NAME, statementXml, statusReportXml } from "../../support/bank-files.ts";
+import { TestIssuer } from "./issuer.ts";
 
 function requested(sender?: string) {
   const issuer = new TestIssuer();

@@ -4,10 +4,10 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import { InputError } from "@touchmark/client";
 import { parseMoney } from "@touchmark/client/text";
 import { parseHolderName, parseIban } from "@touchmark/standards/bank";
-import { DevnetError } from "../errors.ts";
-import { type Booking, EURO } from "./files.ts";
-import { sentPage, transferPage } from "./page.ts";
+import { DevnetError } from "./errors.ts";
 import { ISSUER_ACCOUNT, type TestBank } from "./test-bank.ts";
+import { type Booking, EURO } from "./test-bank-files.ts";
+import { sentPage, transferPage } from "./test-bank-page.ts";
 
 const BODY_BYTES_MAX = 4_096;
 const REFERENCE_MAX = 140;
@@ -78,7 +78,8 @@ async function route(bank: TestBank, request: IncomingMessage, response: ServerR
   }
 }
 
-export async function serveTestBank(bank: TestBank, port: number) {
+/** Returns the function that stops the server. */
+export async function serveTestBank(bank: TestBank, port: number): Promise<() => void> {
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const [status, body] = await route(bank, request, response).catch(
       (error: unknown): Reply => [400, { error: problemOf(error) }],
@@ -96,5 +97,5 @@ export async function serveTestBank(bank: TestBank, port: number) {
     const advice = "Stop the program that uses the port, or create a devnet with another --port-base.";
     throw new DevnetError("DEVNET_PORT", `cannot listen on port ${port}: ${error}`, advice);
   });
-  return { url: `http://localhost:${port}`, close: () => server.close().closeAllConnections() };
+  return () => server.close().closeAllConnections();
 }

@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import { formatDecimal, parseMoney } from "@touchmark/client/text";
 import { childAt, parseXml } from "@touchmark/standards";
 import { element, iso20022Document, leaf, parseCreditorReference, textAt } from "@touchmark/standards/bank";
-import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
+import { CURRENCY, CURRENCY_DECIMALS } from "./devnet-home.ts";
 
 export const EURO = { code: CURRENCY, decimals: CURRENCY_DECIMALS };
 
