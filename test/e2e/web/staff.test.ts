@@ -1,5 +1,4 @@
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
-import { Amount } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import {
@@ -36,10 +35,9 @@ async function newcomer(prefix: string) {
 }
 
 test("a staff member pays with a session, and a payment above the limit waits for an approver", async () => {
-  const [company, clerk] = [await clientOf("alice"), await newcomer("Sam")];
-  await transferMoney(await clientOf("cy"), { to: await company.me(), amount: Amount.of(12_000) });
+  const [company, clerk] = [await clientOf("financier"), await newcomer("Sam")];
   const before = (await balanceOf(company)).free;
-  const owner = await openBrowser(url, "/account/staff", "alice");
+  const owner = await openBrowser(url, "/account/staff", "financier");
   await button(owner, "Invite a staff member").click();
   const form = owner.locator("dialog");
   await form.getByLabel("Person").fill(clerk.name);
@@ -54,8 +52,11 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await button(page, "Work for this company").click();
   await page.getByText("You are working for").waitFor();
   const enterPayment = async () => {
+    // The task's page keeps showing its last result until it is left.
+    await goTo(page, "/inbox");
+    await page.getByRole("heading", { name: "Inbox" }).waitFor();
     await goTo(page, "/tasks/pay.transfer");
-    await page.locator("main form input").first().fill("dave");
+    await page.getByLabel("Recipient").fill("dave");
     await page.getByLabel("Amount").fill("60");
   };
   await enterPayment();
@@ -72,7 +73,7 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await waiting.getByRole("heading", { name: "Pay 60.00 EUR to dave" }).waitFor();
   await checkLayout(owner, "staff page", VIEWS);
   await press(waiting, "Approve");
-  await owner.getByRole("cell", { name: `${clerk.name}, approved by alice` }).waitFor();
+  await owner.getByRole("cell", { name: `${clerk.name}, approved by financier` }).waitFor();
   expect((await balanceOf(company)).free).toBe(before - 12_000);
   await press(card(owner, "Your staff"), "Remove");
   await page.getByText("You are working for").waitFor({ state: "detached" });

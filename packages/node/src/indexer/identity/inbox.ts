@@ -8,7 +8,7 @@ export function* accountEntries({ recovery, pendingRecoveryKey }: Participant): 
   if (recovery !== undefined) {
     const otherwise = recovery.second
       ? "The new key replaces yours."
-      : "A second registrar can confirm the new key until then.";
+      : "The recovery ends, unless a second registrar has agreed.";
     yield entry("participant.object", recovery.due, otherwise);
   } else if (pendingRecoveryKey !== undefined)
     yield entry("participant.object", pendingRecoveryKey.due, "The new recovery key takes effect.");
