@@ -50,7 +50,7 @@ describe("appointment", () => {
   test("I-19 an admitted customer can be staff, and its employers are listed until it is removed", () => {
     const cy = new Company(fundedLedger({ Cy: 100 }));
     const ada = cy.ledger.id("Ada");
-    plantAccount(cy.ledger, ada, { status: "ADMITTED", memberSince: undefined, roles: [] });
+    plantAccount(cy.ledger, ada, { status: "ADMITTED", name: undefined, memberSince: undefined, roles: [] });
     expect(cy.hire("Ada", "finance", 100).code("Ada", cy.pay(10))).toBe("ok");
     expect(cy.ledger.view.get(employers, ada)).toEqual([cy.id]);
     expect(cy.remove("Ada").code("Ada", cy.pay(10))).toBe("NOT_DELEGATED");
