@@ -4,12 +4,11 @@ import { join } from "node:path";
 import { op } from "@touchmark/client";
 import { type AsyncSigner, newKey, signerOf } from "@touchmark/client/keys";
 import { must } from "@touchmark/core";
-import { DevnetServers } from "@touchmark/devnet";
+import { DevnetServers, emailedCode, mailTo } from "@touchmark/devnet";
 import { People } from "@touchmark/integrations";
 import { participants } from "@touchmark/state";
 import * as identity from "@touchmark/tasks/identity";
 import { expect, onTestFinished } from "vitest";
-import { emailedCode, mailTo } from "@touchmark/devnet";
 import { storyScope } from "./network.ts";
 import type { Story } from "./story.ts";
 
@@ -177,7 +176,8 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     const forged = { ...input, confirmation: { ...confirmation, email: "other@example.org" } };
     await expect(identity.findAccount(registrar, forged)).rejects.toMatchObject({ code: "CODE_INVALID" });
     const request = await identity.sendRecoveryRequest(registrar, input);
-    const listAs = async (name: string) => identity.listRecoveryRequests(registrar, await story.actors.signer(name));
+    const listAs = async (name: string) =>
+      identity.listRecoveryRequests(registrar, await story.actors.signer(name));
     await expect(listAs("cy")).rejects.toMatchObject({ code: "NOT_PERMITTED" });
     expect(await listAs("registrar")).toMatchObject([{ key: request.key, email: EMAIL }]);
 

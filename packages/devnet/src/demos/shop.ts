@@ -16,7 +16,13 @@ import { type Demo, expectEqual, formatCents, mismatchError, POLL_MS } from "./d
 import { publishOrRevise } from "./designs.ts";
 import { cornerBracket, modelFiles } from "./models.ts";
 
-const ADDRESS = { name: "Dana Weber", street: "Torstrasse 1", postcode: "10119", town: "Berlin", country: "DE" };
+const ADDRESS = {
+  name: "Dana Weber",
+  street: "Torstrasse 1",
+  postcode: "10119",
+  town: "Berlin",
+  country: "DE",
+};
 const CHOICE = { qty: 2, material: "PLA", colour: "black" };
 const ROYALTY = Amount.of(80);
 const QUESTION = "Could you leave the parcel with a neighbour?";
@@ -89,7 +95,13 @@ async function signUpCustomer({ actors, out }: Demo, keyName: string): Promise<T
   const server = await chooseRegistrarServer(client, "customer");
   const sent = await sendEmailCode(client, server, `${keyName}@example.com`);
   const confirmation = await confirmEmail(client, server, sent, await emailedCode(actors, sent.email));
-  const account = await signUp(client, { name: ADDRESS.name, country: ADDRESS.country, server, confirmation, signer });
+  const account = await signUp(client, {
+    name: ADDRESS.name,
+    country: ADDRESS.country,
+    server,
+    confirmation,
+    signer,
+  });
   if (account === undefined) throw mismatchError("the registrar did not admit the customer");
   out.note("", "Dana confirms her email address, and the registrar admits her at once.");
   return await actors.as(keyName);
@@ -99,7 +111,11 @@ async function freeBalance(client: TaskClient): Promise<number> {
   return (await client.get(balances, { account: await client.me(), currency: CURRENCY }))?.free ?? 0;
 }
 
-async function waitForBank(client: TaskClient, subject: string, isDone: () => Promise<boolean>): Promise<void> {
+async function waitForBank(
+  client: TaskClient,
+  subject: string,
+  isDone: () => Promise<boolean>,
+): Promise<void> {
   const deadline = performance.now() + BANK_WAIT_MS;
   while (!(await isDone())) {
     if (performance.now() > deadline) throw mismatchError(`the test bank did not complete ${subject}`);
@@ -122,15 +138,26 @@ async function fulfil({ actors, out }: Demo, order: Id<"ordr">): Promise<void> {
   await shop.acceptPurchase(mia, { order });
   expectEqual("the address after acceptance", (await readAddress(mia, order)).status, "complete");
   const messages = await readConversation(mia, { kind: "order", id: order });
-  expectEqual("the messages", messages.flatMap(({ body }) => (body.kind === "text" ? [body.text] : [])), [QUESTION]);
+  expectEqual(
+    "the messages",
+    messages.flatMap(({ body }) => (body.kind === "text" ? [body.text] : [])),
+    [QUESTION],
+  );
   const { units } = await shop.markPurchaseMade(mia, { order });
   await shop.shipPurchase(mia, { order, ...TRACKING });
-  out.note(`Mia accepts, which shows her the address. She makes ${units.map((it) => it.serial).join(" and ")}, and ships them.`);
+  out.note(
+    `Mia accepts, which shows her the address. She makes ${units.map((it) => it.serial).join(" and ")}, and ships them.`,
+  );
 }
 
 async function withdraw({ actors, out }: Demo, amount: Amount): Promise<void> {
   const [mia, signer] = await Promise.all([actors.as("mia"), actors.signer("mia")]);
-  const { hold } = await withdrawMoney(mia, { amount, currency: CURRENCY, iban: MAKER_IBAN, holder: "Mia Huber" });
+  const { hold } = await withdrawMoney(mia, {
+    amount,
+    currency: CURRENCY,
+    iban: MAKER_IBAN,
+    holder: "Mia Huber",
+  });
   await waitForBank(mia, "the withdrawal", async () => {
     const { withdrawals } = await readBankActivity(mia, CURRENCY, signer);
     return withdrawals.some((it) => equalBytes(it.hold, hold) && it.status === "paid");

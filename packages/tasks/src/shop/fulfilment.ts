@@ -7,6 +7,7 @@ import {
   chargesOf,
   designVersions,
   escrowTotal,
+  files,
   jobRequirement,
   makerShare,
   type Order,
@@ -19,8 +20,9 @@ import { ensureMessageKey } from "../messages/keys.ts";
 import { type AddressReading, readAddress, sendTracking, trackingBody } from "../messages/order-details.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { nextSerials, serialPrefixOf } from "../production/serials.ts";
-import { versionTitle } from "../records/design-metadata.ts";
+import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -119,15 +121,22 @@ async function confirmAcceptance(client: TaskClient, id: Id<"ordr">, order: Purc
       ...(jobReason === undefined
         ? []
         : [`You will need a job on a registered machine, because ${jobReason}.`]),
-      ...(await licenceNotesFor(client, order)),
+      ...(await fileNotes(client, order)),
     ],
   });
 }
 
-/** A-18: an order for the buyer's own part grants its licence itself. */
-async function licenceNotesFor(client: TaskClient, { terms }: Order): Promise<readonly string[]> {
-  const { status } = await client.require(designVersions, terms.version);
-  return status === "UNLISTED" ? [] : await licenceNotes(client, terms.version);
+/** What getting the design's file takes. An order for the buyer's own part grants access itself (A-18). */
+async function fileNotes(client: TaskClient, { terms: { version } }: Order): Promise<readonly string[]> {
+  if ((await client.require(designVersions, version)).status === "UNLISTED") return [];
+  const content = (await versionFiles(client, version)).find((it) => it.role === "content");
+  const fee = content && (await getIfReadable(client, files, content.file))?.fee;
+  return [
+    ...(await licenceNotes(client, version)),
+    ...(fee
+      ? [`Your first download of this design costs you ${await client.money(fee.amount, fee.currency)}.`]
+      : []),
+  ];
 }
 
 export const acceptPurchase = task({

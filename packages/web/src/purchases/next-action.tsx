@@ -2,11 +2,12 @@
 
 import { addNanos, idToText } from "@touchmark/core";
 import type { CancellationReason } from "@touchmark/state";
-import type { AnyTask, TaskClient } from "@touchmark/tasks";
+import type { AnyTask, TaskClient, TaskReport } from "@touchmark/tasks";
 import * as shop from "@touchmark/tasks/shop";
 import { cancelOrder, noteOrder, proposeOrderChange, rejectOrder } from "@touchmark/tasks/trade";
 import { Download } from "lucide-preact";
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";
 import { Read } from "../account/reads.tsx";
@@ -43,10 +44,13 @@ function Stage({ title, actions, children }: StageProps) {
   );
 }
 
-function OrderTask({
-  view,
-  ...props
-}: { readonly view: PurchaseView; readonly task: AnyTask } & ButtonStyle) {
+interface OrderTaskProps extends ButtonStyle {
+  readonly view: PurchaseView;
+  readonly task: AnyTask;
+  readonly onDone?: (report: TaskReport) => void;
+}
+
+function OrderTask({ view, ...props }: OrderTaskProps) {
   return (
     <TaskButton
       {...props}
@@ -183,6 +187,7 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
     const { file, name } = await shop.orderedFile(client, id, await shop.readOrderedPart(client, id, order));
     await saveFile(client, file, name);
   };
+  const [fileCheck, setFileCheck] = useState<TaskReport>();
   const usesJob = jobReason !== undefined || order.jobs.length > 0;
   const mayLeave = shop.mayLeavePurchase(order, useClient());
   const actions = (
@@ -191,7 +196,7 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
       <ActionButton icon={Download} title="Download the file" success="Downloaded the file." run={download}>
         Download the file
       </ActionButton>
-      <OrderTask view={view} task={shop.checkPurchaseFile} />
+      <OrderTask view={view} task={shop.checkPurchaseFile} onDone={setFileCheck} />
       {mayLeave && <OrderTask view={view} task={shop.leavePurchase} variant="quiet" />}
     </>
   );
@@ -206,6 +211,11 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
           </>
         )}
       </Stage>
+      {fileCheck && (
+        <Notice tone={fileCheck.fields?.["isPriceCovered"] ? "success" : "warning"}>
+          {fileCheck.message}
+        </Notice>
+      )}
       {usesJob && <ProductionPanel order={id} />}
     </>
   );

@@ -1,7 +1,7 @@
 /** Passkeys on Chromium's virtual authenticator. They work only on a page that was opened at `localhost`. */
 import type { Actors } from "@touchmark/devnet";
-import type { Page } from "playwright-core";
 import { emailedCode } from "@touchmark/devnet";
+import type { Page } from "playwright-core";
 import { button, fill } from "./controls.ts";
 
 /** Gives the tab an authenticator that verifies the user without a prompt. Returns the function that removes it. */

@@ -41,7 +41,7 @@ export function standardTermsOf(
     currency,
     acceptBy: addNanos(now, acceptWithin),
     dueAt: addNanos(now, leadTime),
-    // An order that is still in transit when the grace period ends goes to the arbiter.
+    // The final deadline includes the transit time, so `deadlineMax` bounds that too.
     lateMax: Duration.of(addNanos(addNanos(now, lateMax), transitTime) - now),
     inspectionFee: Amount.of(0),
     inspector: undefined,
