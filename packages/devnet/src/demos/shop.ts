@@ -10,7 +10,7 @@ import * as shop from "@touchmark/tasks/shop";
 import { CURRENCY } from "../devnet-home.ts";
 import { emailedCode } from "../mail.ts";
 import { publishRateCards } from "../rate-cards.ts";
-import { testIban } from "../test-bank/test-bank.ts";
+import { testIban } from "../test-bank.ts";
 import { watchBalances } from "./balances.ts";
 import { type Demo, expectEqual, formatCents, mismatchError, POLL_MS } from "./demo.ts";
 import { publishOrRevise } from "./designs.ts";
