@@ -219,5 +219,6 @@ export {
   storeKey,
   type Visibility,
 } from "./store/keyspace.ts";
+export * from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export { allows } from "./store/visibility.ts";

@@ -27,8 +27,8 @@ import {
   sessions,
 } from "../records/identity.ts";
 import type { ApprovalRequest } from "../records/staff.ts";
-import { roleCovers, type StaffRole } from "../records/staff-roles.ts";
 import type { StateView } from "../store/keyspace.ts";
+import { roleCovers, type StaffRole } from "../store/staff-roles.ts";
 import { isSameId } from "./checks.ts";
 import type { Payer } from "./limits/quota.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";

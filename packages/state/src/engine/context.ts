@@ -31,9 +31,9 @@ import {
   parameters,
 } from "../records/parameters.ts";
 import type { ApprovalRequest } from "../records/staff.ts";
-import type { StaffRole } from "../records/staff-roles.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
+import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
 import {

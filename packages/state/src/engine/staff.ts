@@ -24,7 +24,7 @@ import {
   staffActions,
   staffLog,
 } from "../records/staff.ts";
-import { STAFF_RIGHTS } from "../records/staff-roles.ts";
+import { STAFF_RIGHTS } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import type { Context, Operation } from "./module.ts";
 import { check, refuse } from "./refusal.ts";

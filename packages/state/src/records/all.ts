@@ -65,7 +65,6 @@ export * from "./rfqs.ts";
 export * from "./seals.ts";
 export * from "./servers.ts";
 export * from "./staff.ts";
-export * from "./staff-roles.ts";
 export * from "./units.ts";
 export * from "./warranties.ts";
 

@@ -17,10 +17,10 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace, type StateView, withProjection } from "../store/keyspace.ts";
+import { STAFF_ROLES } from "../store/staff-roles.ts";
 import { isAmong, keyParties, recordParties } from "../store/visibility.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { STAFF_ROLES } from "./staff-roles.ts";
 
 export const acct = idSchema("acct");
 export const publicKey = binary(32);

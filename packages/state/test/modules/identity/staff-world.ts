@@ -2,7 +2,7 @@ import { DAY, Duration, encode, type Id, type Nanos } from "@touchmark/core";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
 import { requestedOperations } from "../../../src/engine/staff.ts";
-import type { StaffRole } from "../../../src/records/staff-roles.ts";
+import type { StaffRole } from "../../../src/store/staff-roles.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";

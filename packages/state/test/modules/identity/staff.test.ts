@@ -5,7 +5,7 @@ import { DEFAULT_VIA } from "../../../src/engine/module.ts";
 import { KEYSPACE_DEFINITIONS, registry } from "../../../src/modules/all.ts";
 import { delegations, SPENDING_STEPS } from "../../../src/records/identity.ts";
 import { approvalRequests, employers, staffActions, staffLog } from "../../../src/records/staff.ts";
-import { STAFF_RIGHTS, STAFF_ROLES } from "../../../src/records/staff-roles.ts";
+import { STAFF_RIGHTS, STAFF_ROLES } from "../../../src/store/staff-roles.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
