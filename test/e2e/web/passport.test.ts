@@ -100,6 +100,13 @@ test("a visitor sees the verified product on an accessible page of at most 150 K
   );
 });
 
+test("a unit without a seal gets the neutral result, which says that it has no chip", async () => {
+  const [unit] = (await makeStock(devnet.actors, design)).units;
+  const page = await openTab(`/p/${idToText("unit", must(unit, "a unit"))}`);
+  expect(await resultOf(page)).toBe("Records verified, item not checked");
+  await page.getByText("This product has no chip").waitFor();
+});
+
 test("an altered or omitted event, or a forged finality certificate, hides the whole product", async () => {
   const withoutEvent = (body: string) => {
     const thread = JSON.parse(body);

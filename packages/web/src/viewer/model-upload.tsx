@@ -58,8 +58,8 @@ export function ModelUpload({ onChange }: ModelUploadProps) {
       {load.status === "failed" && <ErrorNotice error={load.error} />}
       {input && size && (
         <>
-          <ModelViewer {...input} read={readModelInWorker} label="3D view of your part" />
           <SizeFields {...size} />
+          <ModelViewer {...input} read={readModelInWorker} label="3D view of your part" />
           {["step", "stp"].includes(formatOf(input.name)) && (
             <p class="muted small">
               Read with Open CASCADE Technology (
