@@ -5,11 +5,10 @@ import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { APPROVAL_PENDING, type Progress, TaskClient } from "@touchmark/tasks";
-
+import { readModelInWorker } from "../models/examine-model.ts";
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
 import { showToast } from "../ui/toasts.tsx";
-import { readModelInWorker } from "../viewer/examine-model.ts";
 import { useActingConnection } from "./account.ts";
 import { type Connection, connect, nodeApi, ownNameOf, tokensOf } from "./connection.ts";
 import { ownerOn } from "./database.ts";

@@ -116,7 +116,7 @@ export function BalancesPage() {
   const participant = useMe();
   return (
     <Page
-      title="Balances"
+      title="Money"
       description="Your money, and the payments that you have made and received."
       actions={participant && <TestMoneyButton me={participant} />}
     >

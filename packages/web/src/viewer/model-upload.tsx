@@ -2,12 +2,12 @@ import { formatOf, type Geometry, type LengthUnit } from "@touchmark/client/file
 import { formatSize } from "@touchmark/client/text";
 import licenceUrl from "occt-import-js/dist/license.occt.txt?url";
 import { useLayoutEffect, useState } from "preact/hooks";
+import { MODEL_BYTES_MAX, readModelInWorker, useModel } from "../models/examine-model.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { fileInputOf } from "../records/file-input.ts";
 import { Button } from "../ui/button.tsx";
 import { DropZone } from "../ui/forms/drop-zone.tsx";
 import { ErrorNotice, Spinner } from "../ui/states.tsx";
-import { MODEL_BYTES_MAX, readModelInWorker, useModel } from "./examine-model.ts";
 import { SizeFields, useModelSize } from "./model-size.tsx";
 import { ModelViewer } from "./model-viewer.tsx";
 
