@@ -55,6 +55,7 @@ const ENTITIES = {
   invoices: "inv",
   receivables: "rcv",
   advances: "advn",
+  approvals: "aprq",
   jobs: "job",
   units: "unit",
   services: "srvc",
