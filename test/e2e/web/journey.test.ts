@@ -62,7 +62,10 @@ async function payAtTestBank(page: Page): Promise<void> {
 
 async function buy(page: Page, { actors }: TestDevnet): Promise<void> {
   const design = page.getByRole("link", { name: "Faceted planter" });
-  await page.getByText(/from \d+\.\d\d EUR, delivered/).first().waitFor();
+  await page
+    .getByText(/from \d+\.\d\d EUR, delivered/)
+    .first()
+    .waitFor();
   await screenshot(page, "shop");
   await design.click();
   await page.evaluate(COUNT_CLICKS);
@@ -113,7 +116,7 @@ async function receiveAndReview(page: Page): Promise<void> {
 async function withdraw(page: Page, { home }: TestDevnet): Promise<void> {
   await goTo(page, "/balances");
   await submitForm(page, "Withdraw", { Amount: "5.00", IBAN: MAKER_IBAN, "Account holder": "Mia Maker" });
-  await page.getByRole("table", { name: "Withdrawals" }).getByText("Paid").waitFor();
+  await page.getByRole("region", { name: "Withdrawals" }).getByText("Paid", { exact: true }).waitFor();
   await screenshot(page, "maker-withdrawn");
   const file = contentOf(join(home, "test-bank", "received"));
   expect(file).toMatch(new RegExp(`>5.00<.*${MAKER_IBAN}`, "s"));

@@ -1,6 +1,6 @@
 /** State invariants of reviews. */
 import { bytesToHex, equalBytes } from "@touchmark/core";
-import { ratings, reviews } from "../../src/records/reviews.ts";
+import { ratings, reviews } from "../../src/records/reputation.ts";
 import { type Reader, readAll } from "./reader.ts";
 
 /** Checks RV-1 and RV-2: each rating equals the totals of the maker's reviews. */

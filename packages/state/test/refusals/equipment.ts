@@ -1,6 +1,5 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
-import { machines } from "../../src/records/identity.ts";
-import { SERVERS_MAX, servers } from "../../src/records/servers.ts";
+import { machines, SERVERS_MAX, servers } from "../../src/records/identity.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { CertificationWorld, YEAR } from "../modules/certification/world.ts";
 import {

@@ -12,9 +12,13 @@ import { fromNow, isSameId } from "../../engine/checks.ts";
 import { type Context, chainDigest, event } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
-import { type ArbitrationCase, arbiterDraws, arbitrationCase } from "../../records/arbitration.ts";
 import { fileDigests, files } from "../../records/files.ts";
-import { arbiterRoster } from "../../records/governance.ts";
+import {
+  type ArbitrationCase,
+  arbiterDraws,
+  arbiterRoster,
+  arbitrationCase,
+} from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";

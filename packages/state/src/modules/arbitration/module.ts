@@ -3,7 +3,7 @@
 import { requireActing } from "../../engine/checks.ts";
 import { event, type Module, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { arbiterDraws, arbitrationCase } from "../../records/arbitration.ts";
+import { arbiterDraws, arbitrationCase } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { bothSides, drawFields } from "./draws.ts";
 

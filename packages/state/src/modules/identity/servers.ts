@@ -2,8 +2,15 @@
 import { equalBytes, type Id, optional } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { acct, hasRole, participants } from "../../records/identity.ts";
-import { SERVER_ROLES, SERVERS_MAX, servers, serverUrl } from "../../records/servers.ts";
+import {
+  acct,
+  hasRole,
+  participants,
+  SERVER_ROLES,
+  SERVERS_MAX,
+  servers,
+  serverUrl,
+} from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 
 const serverSet = event(

@@ -19,7 +19,7 @@ import {
   reviewSources,
   reviews,
   starsSchema,
-} from "../../records/reviews.ts";
+} from "../../records/reputation.ts";
 import { requireIndependent } from "../identity/guards.ts";
 
 const created = event(

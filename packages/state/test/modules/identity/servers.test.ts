@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { isServerUrl, servers } from "../../../src/records/servers.ts";
+import { isServerUrl, servers } from "../../../src/records/identity.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { Ledger } from "../../support/ledger.ts";

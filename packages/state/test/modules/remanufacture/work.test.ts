@@ -1,7 +1,7 @@
 import { DAY, must } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { arbiterDraws } from "../../../src/records/arbitration.ts";
 import { designVersions } from "../../../src/records/designs.ts";
+import { arbiterDraws } from "../../../src/records/governance.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { change } from "../../refusals/cases.ts";

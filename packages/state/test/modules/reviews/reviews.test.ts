@@ -2,7 +2,7 @@ import { must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { orders } from "../../../src/records/orders.ts";
 import { payerAccounts } from "../../../src/records/payments.ts";
-import { REVIEW_FILE_BYTES_MAX, ratings, reviewFiles, reviews } from "../../../src/records/reviews.ts";
+import { REVIEW_FILE_BYTES_MAX, ratings, reviewFiles, reviews } from "../../../src/records/reputation.ts";
 import { reviewViolations } from "../../invariants/reviews.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { amount } from "../../support/money.ts";

@@ -3,7 +3,6 @@ import type { Op } from "../../../src/modules/all.ts";
 import { minContestBond } from "../../../src/modules/designs/contests.ts";
 import type { designsModule } from "../../../src/modules/designs/module.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
-import { arbiterDraws } from "../../../src/records/arbitration.ts";
 import {
   CLAIM_AGE_MIN,
   claims,
@@ -15,6 +14,7 @@ import {
   lapsedContests,
   type Version,
 } from "../../../src/records/designs.ts";
+import { arbiterDraws } from "../../../src/records/governance.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawAssembly } from "./bills.ts";
