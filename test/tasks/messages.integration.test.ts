@@ -228,7 +228,6 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await story.run(`order ship ${order.text} --as mia`);
     await story.run(`order dispute ${order.text} --reason "It is white" --as cy`);
     await story.run("participant rotate --as mia");
-    story.advance("1h");
     await story.example(messages.showToArbiter);
     await story.run(`message disclose ${order.text} --as cy`);
     expect(await readMessages(arbiter, { kinds: ["order"] })).toHaveLength(1);
@@ -255,7 +254,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     });
 
     await story.run(`order rule ${order.text} --refund 25% --reason "Wrong colour" --as ${arbiterName}`);
-    story.advance("30d");
+    story.advance("1h");
     story.advance("179d");
     await say(story, `Thanks --order ${order.text} --as cy`);
     story.advance("1d");

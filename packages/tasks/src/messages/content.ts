@@ -14,7 +14,7 @@ import {
 } from "@touchmark/core";
 
 export const MESSAGE_TEXT_BYTES_MAX = 4_000;
-export const SECRET_BYTES_MAX = 4_096;
+const SECRET_BYTES_MAX = 4_096;
 export const SALT_BYTES = 32;
 /** Leaves room in a box for the `age` header and the outer content. */
 export const EVIDENCE_BYTES_MAX = MESSAGE_BOX_BYTES_MAX - 2_048;
@@ -45,7 +45,7 @@ export const addressFields = {
   salt,
 } as const;
 
-export const trackingFields = {
+const trackingFields = {
   carrier: text(1, 64),
   number: text(0, 64),
   link: optional(where(text(1, 500), (it) => /^https:\/\/\S+$/.test(it) && URL.canParse(it))),
