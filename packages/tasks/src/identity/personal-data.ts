@@ -31,7 +31,7 @@ async function askEveryServer<Response>(client: TaskClient, route: RegistrarRout
       // A server without the registrar's feature has no such route.
       return {
         answers: [],
-        failure: error.code === "NOT_FOUND" ? undefined : `${registrar}: ${error.advice}`,
+        failure: error.code === "NOT_FOUND" ? undefined : `${registrar}: ${error.message}. ${error.advice}`,
       };
     }
   };

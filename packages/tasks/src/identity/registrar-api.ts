@@ -1,5 +1,5 @@
 /** I-18: the routes of a registrar's server. Each takes a POST request, so that no URL has personal data. */
-import { InputError } from "@touchmark/client";
+import { ApiError, InputError } from "@touchmark/client";
 import { type AsyncSigner, credentialIdSchema, wrappedKeySchema } from "@touchmark/client/keys";
 import {
   binary,
@@ -162,13 +162,22 @@ export function personDigest(person: ValueOf<typeof saltedPerson>): Digest {
   return portableHasher.sha256(encode(saltedPerson, person));
 }
 
+/** The server writes its problems for the user: one sentence on what is wrong, then the fix. */
+function rethrowInPlainWords(error: unknown): never {
+  if (!(error instanceof InputError && error.cause instanceof ApiError)) throw error;
+  const [, problem, advice = ""] = /^[^:]*: (.+?)\.(?: (.*))?$/s.exec(error.cause.message) ?? [];
+  throw problem === undefined ? error : new InputError(problem, advice, error.code, { cause: error.cause });
+}
+
 export function callRegistrar<Request, Response>(
   client: TaskClient,
   { url }: ListedServer,
   { path, request, response }: RegistrarRoute<Request, Response>,
   value: Request,
 ): Promise<Response> {
-  return callServer(client, url, { method: "POST", path, json: toJson(request, value), response });
+  return callServer(client, url, { method: "POST", path, json: toJson(request, value), response }).catch(
+    rethrowInPlainWords,
+  );
 }
 
 interface SignedCall {

@@ -9,6 +9,8 @@ import { isInChannel } from "../network/chains.ts";
 import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { Card } from "../ui/card.tsx";
 import { Copyable } from "../ui/copyable.tsx";
+import { Details } from "../ui/details.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { BackupButton } from "./backup-button.tsx";
@@ -67,12 +69,19 @@ function Account({ me }: { readonly me: Me }) {
           ["Public name", <ParticipantLink id={me.id} />],
           ["Status", <ParticipantBadge status={record.status} />],
           ["Country", countryName(record.country)],
-          ["Roles", <RoleBadges roles={me.roles} />],
+          ["Roles", me.roles.length > 0 && <RoleBadges roles={me.roles} />],
           ["Registrar", record.registrar && <ParticipantLink id={record.registrar} />],
-          ["Account id", <Copyable text={me.idText} shown={`${shortIdText(me.idText)}…`} />],
-          ["Key fingerprint", <Fingerprint publicKey={bytesToHex(record.key)} />],
         ]}
-      />
+      >
+        <Disclosure summary="Details">
+          <Details
+            items={[
+              ["Account id", <Copyable text={me.idText} shown={`${shortIdText(me.idText)}…`} />],
+              ["Key fingerprint", <Fingerprint publicKey={bytesToHex(record.key)} />],
+            ]}
+          />
+        </Disclosure>
+      </Card>
       {stored && <KeyCards stored={stored} connection={connection} />}
       <NotificationCard me={me} />
       <Card
@@ -102,7 +111,13 @@ function Account({ me }: { readonly me: Me }) {
           </NewKeyButton>
         </div>
       </Card>
-      <StorageCard me={me} />
+      {record.status === "ADMITTED" ? (
+        <Disclosure summary="Storage details">
+          <StorageCard me={me} />
+        </Disclosure>
+      ) : (
+        <StorageCard me={me} />
+      )}
     </>
   );
 }

@@ -231,8 +231,8 @@ function Steps({
       )}
       <p class="muted small">
         {isBusiness
-          ? `The registrar (${server.name}) checks your application. Your business name and country become public and permanent.`
-          : `Only the registrar (${server.name}) keeps your name and email address, and you can erase them at any time. Your country is public.`}
+          ? `“${server.name}” checks your application. Your business name and country become public and permanent.`
+          : `Your name and email address are stored by “${server.name}”, which runs sign-up for this network. You can erase them at any time. Only your country is public.`}
       </p>
     </Form>
   );
