@@ -1,10 +1,10 @@
 import { Amount, assert, DAY, must, ZERO_DIGEST } from "@touchmark/core";
 import { makerShare, type RateCard, rateCards } from "@touchmark/state";
+import { type Choice, type Part, priceLines, type Quote, quote } from "@touchmark/tasks/shop";
 import { expect, test } from "vitest";
-import { idIn } from "../../../state/test/modules/certification/world.ts";
-import { OrderFixture } from "../../../state/test/modules/orders/order-fixture.ts";
-import { type Choice, type Part, priceLines, type Quote, quote } from "../../src/shop/quote.ts";
-import { BRACKET, sampleCardFields } from "./cards.ts";
+import { idIn } from "../../packages/state/test/modules/certification/world.ts";
+import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
+import { BRACKET, sampleCardFields } from "./sample-card.ts";
 
 function publishCard() {
   const fixture = new OrderFixture({ buyerCash: 990_000 });
@@ -66,7 +66,9 @@ test("the ledger accepts each quote, holds exactly its sum, and pays the maker a
         maxDuesPerUnit: royalty.amount,
       });
       expect(fixture.held("Cy")).toEqual([before + price.dueNow]);
-      expect(priceLines(price).reduce<number>((sum, it) => sum + it.amount, price.deposit)).toBe(price.dueNow);
+      expect(priceLines(price).reduce<number>((sum, it) => sum + it.amount, price.deposit)).toBe(
+        price.dueNow,
+      );
       expect(makerShare(fixture.terms(idIn(receipt, "order.placed", "ordr", "order")))).toBe(lines.making);
       const discount = qty >= 20 ? 0.75 : qty >= 5 ? 0.9 : 1;
       const rates = Math.max(500, 300 + qty * (volume / 100 + 90) * discount);

@@ -1,6 +1,6 @@
 import { Amount, DAY, Duration, type Id, ZERO_DIGEST } from "@touchmark/core";
 import type { RateCard } from "@touchmark/state";
-import type { Part } from "../../src/shop/quote.ts";
+import type { Part } from "@touchmark/tasks/shop";
 
 const days = (count: bigint) => Duration.of(count * DAY);
 
