@@ -38,7 +38,7 @@ export function JobMachine({ job: { machine } }: { readonly job: Job }) {
   return machine === undefined ? <>None: declared by the maker</> : <MachineName id={machine} />;
 }
 
-export function MachineName({ id }: { readonly id: Id<"mach"> }) {
+function MachineName({ id }: { readonly id: Id<"mach"> }) {
   const machine = useCached(`machine ${idToText("mach", id)}`, (client) => client.get(publicMachines, id));
   if (machine.status === "loading") return <LoadingText />;
   return <bdi>{valueOfLoad(machine)?.serial ?? shortId("mach", id)}</bdi>;

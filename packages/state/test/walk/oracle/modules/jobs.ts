@@ -253,13 +253,24 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
 function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
   const { model, acting: maker = "" } = ctx;
   const serials = op.serials.map((it) => `${maker} ${it}`);
-  ctx.check(new Set(serials).size === serials.length && !serials.some((it) => model.serials.has(it)), "DUPLICATE");
+  ctx.check(
+    new Set(serials).size === serials.length && !serials.some((it) => model.serials.has(it)),
+    "DUPLICATE",
+  );
   const charges = model.orderCharges.get(show(op.order));
   if (charges === undefined) return undefined;
   return () => {
     const [id, qty] = [ctx.newId("job"), BigInt(serials.length)];
     const output = { qty, made: qty, startedAt: ctx.now, lastOutputAt: ctx.now };
-    model.jobs.set(id, { ...charges, ...output, maker, machine: "", type: "order", lots: new Map(), hold: undefined });
+    model.jobs.set(id, {
+      ...charges,
+      ...output,
+      maker,
+      machine: "",
+      type: "order",
+      lots: new Map(),
+      hold: undefined,
+    });
     for (const serial of serials) {
       model.serials.add(serial);
       model.unitJobs.set(ctx.newId("unit"), id);
