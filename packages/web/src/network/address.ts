@@ -27,7 +27,7 @@ export function openPage(path: string): void {
   location.assign(addressOn(currentChain(), path));
 }
 
-export function replaceAddress(path: string): void {
+function replaceAddress(path: string): void {
   history.replaceState(null, "", addressOn(currentChain(), path));
 }
 

@@ -16,7 +16,7 @@ interface ControlProps {
 }
 
 /** Labels any control. Spread the function's argument onto the control. */
-export function Field({
+function Field({
   label,
   hint,
   error,
