@@ -59,7 +59,7 @@ test("MS-11 an empty browser has the machine key, and a restored chip leaves the
   await confirm(second, "Restore chips", "Restore");
   await second.getByText(record().uid).waitFor();
   await confirm(first, "Hand over chip", "Save the chip file");
-  await first.getByText(record().uid).waitFor({ state: "detached" });
+  await first.locator("tr", { hasText: record().uid }).waitFor({ state: "detached" });
   const file = await downloaded(second, () => confirm(second, "Hand over chip", "Save the chip file"));
   expect(JSON.parse(file.toString())).toEqual(record());
 });

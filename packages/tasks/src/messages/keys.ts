@@ -74,7 +74,7 @@ export async function unlockMessageSecret(client: TaskClient): Promise<Uint8Arra
   );
 }
 
-export async function keyHolder(client: TaskClient): Promise<Id<"acct">> {
+async function keyHolder(client: TaskClient): Promise<Id<"acct">> {
   const delegate = client.options.for && (await client.holderOf(await client.publicKey()));
   return delegate ?? (await client.me());
 }
