@@ -183,8 +183,8 @@ test("BK-2 payers are told apart by a digest, and their names and IBANs are eras
     credit("C", { text: issuer.reference("Moe"), iban: OWN_IBAN }),
   ];
   await issuer.run(statementXml([credit("A"), ...others, credit("D", { text: "unknown" })]));
-  const [cy, max, moe] = ["Cy", "Max", "Moe"].map((it) =>
-    issuer.ledger.view.get(payerAccounts, issuer.ledger.id(it)),
+  const [cy, max, moe] = ["Cy", "Max", "Moe"].map(
+    (it) => issuer.ledger.view.get(payerAccounts, { account: issuer.ledger.id(it), currency: "EUR" })?.payer,
   );
   expect(cy).toEqual(max);
   expect(cy).not.toEqual(moe);

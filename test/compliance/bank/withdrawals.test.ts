@@ -156,6 +156,29 @@ test("a payer who puts a payment id on its own transfer does not end the withdra
   expect([outcome(), issuer.review]).toEqual([[6_000, 10_000, "sent"], ["unmatched"]]);
 });
 
+const DIRECT_DEBITS: readonly (readonly [string, string, string])[] = [
+  ["its mandate", "</Refs>", "<MndtId>M1</MndtId></Refs>"],
+  [
+    "its code",
+    "<NtryDtls>",
+    "<BkTxCd><Domn><Cd>PMNT</Cd><Fmly><Cd>RDDT</Cd></Fmly></Domn></BkTxCd><NtryDtls>",
+  ],
+];
+
+test.each(DIRECT_DEBITS)(
+  "a direct debit that carries a payment id and is then refunded mints nothing, if the bank shows %s",
+  async (_, from, to) => {
+    const { issuer, entry, debit, returned, outcome } = await sent();
+    await issuer.run(entry("DD", { isDebit: true }).replace(from, to));
+    expect(outcome()).toEqual([6_000, 10_000, "sent"]);
+    await issuer.run(debit, returned.replace(from, to));
+    expect([outcome(), issuer.review]).toEqual([
+      [6_000, 6_000, "paid"],
+      ["unexpected-debit", "reversed"],
+    ]);
+  },
+);
+
 test("BK-7 a lock that a recovery has lost is repeated without a second file, and no new file leaves before", async () => {
   const { issuer, hold } = requested();
   const unlocked = issuer.ledger.view.get(holds, hold);

@@ -74,8 +74,9 @@ function entryOf(
   repeats: Map<string, number>,
 ): ImportedEntry {
   const [kind, references] = [kindOf(it), findPayInReferences(it.remittance)];
-  // A payer chooses the ids of a credit, so they count only if the bank has marked it as a return.
-  const paymentId = kind === "debit" || kind === "return" ? it.paymentIds.find(holdOfPayment) : undefined;
+  // Others choose the ids of a credit and of a direct debit. Only the issuer's own transfer, or its return, has its id.
+  const isOwnTransfer = (kind === "debit" || kind === "return") && !it.isDirectDebit;
+  const paymentId = isOwnTransfer ? it.paymentIds.find(holdOfPayment) : undefined;
   const source = it.bankReference === undefined ? [undefined, statement.id] : [it.bankReference, it.detail];
   const { value, currency } = it.amount;
   const content = JSON.stringify([source, kind, `${value}`, currency, it.bookingDate, references, paymentId]);

@@ -9,6 +9,8 @@ const DECIMAL = /^\+?(\d{0,18})(?:\.(\d{0,5})0{0,18})?$/;
 const PLACEHOLDER = /^(?:NOTPROVIDED|NOTAVAILABLE|NONREF|NONE|N\/?A|0+|-+)$/;
 /** The bank transaction codes of a payment that has come back. */
 const RETURN_CODES: ReadonlySet<string> = new Set(["RRTN", "ARET", "RPCR", "UPDD"]);
+/** The families of bank transaction codes for direct debits, received and issued. */
+const DIRECT_DEBIT_CODES: ReadonlySet<string> = new Set(["RDDT", "IDDT"]);
 
 export interface BankAmount {
   /** In units of 10^-5. It is negative only in a balance. */
@@ -24,6 +26,8 @@ export interface BankTransaction {
   readonly isBooked: boolean;
   /** It undoes or returns an earlier payment. Only the bank can mark an entry like this. */
   readonly isReversal: boolean;
+  /** A direct debit or its reversal. The creditor started it, and chose its ids. */
+  readonly isDirectDebit: boolean;
   /** Such as "2026-01-31". */
   readonly bookingDate: string | undefined;
   /** The bank's own reference (`AcctSvcrRef`). With `detail`, it identifies the payment in every statement. */
@@ -75,7 +79,7 @@ function dateOf(choice: XmlElement | undefined): string | undefined {
 }
 
 function accountOf(account: XmlElement | undefined): string | undefined {
-  const id = textAt(account, "Id", "IBAN") ?? textAt(account, "Id", "Othr", "Id");
+  const id = textAt(account, "Id", "IBAN") ?? referenceAt(account, "Id", "Othr", "Id");
   return id && compact(id);
 }
 
@@ -86,19 +90,32 @@ function referenceAt(element: XmlElement | undefined, ...path: readonly string[]
 
 function isReturn(element: XmlElement | undefined): boolean {
   const code = textAt(element, "BkTxCd", "Domn", "Fmly", "SubFmlyCd") ?? "";
-  return RETURN_CODES.has(code) || childAt(element, "RtrInf") !== undefined;
+  return RETURN_CODES.has(code) || (childAt(element, "RtrInf")?.children.length ?? 0) > 0;
 }
 
-/** The parts of a transaction that its detail supplies. */
-function describe(detail: XmlElement | undefined, batch: XmlElement | undefined, party: "Dbtr" | "Cdtr") {
+function isDirectDebit(element: XmlElement | undefined): boolean {
+  const family = textAt(element, "BkTxCd", "Domn", "Fmly", "Cd") ?? "";
+  return DIRECT_DEBIT_CODES.has(family) || referenceAt(element, "Refs", "MndtId") !== undefined;
+}
+
+/** The parts of a transaction that its detail supplies. `entry` is given only if it has no other transaction. */
+function describe(detail: XmlElement | undefined, entry: XmlElement | undefined, party: "Dbtr" | "Cdtr") {
   const [parties, info] = [childAt(detail, "RltdPties"), childAt(detail, "RmtInf")];
   const ids = ["EndToEndId", "InstrId", "PmtInfId"].map((it) => referenceAt(detail, "Refs", it));
-  const structured = childrenNamed(info, "Strd").map((it) => textAt(it, "CdtrRefInf", "Ref"));
+  const structured = childrenNamed(info, "Strd").flatMap((it) => [
+    textAt(it, "CdtrRefInf", "Ref"),
+    textAt(it, "AddtlRmtInf"),
+  ]);
   // Banks break free text into lines anywhere, also inside a reference.
   const lines = childrenNamed(info, "Ustrd").map((it) => it.text);
+  const texts = [...structured, lines.join(" ") || undefined].filter((it) => it !== undefined);
+  // Some banks have the payer's text only in their own description of the booking.
+  const notes = [textAt(detail, "AddtlTxInf"), textAt(entry, "AddtlNtryInf")].filter(
+    (it) => it !== undefined,
+  );
   return {
-    paymentIds: [...ids, referenceAt(batch, "PmtInfId")].filter((it) => it !== undefined),
-    remittance: [...structured, lines.join(" ") || undefined].filter((it) => it !== undefined),
+    paymentIds: [...ids, referenceAt(entry, "NtryDtls", "Btch", "PmtInfId")].filter((it) => it !== undefined),
+    remittance: texts.length > 0 ? texts : notes,
     // Version 7 moved the name into `Pty`.
     partyName: textAt(parties, party, "Nm") ?? textAt(parties, party, "Pty", "Nm"),
     partyAccount: accountOf(childAt(parties, `${party}Acct`)),
@@ -158,6 +175,7 @@ export class StatementReader {
       isCredit,
       isBooked: status === "BOOK",
       isReversal: isReversed || isReturn(detail),
+      isDirectDebit: isDirectDebit(entry) || isDirectDebit(detail),
       bookingDate: dateOf(childAt(entry, "BookgDt")),
       bankReference: entryReference ?? referenceAt(detail, "Refs", "AcctSvcrRef"),
       detail: entryReference === undefined ? 0 : index,
@@ -171,7 +189,7 @@ export class StatementReader {
       return [
         {
           ...transaction(total, details[0]),
-          ...describe(details[0], batches[0], isCredit ? "Dbtr" : "Cdtr"),
+          ...describe(details[0], entry, isCredit ? "Dbtr" : "Cdtr"),
         },
       ];
     const parts = details.flatMap((detail, index) => {
@@ -186,7 +204,10 @@ export class StatementReader {
   /** The detail's amount, if it has one in the entry's currency and direction. */
   private shareOf(detail: XmlElement, currency: string, isCredit: boolean): BankAmount | undefined {
     if (childAt(detail, "CdtDbtInd") !== undefined && this.isCredit(detail) !== isCredit) return undefined;
-    return [childAt(detail, "Amt"), childAt(detail, "AmtDtls", "TxAmt", "Amt")]
+    return [
+      childAt(detail, "Amt"),
+      ...["TxAmt", "InstdAmt"].map((it) => childAt(detail, "AmtDtls", it, "Amt")),
+    ]
       .map((it) => it && this.amount(it))
       .find((it) => it?.currency === currency);
   }

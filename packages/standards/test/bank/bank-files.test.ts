@@ -122,6 +122,55 @@ test("a later version, a namespace prefix and an envelope are accepted", () => {
   expect(centsOf(`<Envelope><AppHdr/>${prefixed}</Envelope>`)).toEqual([500]);
 });
 
+describe("the formats of other banks", () => {
+  const REFERENCE = "RF18539007547034";
+  const statement = (entry: string, declaration = '<?xml version="1.0" encoding="UTF-8"?>') =>
+    `${declaration}\r\n<!-- export --><Document xmlns="urn:iso:std:iso:20022:tech:xsd:camt.053.001.08">
+    <BkToCstmrStmt><GrpHdr><MsgId>1</MsgId></GrpHdr><Stmt><Id>1</Id>
+    <Acct><Id><IBAN>NL26VAYB8060476890</IBAN></Id></Acct>
+    <Ntry><Amt Ccy='EUR'>\r\n 30.00 </Amt><CdtDbtInd>CRDT</CdtDbtInd><Sts><Cd>BOOK</Cd></Sts>
+    <BookgDt><DtTm>2026-03-02T23:59:00+01:00</DtTm></BookgDt><AcctSvcrRef>R1</AcctSvcrRef><BkTxCd/>
+    ${entry}</Ntry></Stmt></BkToCstmrStmt></Document>\r\n`;
+  const details = (...all: readonly string[]) =>
+    `<NtryDtls>${all.map((it) => `<TxDtls>${it}</TxDtls>`).join("")}</NtryDtls>`;
+  const payer = details("<RltdPties><Dbtr><Pty><Nm>Müller</Nm></Pty></Dbtr></RltdPties>");
+
+  test.each([
+    ["UTF-8 with a byte order mark", Buffer.from(`\ufeff${statement(payer)}`)],
+    [
+      "UTF-16",
+      Buffer.from(`\ufeff${statement(payer, '<?xml version="1.0" encoding="UTF-16"?>')}`, "utf16le"),
+    ],
+    ["Latin-1", Buffer.from(statement(payer, "<?xml version='1.0' encoding='ISO-8859-1'?>"), "latin1")],
+  ])("a statement in %s is read", (_, bytes) => {
+    const transactions = [{ partyName: "Müller", bookingDate: "2026-03-02", amount: { value: 3_000_000n } }];
+    expect(readBankFile("file.xml", bytes)).toMatchObject({ statements: [{ transactions }] });
+  });
+
+  test.each([
+    ["CDATA", details(`<RmtInf><Ustrd><![CDATA[${REFERENCE}]]></Ustrd></RmtInf>`)],
+    ["AddtlRmtInf", details(`<RmtInf><Strd><AddtlRmtInf>${REFERENCE}</AddtlRmtInf></Strd></RmtInf>`)],
+    ["AddtlTxInf", details(`<AddtlTxInf>${REFERENCE}</AddtlTxInf>`)],
+    ["AddtlNtryInf, without details", `<AddtlNtryInf>${REFERENCE}</AddtlNtryInf>`],
+  ])("a reference in %s is read", (_, entry) => {
+    expect(transactionsOf(statement(entry))).toMatchObject([{ remittance: [REFERENCE] }]);
+  });
+
+  test("a batch is split by its instructed amounts, and its own text names no payment's recipient", () => {
+    const parts = [10, 20].map((it) => `<AmtDtls><InstdAmt><Amt Ccy="EUR">${it}</Amt></InstdAmt></AmtDtls>`);
+    const xml = statement(`${details(...parts)}<AddtlNtryInf>${REFERENCE}</AddtlNtryInf>`);
+    expect(centsOf(xml)).toEqual([1_000, 2_000]);
+    expect(transactionsOf(xml)).toMatchObject([{ remittance: [] }, { remittance: [] }]);
+  });
+
+  test("a placeholder is not a payer's account, and an empty <RtrInf> is not a return", () => {
+    const account = "<RltdPties><DbtrAcct><Id><Othr><Id>NOTPROVIDED</Id></Othr></Id></DbtrAcct></RltdPties>";
+    expect(transactionsOf(statement(details(`${account}<RtrInf/>`)))).toMatchObject([
+      { partyAccount: undefined, isReversal: false },
+    ]);
+  });
+});
+
 const VALID = statementXml([{ amount: "1" }, { amount: "2" }]);
 
 test.each([
@@ -134,6 +183,7 @@ test.each([
   ["no status", VALID.replace("<Sts>BOOK</Sts>", ""), "exactly one <Sts>"],
   ["no account", VALID.replace(/<Acct>.*?<\/Acct>/, ""), "names no account"],
   ["a missing end", VALID.slice(0, -40), "malformed XML"],
+  ["a second document after the first", VALID + VALID.replace(/^<\?.*?\?>/, ""), "malformed XML"],
   ["a DTD", VALID.replace("<Document", '<!DOCTYPE x [<!ENTITY a "b">]><Document'), "DOCTYPE"],
   ["another message", VALID.replaceAll("BkToCstmrStmt", "BkToCstmrAcctRpt"), "expected camt.053"],
 ])("a file with %s is rejected whole", (_, xml, message) => {

@@ -82,13 +82,13 @@ export const bankCredits = keyspace(
   { who: "The currency's issuer", includes: (member, { key }) => currencyIssuer.includes(member, key) },
 );
 
-/** BK-2: a keyed digest of the first bank account from which a participant paid in. */
+/** BK-2: a participant's largest payment in, and the keyed digest of the bank account that made it. */
 export const payerAccounts = keyspace(
   "payerAccounts",
   741,
-  acct,
-  digestSchema,
-  keyParties("The participant", (account) => [account]),
+  tuple({ account: acct, currency: currencyCode }),
+  tuple({ payer: digestSchema, amount: Amount.schema }),
+  keyParties("The participant", ({ account }) => [account]),
 );
 
 /** BK-4: a random value, by which the issuer's server recognises its own lock. */

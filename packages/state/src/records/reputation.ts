@@ -103,7 +103,7 @@ export const NO_RATING: Rating = { reviews: 0, buyers: 0, stars: 0 };
 /** The number of the order's review. */
 export const orderReviews = keyspace("orderReviews", 763, orderId, countSchema, orderReaders);
 
-/** RV-2: the number of the newest counted review by a legal entity or from a bank account. */
+/** RV-2: the number of the newest counted review by an account, by a legal entity or from a bank account. */
 export const reviewSources = keyspace(
   "reviewSources",
   764,

@@ -3,7 +3,7 @@
  * can name it. Its records are public, because passports prove them, so they say nothing about the file or its
  * owner. The community fund stands in as owner and author, which leaves nobody who could revise, sell or license it.
  */
-import { Amount, concatBytes, type Id, must, ZERO_DIGEST } from "@touchmark/core";
+import { Amount, concatBytes, equalBytes, type Id, must, ZERO_DIGEST } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, chainDigest, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
@@ -13,10 +13,12 @@ import { attachments, fileId, files, partReaders } from "../../records/files.ts"
 import { acct } from "../../records/identity.ts";
 import type { Terms } from "../../records/orders.ts";
 import { currencies } from "../../records/payments.ts";
+import { staffActions, staffOf } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
 import { addDependent, requireCustomer } from "../identity/guards.ts";
 import { fundAccount } from "../payments/money.ts";
 import { requireOwnEncryptedFile } from "./permissions.ts";
+import { register } from "./storage.ts";
 
 const registered = event(
   "design.partRegistered",
@@ -45,6 +47,15 @@ const SAME_FOR_EVERY_PART = {
   status: "UNLISTED",
 } as const satisfies Partial<Version>;
 
+/** D-12: an order gives the file to a maker. Staff need an approval to share any other file of their company (I-20). */
+function requireUploaderIfStaff(ctx: Context, record: Id<"file">): void {
+  const { acting: company, delegate } = ctx;
+  if (delegate === undefined || staffOf(ctx, company, delegate, ctx.now) === undefined) return;
+  const actions = ctx.get(staffActions, { company, record }) ?? [];
+  const isUploader = actions.some((it) => it.operation === register.number && equalBytes(it.by, delegate));
+  check(isUploader, "NOT_PERMITTED", { reason: "staff can order only a file that they uploaded" });
+}
+
 export const registerPart = operation({
   name: "design.registerPart",
   number: 2320,
@@ -58,6 +69,7 @@ export const registerPart = operation({
   run(ctx, { file: id, currency }) {
     requireCustomer(ctx, ctx.acting);
     const file = requireOwnEncryptedFile(ctx, id);
+    requireUploaderIfStaff(ctx, id);
     check(file.attachedTo === undefined, "WRONG_STATUS", { reason: "the file is already attached" });
     ctx.require(currencies, currency);
     const [version, design, fund] = [ctx.newId("vers"), ctx.newId("dsgn"), fundAccount(ctx)];

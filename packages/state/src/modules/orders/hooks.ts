@@ -104,9 +104,11 @@ export function unitsInspected(ctx: Context, id: OptionalOrderId, inspector: Id<
  */
 export function custodyOffered(ctx: Context, id: OptionalOrderId, unit: Id<"unit">, to: Id<"acct">): void {
   if (id === undefined || !isOrderOpen(ctx, id)) return;
-  const { terms } = ctx.require(orders, id);
-  const isDeliverer = equalBytes(ctx.acting, terms.carrier ?? terms.maker);
-  if (isDeliverer && equalBytes(to, terms.buyer)) recordTender(ctx, id, [unit]);
+  const { terms, purchase, status, received } = ctx.require(orders, id);
+  if (!equalBytes(to, terms.buyer)) return;
+  if (equalBytes(ctx.acting, terms.carrier ?? terms.maker)) recordTender(ctx, id, [unit]);
+  // shipping made the first offer, so the buyer has refused or returned the unit. It must not count as silent.
+  if (purchase !== undefined && status === "SHIPPED" && !includesId(received, unit)) openDispute(ctx, id);
 }
 
 /** Tracks which units the buyer has received. The last one makes the order DELIVERED. */

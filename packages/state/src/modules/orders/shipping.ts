@@ -29,10 +29,13 @@ import { isEvidenceComplete, openDispute, PAY_IN_FULL, settle, shippingObstacles
 /** the maker writes the terms, so it could otherwise be paid before the buyer has missed the parcel. */
 const REPORTING_PERIOD_MIN = Duration.of(14n * DAY);
 
-/** until when the buyer of a rate-card order that ships now can report a problem. */
-function reportingDeadline(ctx: Context, { window }: Terms, { transitTime }: Purchase): Nanos {
+/**
+ * A-20: until when the buyer of a rate-card order that ships now can report a problem. Shipping is only the maker's
+ * word, so shipping early does not bring the deadline forward.
+ */
+function reportingDeadline(ctx: Context, { window, dueAt }: Terms, { transitTime }: Purchase): Nanos {
   const period = window > REPORTING_PERIOD_MIN ? window : REPORTING_PERIOD_MIN;
-  return addNanos(addNanos(ctx.now, transitTime), period);
+  return addNanos(addNanos(ctx.now > dueAt ? ctx.now : dueAt, transitTime), period);
 }
 
 function payLines(ctx: Context, id: Id<"ordr">, { lines }: Terms, when: "shipped" | "delivered"): void {

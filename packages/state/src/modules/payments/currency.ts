@@ -100,9 +100,10 @@ export const mint = operation({
       check(ctx.get(bankCredits, key) === undefined, "CREDIT_MINTED");
       ctx.put(bankCredits, key, { to, amount });
     }
-    // BK-2: only the first account counts, so a buyer cannot become another one by changing banks.
-    if (source?.payer !== undefined && ctx.get(payerAccounts, to) === undefined)
-      ctx.put(payerAccounts, to, source.payer);
+    // BK-2: anyone can pay into any account, so a small payment must not decide whose account it is.
+    const payee = { account: to, currency: code };
+    if (source?.payer !== undefined && amount > (ctx.get(payerAccounts, payee)?.amount ?? 0))
+      ctx.put(payerAccounts, payee, { payer: source.payer, amount });
     check(!currency.paused, "CURRENCY_PAUSED");
     check(ctx.now <= currency.attestedUntil, "ATTESTATION_EXPIRED");
     const supply = addAmounts(currency.supply, amount);

@@ -1,7 +1,7 @@
 /** Reviews of makers. See docs/spec/modules/reviews.md. */
 import { type Digest, equalBytes, type Id, optional } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
-import { type Context, event, type Module, operation } from "../../engine/module.ts";
+import { type Context, chainDigest, event, type Module, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { countSchema } from "../../records/fields.ts";
 import { fileId, files } from "../../records/files.ts";
@@ -40,18 +40,22 @@ function publishText(ctx: Context, file: Id<"file">): ReviewText {
 }
 
 /** RV-2: the digests that identify the buyer. Empty if the review does not count. */
-function sourcesOf(ctx: Context, { buyer, maker, qty, unitPrice }: Terms): readonly Digest[] {
-  const bankAccount = ctx.get(payerAccounts, buyer);
-  if (qty * unitPrice < ctx.parameter("reputationMinValue")) return [];
-  if (isSameId(bankAccount, ctx.get(payerAccounts, maker))) return [];
+function sourcesOf(ctx: Context, terms: Terms): readonly Digest[] {
+  const { buyer, maker, currency, qty, unitPrice, charges } = terms;
+  if (qty * unitPrice + (charges?.shipping ?? 0) < ctx.parameter("reputationMinValue")) return [];
+  // The other digests change when the buyer is verified or changes banks.
+  const author = chainDigest(ctx.chain, "review-author", buyer);
   const { status, affiliates } = ctx.require(participants, buyer);
-  const entities = status === "VERIFIED" ? [buyer, ...affiliates] : [];
-  const legalDigests = entities
-    .map((it) => ctx.require(participants, it))
+  if (status === "VERIFIED") {
+    const entities = [buyer, ...affiliates].map((it) => ctx.require(participants, it));
     // Anyone can register under another's legal digest, so only verified digests are used.
-    .filter((it) => it.memberSince !== undefined)
-    .map((it) => it.legalDigest);
-  return bankAccount === undefined ? legalDigests : [...legalDigests, bankAccount];
+    return [author, ...entities.filter((it) => it.memberSince !== undefined).map((it) => it.legalDigest)];
+  }
+  const bankAccountOf = (account: Id<"acct">) => ctx.get(payerAccounts, { account, currency })?.payer;
+  const bankAccount = bankAccountOf(buyer);
+  return bankAccount === undefined || isSameId(bankAccount, bankAccountOf(maker))
+    ? []
+    : [author, bankAccount];
 }
 
 /** Takes the earlier reviews of the same buyer out of the rating, and records that review `number` replaces them. */

@@ -133,13 +133,16 @@ export class PurchaseFixture extends OrderFixture {
 
   /** Stores an encrypted file or, without `plainDigest`, a public one. */
   store(by: string, plainDigest: Digest | undefined): Id<"file"> {
+    return idIn(this.mustSend(by, this.storeOp(by, plainDigest)), "file.registered", "file", "file");
+  }
+
+  storeOp(by: string, plainDigest: Digest | undefined): OpOf<"file.register"> {
     const encrypted = Uint8Array.of(1);
     const share = { custodian: this.ledger.id("Sue"), key: keyOf("Sue"), encrypted, digest: ZERO_DIGEST };
     const custody = { threshold: 1, shares: [share], ownerCopies: [{ key: keyOf(by), encrypted }] };
     const stored = { size: 4_321, mediaType: "model/stl", digest: digestOf(`ciphertext ${this.files++}`) };
     const encryption = plainDigest && { plainDigest, ...custody };
-    const receipt = this.mustSend(by, { kind: "file.register", ...stored, encryption });
-    return idIn(receipt, "file.registered", "file", "file");
+    return { kind: "file.register", ...stored, encryption };
   }
 
   part(by = "Cy", content = digestOf("bracket")) {

@@ -1,4 +1,4 @@
-import { DAY, must } from "@touchmark/core";
+import { addNanos, DAY, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { units } from "../../../src/records/units.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -13,9 +13,9 @@ describe("a shipped rate-card order", () => {
     it.revise({}, { window: days(20) });
     const [before = 0] = it.free("Cy");
     const order = it.ship(it.bought());
-    const { until, shippedAt } = it.order(order);
-    expect(until).toBe(must(shippedAt, "shipped") + 23n * DAY);
-    it.ledger.wait(24n * DAY);
+    const { until, terms } = it.order(order);
+    expect(until).toBe(terms.dueAt + 23n * DAY);
+    it.ledger.wait(29n * DAY);
     expect(it.order(order)).toMatchObject({ status: "SETTLED", dispute: undefined });
     expect(it.free("Cy")).toEqual([before - 5_355]);
     expect(it.held("Cy", "Mia")).toEqual([0, 0]);
@@ -27,11 +27,27 @@ describe("a shipped rate-card order", () => {
     const zones = it.cardOp().zones.map((zone) => ({ ...zone, transitTime: days(0) }));
     it.revise({ zones }, { window: days(2), lateMax: days(0) });
     const order = it.ship(it.bought());
-    const deadline = must(it.order(order).shippedAt, "shipped") + 14n * DAY;
+    const deadline = it.terms(order).dueAt + 14n * DAY;
     expect(it.codeAt(deadline, "Cy", { kind: "order.dispute", order, digest })).toBe("ok");
     it.ledger.wait(DAY);
     expect(it.order(order).status).toBe("DISPUTED");
     it.expectInvariants();
+  });
+
+  test("A-20 a maker that claims to ship at once is not paid before the promised parcel is due", () => {
+    const it = new PurchaseFixture();
+    it.revise({ leadTime: days(60) });
+    const order = it.ship(it.bought());
+    it.ledger.wait(64n * DAY);
+    expect(it.code("Cy", { kind: "order.dispute", order, digest })).toBe("ok");
+  });
+
+  test("A-20 an order that ships late gives the buyer the whole period from its shipping", () => {
+    const it = new PurchaseFixture();
+    const order = it.bought();
+    it.ledger.wait(8n * DAY);
+    const { until, shippedAt } = it.order(it.ship(order));
+    expect(until).toBe(must(shippedAt, "shipped") + 17n * DAY);
   });
 
   test("A-20 a buyer cannot report a problem after the deadline", () => {
@@ -47,8 +63,20 @@ describe("a shipped rate-card order", () => {
     const order = it.ship(it.bought());
     const unit = must(it.order(order).units[0], "a unit");
     it.ledger.plant(units, unit, { ...must(it.ledger.view.get(units, unit), "the unit"), offer: undefined });
-    it.ledger.wait(18n * DAY);
+    it.ledger.wait(23n * DAY);
     expect(it.order(order).status).toBe("DISPUTED");
+  });
+
+  test("A-20 a maker cannot undo the buyer's refusal by offering the unit again", () => {
+    const it = new PurchaseFixture();
+    const order = it.ship(it.bought());
+    const unit = must(it.order(order).units[0], "a unit");
+    it.mustSend("Cy", { kind: "unit.rescind", unit });
+    const [to, until] = [it.ledger.id("Cy"), addNanos(it.ledger.now, days(100))];
+    it.mustSend("Mia", { kind: "unit.offer", unit, what: "custody", to, price: undefined, until });
+    it.ledger.wait(23n * DAY);
+    expect(it.order(order).dispute).toBeDefined();
+    it.expectInvariants();
   });
 
   test("A-20 other orders cannot be disputed in transit", () => {

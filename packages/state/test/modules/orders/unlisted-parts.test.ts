@@ -7,6 +7,7 @@ import { licences } from "../../../src/records/licences.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
+import { Company } from "../identity/staff-world.ts";
 import { PurchaseFixture } from "./purchase-fixture.ts";
 
 const CONTENT = digestOf("bracket");
@@ -147,4 +148,13 @@ test("A-11 A-18 a buyer that withholds its part's file does not win the bond wit
   it.ledger.wait(19n * DAY);
   expect(it.order(order).status).toBe("DISPUTED");
   expect(it.held("Mia")).toEqual([1_000]);
+});
+
+test("D-12 staff cannot give a maker the company's other files by ordering them as parts", () => {
+  const it = new PurchaseFixture();
+  const staff = new Company(it.ledger).hire("Ada", "buyer", 100_000);
+  const part = (file: Id<"file">) => ({ kind: "design.registerPart", file, currency: "EUR" }) as const;
+  expect(staff.code("Ada", part(it.store("Cy", digestOf("secret drawing"))))).toBe("NOT_PERMITTED");
+  const uploaded = staff.send("Ada", [it.storeOp("Cy", digestOf("bracket"))]);
+  expect(staff.code("Ada", part(idIn(uploaded, "file.registered", "file", "file")))).toBe("ok");
 });

@@ -104,9 +104,9 @@ test("L-22 a paused currency blocks minting and debits", () => {
   expect(codeOf(ledger.send("Iss", mint(ledger, 1)))).toBe("CURRENCY_PAUSED");
 });
 
-function mintCredit(ledger: Ledger, id: string, payer: string | undefined, to = "Cy") {
+function mintCredit(ledger: Ledger, id: string, payer: string | undefined, to = "Cy", value = 10) {
   const credit = { id: digestOf(id), payer: payer === undefined ? undefined : digestOf(payer) };
-  return codeOf(ledger.send("Iss", { ...mint(ledger, 10, to), credit }));
+  return codeOf(ledger.send("Iss", { ...mint(ledger, value, to), credit }));
 }
 
 test("BK-1 a bank credit is minted once, also for another recipient, and an equal payment is another credit", () => {
@@ -126,12 +126,14 @@ test("BK-1 a credit that exceeded the reserves can be minted after a new attesta
   expect(mintCredit(ledger, "first", "iban")).toBe("ok");
 });
 
-test("BK-2 a participant keeps the first bank account from which it paid in", () => {
+test("BK-2 a participant keeps the bank account of its largest payment in", () => {
   const ledger = fundedLedger({ Cy: 1 });
-  const payer = () => ledger.view.get(payerAccounts, ledger.id("Cy"));
+  const payer = () => ledger.view.get(payerAccounts, { account: ledger.id("Cy"), ...EUR })?.payer;
   mintCredit(ledger, "first", undefined);
   expect(payer()).toBeUndefined();
   mintCredit(ledger, "second", "one account");
   mintCredit(ledger, "third", "another account");
   expect(payer()).toEqual(digestOf("one account"));
+  mintCredit(ledger, "fourth", "another account", "Cy", 11);
+  expect(payer()).toEqual(digestOf("another account"));
 });

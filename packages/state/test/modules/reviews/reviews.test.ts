@@ -1,7 +1,6 @@
 import { must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { orders } from "../../../src/records/orders.ts";
-import { payerAccounts } from "../../../src/records/payments.ts";
+import { orders, type Terms } from "../../../src/records/orders.ts";
 import { REVIEW_FILE_BYTES_MAX, ratings, reviewFiles, reviews } from "../../../src/records/reputation.ts";
 import { reviewViolations } from "../../invariants/reviews.ts";
 import { plantAccount } from "../../support/accounts.ts";
@@ -15,17 +14,28 @@ function reviewers() {
   const { ledger } = it;
   const template = it.order(it.settled());
   let count = 0;
+  const payIn = (name: string, bankAccount: string, value = 5_000) => {
+    const credit = { id: digestOf(`credit ${count++}`), payer: digestOf(bankAccount) };
+    it.mustSend("Iss", {
+      kind: "currency.mint",
+      currency: "EUR",
+      to: ledger.id(name),
+      amount: amount(value),
+      credit,
+    });
+  };
   return {
     ledger,
+    payIn,
     admit(name: string, bankAccount?: string): void {
       plantAccount(ledger, ledger.id(name), { status: "ADMITTED", memberSince: undefined });
-      if (bankAccount !== undefined) ledger.plant(payerAccounts, ledger.id(name), digestOf(bankAccount));
+      if (bankAccount !== undefined) payIn(name, bankAccount);
     },
-    review(name: string, stars: number, unitPrice = template.terms.unitPrice) {
+    review(name: string, stars: number, change: Partial<Terms> = {}) {
       const order = toId("ordr", digestOf(`order ${count++}`).slice(0, 20));
       ledger.plant(orders, order, {
         ...template,
-        terms: { ...template.terms, buyer: ledger.id(name), unitPrice },
+        terms: { ...template.terms, buyer: ledger.id(name), ...change },
       });
       it.mustSend(name, it.reviewOp(order, stars));
       expect(reviewViolations(ledger.store)).toEqual([]);
@@ -79,11 +89,33 @@ test("RV-2 a buyer does not count a second time after it is verified", () => {
 });
 
 test("RV-2 a review does not count if the order is too small or the buyer uses the maker's bank account", () => {
-  const { ledger, admit, review } = reviewers();
-  review("Cy", 5, amount(1));
-  ledger.plant(payerAccounts, ledger.id("Mia"), digestOf("bank account"));
+  const { payIn, admit, review } = reviewers();
+  review("Cy", 5, { unitPrice: amount(1) });
+  payIn("Mia", "bank account");
   admit("Ada", "bank account");
   expect(review("Ada", 5)).toEqual({ reviews: 2, buyers: 0, stars: 0 });
+});
+
+test("RV-2 a maker cannot cancel reviews by paying a cent into its buyers' accounts first", () => {
+  const { payIn, admit, review } = reviewers();
+  for (const name of ["Mia", "Ada", "Cy"]) payIn(name, "the maker's account", 1);
+  admit("Ada", "her own account");
+  review("Ada", 1);
+  expect(review("Cy", 1)).toEqual({ reviews: 2, buyers: 2, stars: 2 });
+});
+
+test("RV-2 a buyer does not count a second time after it changes banks", () => {
+  const { payIn, admit, review } = reviewers();
+  admit("Ada", "first bank account");
+  review("Ada", 5);
+  payIn("Ada", "second bank account", 6_000);
+  expect(review("Ada", 5)).toEqual({ reviews: 2, buyers: 1, stars: 5 });
+});
+
+test("RV-2 a maker cannot avoid ratings by charging its price as shipping", () => {
+  const { review } = reviewers();
+  const charges = { shipping: amount(9_900), taxBps: 0 };
+  expect(review("Cy", 1, { unitPrice: amount(1), charges })).toEqual({ reviews: 1, buyers: 1, stars: 1 });
 });
 
 test("RV-3 a text must be the author's own small file, and only the maker replies", () => {

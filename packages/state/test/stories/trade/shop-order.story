@@ -16,8 +16,8 @@ when  | who    | action                                                         
 +1 s  | Mia    | job.declare order=two serials=[B-1, B-2] -> job batch, unit b1, unit b2          | ok; job.declared units=2
       | expect | licence five reserved=0 used=2                                                   |
 +1 s  | Mia    | order.ship order=two                                                             | ok
-# The buyer has the 3 days in transit and 14 more.
-+16 d | clock  | waits                                                                            | nothing
+# The buyer has the lead time of 5 days, the 3 days in transit and 14 more.
++21 d | clock  | waits                                                                            | nothing
 +1 d  | clock  | waits                                                                            | runs order.productionEnds order=two; order.settled royalties=398
       | expect | balance Cy EUR free=25835 held=0                                                 |
       | expect | balance Ada EUR free=398                                                         |
