@@ -160,6 +160,19 @@ taskStories("identity", {
     expect(await changes()).toEqual({ cy: -12_000, mia: 12_000 });
   },
 
+  async "an approver sees who is paid under a change to an order, although it costs nothing now"(story) {
+    await story.run('design create hub.stl --title "Wheel hub" --price 1.00 --policy open --as ada');
+    await story.run('order create "Wheel hub" --maker mia --price 100.00 --as cy');
+    await story.run('order accept "Wheel hub" --as mia');
+    for (const step of ["start", "finish"]) await story.run(`production job ${step} "Wheel hub" --as mia`);
+    await hire(story, "ben", "buyer");
+    await request(story, 'order propose "Wheel hub" --settle --as ben --for cy');
+    const cy = await story.as("cy");
+    const [pending] = await identity.pendingApprovals(cy, await cy.me());
+    const { lines } = await identity.describeApproval(cy, must(pending, "a request").record);
+    expect(lines).toContainEqual({ label: expect.stringContaining("mia"), value: "97.50 EUR" });
+  },
+
   async "a task with several steps continues after its request is approved"(story) {
     await hire(story, "ben", "finance");
     const [changes, cy, to] = [

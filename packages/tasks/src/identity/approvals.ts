@@ -9,7 +9,9 @@ import {
   holds,
   invoices,
   type Op,
+  type Outflow,
   orders,
+  receivables,
   rateCards,
   registry,
   requestedOperations,
@@ -23,6 +25,7 @@ import { shortId } from "../runtime/ids.ts";
 import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
+import { describeProposal } from "../trade/order-disputes.ts";
 
 /** Undefined if the requester has stored something else than a list of operations. */
 export function operationsOf({ operations }: ApprovalRequest): readonly Op[] | undefined {
@@ -49,6 +52,8 @@ export function operationInWords(kind: string): string {
 /** The words come from the operation and from proven records, never from the requester. */
 async function describeOperation(client: TaskClient, it: Op): Promise<string> {
   const name = (id: Id<"acct">) => participantName(client, id);
+  const price = (asked: Outflow | undefined) =>
+    asked === undefined ? "nothing" : client.money(asked.amount, asked.currency);
   const order = async (id: Id<"ordr">) => {
     const { buyer, maker } = (await client.require(orders, id)).terms;
     return `the order ${shortId("ordr", id)} of ${await name(buyer)} with ${await name(maker)}`;
@@ -71,6 +76,17 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
       return `Order ${it.qty} × ${await versionTitle(client, it.version)} from ${await name((await client.require(rateCards, it.card)).maker)}`;
     case "rfq.choose":
       return `Accept the quote of ${await name((await client.require(bids, it.bid)).bidder)}`;
+    case "unit.offer":
+      return `Offer the unit ${shortId("unit", it.unit)} to ${await name(it.to)} for ${await price(it.price)}`;
+    case "lot.offer":
+      return `Offer the lot ${shortId("lot", it.lot)} to ${await name(it.to)} for ${await price(it.price)}`;
+    case "receivable.offer": {
+      const { invoice } = await client.require(receivables, it.receivable);
+      const { currency } = await client.require(invoices, invoice);
+      return `Offer a claim to ${await client.money(it.amount, currency)} to ${await name(it.to)} for ${await client.money(it.price, currency)}`;
+    }
+    case "file.grant":
+      return `Let ${await name(it.grantee)} read the file ${shortId("file", it.file)}`;
     case "order.accept":
       return `Accept ${await order(it.order)}`;
     case "order.confirm":
@@ -79,27 +95,31 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
       return `Offer to ${it.proposal.kind} ${await order(it.order)}`;
     case "order.approve":
       return `Agree to ${it.proposal.kind} ${await order(it.order)}`;
-    default:
-      return (
-        registry
-          .operation(it.kind)
-          .description.split(/\.(?: |$)/)[0]
-          ?.replaceAll("`", "") ?? it.kind
-      );
+    default: {
+      const [purpose = it.kind] = registry.operation(it.kind).description.split(/\.(?: |$)/);
+      return purpose.replaceAll("`", "");
+    }
   }
+}
+
+/** A change to an order costs nothing now, but decides who gets its escrow, so the approver must see the outcome. */
+async function outcomeLines(client: TaskClient, it: Op): Promise<Summary["lines"]> {
+  if (it.kind !== "order.propose" && it.kind !== "order.approve") return [];
+  return (await describeProposal(client, await client.require(orders, it.order), it.proposal)).lines;
 }
 
 /** A request in plain words. */
 export async function describeApproval(client: TaskClient, request: ApprovalRequest): Promise<Summary> {
   const { requester, cost } = request;
   // A request may name a record that is gone, and an approver must still be able to reject it.
-  const describe = (it: Op) =>
-    describeOperation(client, it).catch((error: unknown) =>
-      error instanceof InputError || isAccessDenied(error)
-        ? operationInWords(it.kind)
-        : Promise.reject(error),
+  const orElse = <T>(reading: Promise<T>, fallback: T) =>
+    reading.catch((error: unknown) =>
+      error instanceof InputError || isAccessDenied(error) ? fallback : Promise.reject(error),
     );
-  const steps = await Promise.all((operationsOf(request) ?? []).map(describe));
+  const ops = operationsOf(request) ?? [];
+  const steps = await Promise.all(ops.map((it) => orElse(describeOperation(client, it), operationInWords(it.kind))));
+  const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
+  const outcomes = await Promise.all(ops.map((it) => orElse(outcomeLines(client, it), unknown)));
   return {
     title: steps.join(". ") || "An invalid request",
     lines: [
@@ -107,6 +127,7 @@ export async function describeApproval(client: TaskClient, request: ApprovalRequ
       cost === undefined
         ? { label: "The company pays", value: "Nothing now" }
         : await moneyLine(client, "The company pays at most", cost.amount, cost.currency),
+      ...outcomes.flat(),
     ],
   };
 }
