@@ -11,8 +11,8 @@ import {
   type Op,
   type Outflow,
   orders,
-  receivables,
   rateCards,
+  receivables,
   registry,
   requestedOperations,
 } from "@touchmark/state";
@@ -117,7 +117,9 @@ export async function describeApproval(client: TaskClient, request: ApprovalRequ
       error instanceof InputError || isAccessDenied(error) ? fallback : Promise.reject(error),
     );
   const ops = operationsOf(request) ?? [];
-  const steps = await Promise.all(ops.map((it) => orElse(describeOperation(client, it), operationInWords(it.kind))));
+  const steps = await Promise.all(
+    ops.map((it) => orElse(describeOperation(client, it), operationInWords(it.kind))),
+  );
   const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
   const outcomes = await Promise.all(ops.map((it) => orElse(outcomeLines(client, it), unknown)));
   return {
