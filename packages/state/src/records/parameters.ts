@@ -205,6 +205,7 @@ export const parameters = keyspace(
  */
 export const WAITING_PERIODS: readonly DurationName[] = [
   "rotationObjection",
+  "fileCheckTerm",
   "suspensionTerm",
   "recoveryKeyDelay",
   "recoveryDelay",

@@ -78,7 +78,7 @@ function readableFile({ chain }: Service, viewer: Viewer, id: Id<"file">): Store
     (isPublished || isCatalogueFile(record) || viewer.canSeeEntry(files, id, record))
   )
     return { id, digest: record.digest, size: record.size };
-  throw viewer.canSeeAll("members") ? new Problem("RECORD_NOT_FOUND") : viewer.denial();
+  throw isPublished || viewer.canSeeAll("members") ? new Problem("RECORD_NOT_FOUND") : viewer.denial();
 }
 
 function rejectBlocked(service: Service, { digest }: StoredFile): void {

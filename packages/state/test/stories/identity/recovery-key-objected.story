@@ -13,3 +13,7 @@ when  | who                | action                                             
 +1 ns | Mia                | participant.object to=recoveryKey                                                 | UNKNOWN_SENDER
 @5 d  | clock              | waits                                                                             | nothing
       | expect             | participant Mia recoveryKey=none pendingRecoveryKey=none key=key(thief)           |
+# Nobody can object to a second attempt.
++1 s  | Mia with key thief | participant.setRecoveryKey key=key(safer) proof=possession(participant, safer, Mia, recovery) | ok
+@9 d  | clock              | waits                                                                             | runs participant.recoveryKeyActivates participant=Mia
+      | expect             | participant Mia recoveryKey=key(safer) pendingRecoveryKey=none                    |
