@@ -145,7 +145,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     expect(stored.filter((it) => it.includes(HOME.street) || it.includes(HOME.name))).toEqual([]);
   },
 
-  async "MS-9 a buyer cannot pass off another address or town, and a stranger cannot send one"(story) {
+  async "MS-9 a buyer cannot pass off another address or town, and a third party cannot send one"(story) {
     await openShop(story);
     const [cy, mia, ben] = [await story.as("cy"), await story.as("mia"), await story.as("ben")];
     const [to, honest, lying] = [await mia.me(), await place(story), await place(story)];

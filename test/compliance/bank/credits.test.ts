@@ -176,7 +176,7 @@ test("a credit above the attested reserves waits for a new attestation, and hold
   expect(issuer.free("Cy")).toBe(2_001_000);
 });
 
-test("BK-2 payers are told apart by a digest, and their names and IBANs are erased after the mint", async () => {
+test("BK-2 payers are distinguished by a digest, and their names and IBANs are erased after the mint", async () => {
   const { issuer, credit } = setup();
   const others = [
     credit("B", { text: issuer.reference("Max") }),

@@ -1,4 +1,4 @@
-/** A stranger buys a product, on a network in members mode. SCREENSHOTS=DIR saves each page at two widths. */
+/** A new customer buys a product, on a network in members mode. SCREENSHOTS=DIR saves each page at two widths. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { webUrl } from "@touchmark/devnet";

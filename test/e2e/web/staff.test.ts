@@ -79,16 +79,16 @@ test("a staff member pays with a session, and a payment above the limit waits fo
   await page.getByText("You are working for").waitFor({ state: "detached" });
 });
 
-test("a stranger asks for a recovery, and the owner sees it on any page and stops it", async () => {
+test("a visitor asks for a recovery, and the owner sees it on any page and stops it", async () => {
   const { name, page, client } = await newcomer("Vic");
-  const stranger = await openBrowser(url, "/recover");
-  await fill(stranger, { "Email address or account name": name });
-  await button(stranger, "Continue").click();
-  await fill(stranger, NEW_PASSPHRASE_FIELDS);
-  await button(stranger, "Create a new key").click();
-  await button(stranger, "Download the request").waitFor();
-  await checkLayout(stranger, "recover", VIEWS);
-  const file = await savedText(button(stranger, "Download the request"));
+  const visitor = await openBrowser(url, "/recover");
+  await fill(visitor, { "Email address or account name": name });
+  await button(visitor, "Continue").click();
+  await fill(visitor, NEW_PASSPHRASE_FIELDS);
+  await button(visitor, "Create a new key").click();
+  await button(visitor, "Download the request").waitFor();
+  await checkLayout(visitor, "recover", VIEWS);
+  const file = await savedText(button(visitor, "Download the request"));
   await recoverAccount(registrar, { request: parseKeyRequest("recovery", JSON.parse(file)) });
 
   await button(page, "Stop the recovery").waitFor();

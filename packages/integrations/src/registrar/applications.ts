@@ -84,7 +84,7 @@ export class Applications {
     }
   }
 
-  /** Returns whether the applicant was told. */
+  /** Returns whether the applicant was notified. */
   async reject(key: Uint8Array, reason: string | undefined): Promise<boolean> {
     const person = this.registrar.people.find({ key });
     const isRegistered = (await this.registrar.server.client.get(keys, key)) !== undefined;

@@ -118,5 +118,5 @@ export const rejectApplication = task({
     return await callRegistrarAs(client, call, SIGNED_ROUTES.reject, { key, reason });
   },
   report: ({ result }) =>
-    `Rejected the application. ${result.isNotified ? "The applicant was told by email." : "The email to the applicant could not be sent."}`,
+    `Rejected the application. ${result.isNotified ? "The applicant was notified by email." : "The email to the applicant could not be sent."}`,
 });

@@ -57,7 +57,7 @@ const ITEMS: readonly DataItem[] = [
   {
     title: "Your key and an unfinished checkout",
     where: "In this browser. The key is locked by your passkey or passphrase.",
-    readers: "Anyone who can use this browser while you are signed in, and whoever hosts this site.",
+    readers: "Anyone who can use this browser while you are signed in, and the operator of this site.",
     erasure: "Sign out to delete the checkout. Clear the site's data in your browser to delete the key too.",
   },
   {

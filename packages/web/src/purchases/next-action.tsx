@@ -1,4 +1,4 @@
-/** Where an order from the shop stands, and the one thing that the viewer should do next. */
+/** Where an order from the shop stands, and the next action of the viewer. */
 
 import { addNanos, idToText } from "@touchmark/core";
 import type { CancellationReason } from "@touchmark/state";
