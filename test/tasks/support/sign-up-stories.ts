@@ -194,6 +194,30 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     expect(await listAs("registrar")).toEqual([]);
   },
 
+  async "I-18 an applicant gets no other account by a recovery"(story) {
+    const registrar = await story.as("registrar");
+    await startServers(story);
+    const people = new People(join(story.home, "integrations", "registrar"));
+    onTestFinished(() => people.db.close());
+    const [participant, signer] = [story.actors.account("cy"), signerOf(newKey())];
+    const server = await identity.chooseRegistrarServer(registrar, "business");
+    const sent = await identity.sendEmailCode(registrar, server, EMAIL);
+    const confirmation = { ...sent, code: await emailedCode(story.actors, EMAIL) };
+    const business = { legalId: undefined, roles: [] };
+    await identity.signUp(registrar, {
+      name: "Cy Young",
+      country: "DE",
+      business,
+      server,
+      confirmation,
+      signer,
+    });
+    const request = await identity.requestRecovery(registrar, { participant, signer });
+    await identity.recoverAccount(registrar, { request });
+    expect(await identity.listApplications(registrar)).toEqual([]);
+    expect(people.find({ account: participant })).toBeUndefined();
+  },
+
   async "I-18 the server does not start with the registrar's own key"(story) {
     writeFileSync("registrar.yaml", "registrar:\n  smtp-host: 127.0.0.1\n  from: registrar@example.org\n");
     const error = await story.failure("integrations serve --config registrar.yaml --as registrar");

@@ -4,7 +4,7 @@
  */
 import { op, TransactionError } from "@touchmark/client";
 import { bytesToHex, equalBytes, type Id, portableVerifier } from "@touchmark/core";
-import { firstKeyBinding, keys, possessionDigest } from "@touchmark/state";
+import { firstKeyBinding, keys, participants, possessionDigest } from "@touchmark/state";
 import {
   APPLICATIONS_MAX,
   type ApplicantDetails,
@@ -27,6 +27,11 @@ interface Application {
   readonly confirmation: EmailConfirmation;
   readonly details: ApplicantDetails;
   readonly passkey: NewPasskey | undefined;
+}
+
+interface Recorded {
+  readonly account: Id<"acct">;
+  readonly isNew: boolean;
 }
 
 /** What the applicant's proof of possession covers. */
@@ -64,7 +69,9 @@ export class Applications {
       (known.details.kind === "customer" || equalBytes(known.details.proof, application.details.proof));
     const person = isRepeated ? known : await this.store(application, key);
     if (person.account !== undefined) return person.account;
-    const advanced = await this.advance(person).catch((error: unknown) => {
+    // Each refused admission uses up some of the key's budget, so only the background task tries again.
+    const advancing = isRepeated ? this.recordWhenAdmitted(key) : this.advance(person);
+    const advanced = await advancing.catch((error: unknown) => {
       this.registrar.server.log.warn(`registrar: an admission has to wait: ${reasonOf(error)}`);
     });
     return advanced?.account;
@@ -138,16 +145,29 @@ export class Applications {
   }
 
   /** Admits a customer, and records the account of any applicant whose key is registered. */
-  private async advance(person: Person): Promise<{ account: Id<"acct">; isNew: boolean } | undefined> {
-    const { server, people } = this.registrar;
-    const { key } = person;
-    if (person.details.kind === "customer" && (await server.client.get(keys, key)) === undefined)
+  private async advance(person: Person): Promise<Recorded | undefined> {
+    const { key, details } = person;
+    if (details.kind === "customer" && (await this.registrar.server.client.get(keys, key)) === undefined)
       await this.admit(person);
+    return await this.record(key);
+  }
+
+  private async recordWhenAdmitted(key: Uint8Array): Promise<Recorded | undefined> {
+    await this.admitting.get(bytesToHex(key));
+    return await this.record(key);
+  }
+
+  private async record(key: Uint8Array): Promise<Recorded | undefined> {
+    const { server, people } = this.registrar;
     const use = await server.client.get(keys, key);
     if (use === undefined) return undefined;
-    const holder = use.kind === "participant" ? people.find({ account: use.id }) : undefined;
-    if (use.kind === "participant" && (holder === undefined || equalBytes(holder.key, key)))
-      return { account: use.id, isNew: people.setAccount(key, use.id) };
+    if (use.kind === "participant") {
+      // Any one registrar can register a key for another's account, by starting a recovery.
+      const isCurrent = equalBytes((await server.client.require(participants, use.id)).key, key);
+      const holder = people.find({ account: use.id });
+      if (holder === undefined ? isCurrent : equalBytes(holder.key, key))
+        return { account: use.id, isNew: people.setAccount(key, use.id) };
+    }
     // The applicant has registered the key for something else.
     erasePerson(this.registrar.people, { key });
     return undefined;

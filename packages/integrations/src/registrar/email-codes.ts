@@ -30,7 +30,7 @@ export class EmailCodes {
     this.db = db;
     db.define(`
       CREATE TABLE IF NOT EXISTS email_codes (
-        ticket BLOB PRIMARY KEY, mailbox BLOB, client BLOB NOT NULL, secret BLOB NOT NULL,
+        ticket BLOB PRIMARY KEY, mailbox BLOB, address BLOB, client BLOB NOT NULL, secret BLOB NOT NULL,
         attempts_left INTEGER NOT NULL, sent_at INTEGER NOT NULL);
       CREATE INDEX IF NOT EXISTS email_codes_by_mailbox ON email_codes (mailbox);
       CREATE INDEX IF NOT EXISTS email_codes_by_time ON email_codes (sent_at);`);
@@ -63,8 +63,16 @@ export class EmailCodes {
       );
     const ticket = Uint8Array.from(randomBytes(TICKET_BYTES));
     const code = `${randomInt(10 ** CODE_DIGITS)}`.padStart(CODE_DIGITS, "0");
-    const row = [ticket, mailbox, client, digestOf(ticket, code, email), ATTEMPTS_MAX, nowMs];
-    this.db.run("INSERT INTO email_codes VALUES (?, ?, ?, ?, ?, ?)", row);
+    const row = [
+      ticket,
+      mailbox,
+      digestOf(email),
+      client,
+      digestOf(ticket, code, email),
+      ATTEMPTS_MAX,
+      nowMs,
+    ];
+    this.db.run("INSERT INTO email_codes VALUES (?, ?, ?, ?, ?, ?, ?)", row);
     return { email, ticket, code };
   }
 
@@ -86,11 +94,14 @@ export class EmailCodes {
     this.db.run("UPDATE email_codes SET attempts_left = 0 WHERE ticket = ?", [ticket]);
   }
 
-  /** Removes the digests with which a guess of the address could be tested. The client's limit stays. */
+  /**
+   * Removes the digests with which a guess of the address could be tested. The client's limit stays. So do the rows
+   * of other spellings, which can be another person's: erasing them would allow unlimited guesses at their codes.
+   */
   forget(email: string): void {
     const statement =
-      "UPDATE email_codes SET mailbox = NULL, secret = x'', attempts_left = 0 WHERE mailbox = ?";
-    this.db.run(statement, [mailboxOf(email)]);
+      "UPDATE email_codes SET mailbox = NULL, address = NULL, secret = x'', attempts_left = 0 WHERE address = ?";
+    this.db.run(statement, [digestOf(email)]);
   }
 
   prune(nowMs: number): void {

@@ -42,6 +42,13 @@ test("I-18 one mailbox gets a limited number of codes in a day, whatever its spe
   expect([await issue(DAY - 1), await issue(DAY)]).toEqual(["RATE_LIMITED", "ok"]);
 });
 
+test("I-18 erasing a similar address does not reset the limit on guesses for a mailbox", async () => {
+  const { codes } = setUp();
+  for (let n = 1; n < CODES_PER_MAILBOX_PER_DAY; n++) codes.issue(EMAIL, CLIENT, 0);
+  for (const own of ["da.na@example.org", "dana@ex.ample.org"]) codes.forget(own);
+  expect(await outcomeOf(() => codes.issue(EMAIL, CLIENT, 0))).toBe("RATE_LIMITED");
+});
+
 test("I-18 one IPv6 network can ask for a limited number of codes in an hour", async () => {
   const { codes } = setUp();
   const issue = (n: number, nowMs = 0) =>

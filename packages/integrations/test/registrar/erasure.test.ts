@@ -39,8 +39,8 @@ function fill(people: People): void {
 function tracesOf(directory: string, n: number): readonly boolean[] {
   const bytes = Buffer.concat(readdirSync(directory).map((it) => readFileSync(join(directory, it))));
   const { email, details } = personOf(n);
-  const mailbox = createHash("sha256").update(email.replaceAll(".", "")).digest();
-  return [email, details.name, Buffer.from(details.salt), mailbox].map((it) => bytes.includes(it));
+  const digests = [email, email.replaceAll(".", "")].map((it) => createHash("sha256").update(it).digest());
+  return [email, details.name, Buffer.from(details.salt), ...digests].map((it) => bytes.includes(it));
 }
 
 test("I-18 after an erasure, no file holds the name, the address, the salt or the address's digest", () => {
@@ -49,8 +49,8 @@ test("I-18 after an erasure, no file holds the name, the address, the salt or th
   const codes = new EmailCodes(people.db);
   for (const n of [7, 8]) codes.issue(personOf(n).email, { ip: "::1", max: 9 }, 0);
   expect(erasePerson(people, { account: personOf(7).account })).toBe(true);
-  expect(tracesOf(directory, 7)).toEqual([false, false, false, false]);
-  expect(tracesOf(directory, 8)).toEqual([true, true, true, true]);
+  expect(tracesOf(directory, 7)).toEqual([false, false, false, false, false]);
+  expect(tracesOf(directory, 8)).toEqual([true, true, true, true, true]);
   expect(erasePerson(people, {})).toBe(false);
 });
 
