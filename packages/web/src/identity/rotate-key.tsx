@@ -25,6 +25,8 @@ export function RotateKeyButton({ stored }: { readonly stored: StoredKey }) {
     await updateSignIn(added, currentChain(), { participant: idToText("acct", participant) });
   };
   const signInAgain = (): void => {
+    // The browser now looks signed out, and the old secret still opens earlier messages.
+    void updateSignIn(stored, currentChain(), { session: undefined, messageSecret: undefined });
     switchTo(undefined);
     route("/sign-in");
   };
