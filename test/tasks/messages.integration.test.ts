@@ -247,10 +247,15 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     ];
     story.advance("1s");
     const topic = { kind: "order", id: order.id } as const;
-    await postMessage(cy, { topic, to: await arbiter.me(), body: { kind: "evidence", items } });
+    const accomplice = await story.as("max");
+    const invented = await sealMessage(accomplice, { topic, to: await cy.me(), body: promise.body });
+    const [unsent] = await readMessages(await servedOnly(story, "cy", [invented]), { kinds: ["order"] });
+    const { header, signature, plaintext } = must(unsent, "a message");
+    const all = [...items, { header, signature, plaintext }];
+    await postMessage(cy, { topic, to: await arbiter.me(), body: { kind: "evidence", items: all } });
     expect((await messages.readConversation(arbiter, topic)).at(-1)).toMatchObject({
       shown: [],
-      rejected: 1,
+      rejected: 2,
     });
 
     await story.run(`order rule ${order.text} --refund 25% --reason "Wrong colour" --as ${arbiterName}`);

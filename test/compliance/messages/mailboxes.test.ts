@@ -3,6 +3,7 @@ import { DAY, HOUR, MINUTE, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sizeOf } from "../../../packages/node/test/messages/support.ts";
 import { messageKey, rotation, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
+import { PurchaseFixture } from "../../../packages/state/test/modules/orders/purchase-fixture.ts";
 import { plantAccount } from "../../../packages/state/test/support/accounts.ts";
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { MessageWorld, RETENTION } from "./world.ts";
@@ -89,6 +90,20 @@ test("MS-6 an author's quota depends on its status, and also limits the copies f
   const stored = (from: string) =>
     [1, 2, 3, 4].filter(() => mailboxes.add(world.message(from, "Mia"), "copied") === undefined).length;
   expect(["Cy", "Ben", "Max"].map(stored)).toEqual([3, 2, 1]);
+});
+
+test("MS-6 the address messages of an order are small, and a faulty validator cannot add a stranger's", () => {
+  const shop = new PurchaseFixture();
+  const world = new MessageWorld(shop.ledger);
+  const mailboxes = world.mailboxes();
+  const address = {
+    topic: { kind: "address", id: shop.buy(), isFull: true },
+    from: shop.ledger.id("Cy"),
+  } as const;
+  const copy = (author: string, bytes = 2_048) =>
+    mailboxes.add(world.message(author, "Mia", address, bytes), "copied") ?? "ok";
+  expect([copy("Cy", 2_049), copy("Ben")]).toEqual(["MESSAGE_QUOTA", "MESSAGE_DENIED"]);
+  expect([1, 2, 3, 4, 5].map(() => copy("Cy"))).toEqual(["ok", "ok", "ok", "ok", "MESSAGE_QUOTA"]);
 });
 
 test("MS-7 a block refuses later messages, and a replayed older entry cannot lift it", () => {

@@ -22,11 +22,12 @@ export const RETENTION = Duration.of(180n * DAY);
 const ENQUIRY: Topic = { kind: "enquiry" };
 
 export class MessageWorld {
-  readonly ledger = new Ledger();
+  readonly ledger: Ledger;
   private sent = 0;
 
   /** Mia and Max are makers. */
-  constructor() {
+  constructor(ledger = new Ledger()) {
+    this.ledger = ledger;
     for (const name of ["Mia", "Max", "Cy", "Ben"]) sendOk(this.ledger, name, messageKey(`${name} 0`));
   }
 

@@ -67,7 +67,7 @@ async function printEntry(cli: Invocation, entry: ConversationEntry, indent = ""
   const [sender, recipient, writer] = await Promise.all(
     [from, to, author].map((it) => participantName(client, it)),
   );
-  const doubt = entry.isAuthorConfirmed ? "" : ", who is not on its staff now";
+  const doubt = entry.isAuthorConfirmed ? "" : ", who claims without proof to write for it";
   const staff = equalBytes(author, from) ? "" : ` (written by ${writer}${doubt})`;
   out.note(`${indent}${out.time(sentAt)}  ${sender}${staff} to ${recipient}`);
   for (const line of describeMessage(entry).split("\n")) out.note(`${indent}  | ${line}`);

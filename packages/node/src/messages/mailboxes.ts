@@ -30,6 +30,8 @@ export const MESSAGE_QUOTAS = {
   unsolicited: 32 * MIB,
   /** The number of address messages for one order. They count against no other quota. */
   addressesPerOrder: 4,
+  /** The box of one address message. The longest address needs about half of it. */
+  addressBox: 2 * KIB,
 };
 
 /** Each pool has its own quota, so that messages cannot use up the room for secrets. */
@@ -80,7 +82,7 @@ export class Mailboxes {
       if (order < 0) return "MESSAGE_OUTDATED";
     }
     const growth = sizeOf(message) - (replaced === undefined ? 0 : sizeOf(replaced.envelope));
-    if (growth > 0 && !this.hasRoom(context, header, growth)) return "MESSAGE_QUOTA";
+    if (growth > 0 && !this.hasRoom(context, message, growth)) return "MESSAGE_QUOTA";
     this.store.add(id, message, reviewAt, replaced);
     return undefined;
   }
@@ -114,12 +116,15 @@ export class Mailboxes {
     );
   }
 
-  private hasRoom({ state }: RuleContext, header: MessageHeader, bytes: number): boolean {
+  private hasRoom({ state }: RuleContext, { header, box }: Envelope, bytes: number): boolean {
     const { quotas, store } = this;
     const { topic, author, to: recipient } = header;
     const fits = (filter: MessageFilter, quota: number) => store.usage(filter).bytes + bytes <= quota;
     const pool = POOLS.find((it) => it.includes(topic.kind));
-    if (pool === undefined) return store.usage(conversationOf(header)).count < quotas.addressesPerOrder;
+    if (pool === undefined) {
+      const { count } = store.usage({ kinds: ["address"], recipient, subject: subjectOf(topic) });
+      return count < quotas.addressesPerOrder && box.length <= quotas.addressBox;
+    }
     const participant = state.get(participants, author);
     const isAdmitted =
       participant !== undefined && (isCustomer(participant) || participant.suspendedFrom === "ADMITTED");

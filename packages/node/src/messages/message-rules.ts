@@ -172,8 +172,11 @@ export function checkMessage(
     return "MESSAGE_SIGNATURE";
   const isEarlier = arrival === "copied" && header.sentAt < context.now;
   if (!isEarlier && !isCurrentTime(context, header.sentAt)) return "MESSAGE_TIME";
+  // An address counts against its order and not its author, so a stranger's copy would take the buyer's room.
+  const needsPermission =
+    arrival === "new" || (header.topic.kind === "address" && !equalBytes(header.author, header.from));
   const isAllowed =
-    fitsTopic(context, header) && (arrival === "copied" || isAllowedNow(context, header, isReply));
+    fitsTopic(context, header) && (!needsPermission || isAllowedNow(context, header, isReply));
   return isAllowed ? undefined : "MESSAGE_DENIED";
 }
 

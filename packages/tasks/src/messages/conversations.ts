@@ -93,11 +93,13 @@ async function entryOf(client: TaskClient, message: Message, subject: Subject): 
     return { ...entry, isOrderAddress: matchesOrder(body, await client.require(orders, subject.id)) };
   if (body.kind !== "evidence") return entry;
   const [verifier, shown] = [new MessageVerifier(client), new Map<string, ConversationEntry>()];
+  const { buyer, maker } = (await client.require(orders, subject.id)).terms;
   for (const item of body.items) {
-    const { topic } = item.header;
+    const { topic, from, to } = item.header;
+    const isBetweenParties = [buyer, maker].every((it) => equalBytes(it, from) || equalBytes(it, to));
     const isOfOrder =
       (topic.kind === "order" || topic.kind === "address") && equalBytes(topic.id, subject.id);
-    const verified = isOfOrder ? await verifier.verify(item) : undefined;
+    const verified = isOfOrder && isBetweenParties ? await verifier.verify(item) : undefined;
     if (verified !== undefined && verified.body.kind !== "evidence")
       shown.set(verified.id, await entryOf(client, verified, subject));
   }

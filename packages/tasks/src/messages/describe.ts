@@ -1,6 +1,9 @@
 /** Messages as plain text, for the command line and the web app. */
 import type { ConversationEntry } from "./conversations.ts";
 
+const EVIDENCE_LIMITS =
+  "A signature proves who wrote a message, but not that it was sent, or when. Messages can be left out.";
+
 /** The text is the sender's. It can hold any characters, so it must be escaped when it is shown. */
 export function describeMessage({ body, isOrderAddress, shown, rejected }: ConversationEntry): string {
   const check = isOrderAddress ? "as in the order" : "NOT the one in the order";
@@ -20,7 +23,7 @@ export function describeMessage({ body, isOrderAddress, shown, rejected }: Conve
       return `Part: ${body.fileName}, ${body.size.map((it) => Number(it).toFixed(1)).join(" × ")} mm`;
     case "evidence": {
       const failed = rejected === 0 ? "" : ` Failed verification, and not shown: ${rejected}.`;
-      return `Messages shown as evidence, with verified signatures: ${shown.length}.${failed}`;
+      return `Messages shown as evidence, with verified signatures: ${shown.length}.${failed} ${EVIDENCE_LIMITS}`;
     }
     case "secret":
     case "orderKeys":

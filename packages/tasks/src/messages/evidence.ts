@@ -16,11 +16,17 @@ function isDisputed({ status }: Order): boolean {
   return status === "DISPUTED" || status === "RULED";
 }
 
-/** Splits the items so that each part fits into one message. */
-function inParts(items: readonly SignedPlaintext[]): readonly (readonly SignedPlaintext[])[] {
+function isByStaff({ header }: SignedPlaintext): boolean {
+  return !equalBytes(header.author, header.from);
+}
+
+/** Splits the items so that each part fits into one message. Staff come last, because together they have no quota. */
+export function inParts(items: readonly SignedPlaintext[]): readonly (readonly SignedPlaintext[])[] {
   const parts: SignedPlaintext[][] = [];
   let bytes = 0;
-  for (const { header, signature, plaintext } of items) {
+  for (const { header, signature, plaintext } of items.toSorted(
+    (a, b) => Number(isByStaff(a)) - Number(isByStaff(b)),
+  )) {
     const size = plaintext.length + SIGNED_HEADER_BYTES_MAX;
     const last = parts.at(-1);
     const fits = last !== undefined && last.length < EVIDENCE_ITEMS_MAX && bytes + size <= EVIDENCE_BYTES_MAX;

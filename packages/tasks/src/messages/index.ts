@@ -3,7 +3,7 @@ export { MESSAGE_TEXT_BYTES_MAX, type MessageBody } from "./content.ts";
 export * from "./conversations.ts";
 export * from "./describe.ts";
 export { sealMessage } from "./envelopes.ts";
-export * from "./evidence.ts";
+export { showToArbiter } from "./evidence.ts";
 export {
   activeMessageKey,
   ensureMessageKey,

@@ -66,7 +66,7 @@ function Entry({ entry, me, showsRecipient }: { entry: ConversationEntry; me: Me
         <strong>{isOwn && equalBytes(author, from) ? "You" : <ParticipantName id={author} />}</strong>
         {!equalBytes(author, from) && (
           <>
-            {entry.isAuthorConfirmed ? " for " : ", who is not on the staff now, for "}
+            {entry.isAuthorConfirmed ? " for " : ", who claims without proof to write for "}
             <ParticipantName id={from} />
           </>
         )}
