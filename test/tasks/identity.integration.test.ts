@@ -242,4 +242,12 @@ taskStories("identity", {
     expect((await story.attempt("pay transfer ada 2.00 --as ben --for cy")).err).toContain("NOT_DELEGATED");
     expect(await changes()).toEqual({ cy: -200, ben: 0 });
   },
+
+  async "a rotation warns of the delegates that stay, and can end their delegations"(story) {
+    await story.example(identity.createDelegation);
+    await story.example(identity.acceptDelegation);
+    expect((await story.attempt("participant rotate --yes --as cy")).err).toContain("can still act for you");
+    await story.run("participant rotate --end-delegations --as cy");
+    expect(await story.failure("pay transfer ada 2.00 --as ben --for cy")).toContain("NOT_DELEGATED");
+  },
 });

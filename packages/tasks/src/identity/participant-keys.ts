@@ -28,8 +28,14 @@ export const rotateKey = task({
   details:
     "Keep the old key until you have rekeyed all your files. It can decrypt them until you re-encrypt them.",
   examples: ["--as dana", "--as dana-recovery --key dana-new"],
-  input: { signer: newKeyField },
-  async execute(client, { signer }, run) {
+  input: {
+    signer: newKeyField,
+    endDelegations: field.flag(
+      "End all delegations",
+      "Also remove your staff and delegates. Choose this if the old key may have been stolen",
+    ),
+  },
+  async execute(client, { signer, endDelegations }, run) {
     const { publicKey: key } = signer;
     const me = await client.me();
     if (equalBytes((await client.require(participants, me)).key, key)) {
@@ -40,14 +46,29 @@ export const rotateKey = task({
     }
     await run.submitOnly(async () => {
       const title = `Replace the key of ${await participantName(client, me)}`;
+      const { key: current, delegates } = await client.require(participants, me);
+      // I-6: the ledger ends them by itself if the recovery key signs.
+      const isRecovery = !equalBytes(current, await client.publicKey());
+      const label = isRecovery || endDelegations ? "Loses its access" : "Keeps its access";
+      const names = await Promise.all(delegates.map((it) => participantName(client, it)));
       await client.confirm({
         title,
-        lines: [],
+        lines: names.map((value) => ({ label, value })),
         notes: ["The old key can no longer sign transactions, and all sessions end."],
       });
+      const ended = endDelegations && !isRecovery ? delegates : [];
       const proof = await client.proofs.participantKey(signer, me);
-      return [op("participant.rotate", { key, proof }), ...(await renewMessageKey(client, signer))];
+      return [
+        ...ended.map((to) => op("delegation.revoke", { from: me, to })),
+        op("participant.rotate", { key, proof }),
+        ...(await renewMessageKey(client, signer)),
+      ];
     });
+    // Read again, because a thief can add a delegate until the rotation executes.
+    for (const delegate of (await client.require(participants, me)).delegates)
+      client.warn(
+        `${await participantName(client, delegate)} can still act for you. Revoke the delegation if you did not grant it.`,
+      );
     client.warn(OLD_KEY_OPENS_FILES);
   },
   report: "Replaced your key.",

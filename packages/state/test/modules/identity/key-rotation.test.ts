@@ -5,6 +5,7 @@ import { readAll } from "../../../src/store/store.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { amount, fundedLedger } from "../../support/money.ts";
 import { keyOf } from "../../support/parties.ts";
+import { Company } from "./staff-world.ts";
 import {
   code,
   codeAt,
@@ -196,4 +197,18 @@ test("L-9 expired and revoked keys do not use up their former participant's quot
   for (const key of ["Mia", "gate", "Mia", "gate"]) expect(code(ledger, key, ...flood)).not.toBe("ok");
   expect(code(ledger, "second", ...flood)).toBe("ok");
   expect(code(ledger, "second", ...flood)).toBe("QUOTA");
+});
+
+test("I-6 a rotation by the recovery key ends a thief's staff and their requests, and an ordinary one does not", () => {
+  const ledger = fundedLedger({ Cy: 1_000 });
+  sendOk(ledger, "Cy", recoveryKey(ledger, ledger.id("Cy"), "recovery key"));
+  ledger.wait(72n * HOUR);
+  const cy = new Company(ledger).hire("Ada", "finance", 100);
+  const approve = cy.request("Ada", 500, cy.pay(500));
+  sendOk(ledger, "Cy", rotation(ledger, cy.id, "second"));
+  expect(cy.code("Ada", cy.pay(1))).toBe("ok");
+  sendOk(ledger, "recovery key", rotation(ledger, cy.id, "third"));
+  expect(cy.code("Ada", cy.pay(1))).toBe("NOT_DELEGATED");
+  expect(code(ledger, "third", approve, cy.pay(500))).toBe("WRONG_STATUS");
+  expectInvariants(ledger);
 });
