@@ -19,6 +19,8 @@ export interface EntryOptions extends DetailOptions {
   readonly ref?: string;
   readonly isDebit?: boolean;
   readonly isReversal?: boolean;
+  /** The family of the bank transaction code. */
+  readonly family?: string;
   readonly status?: string;
   readonly date?: string;
   readonly details?: readonly DetailOptions[];
@@ -41,12 +43,14 @@ function entryXml(entry: EntryOptions): string {
     ref,
     isDebit,
     isReversal = false,
+    family,
     status = "BOOK",
     date = "2026-03-02",
     details = [entry],
   } = entry;
   return `<Ntry><Amt Ccy="EUR">${amount}</Amt><CdtDbtInd>${isDebit ? "DBIT" : "CRDT"}</CdtDbtInd>
     <RvslInd>${isReversal}</RvslInd><Sts>${status}</Sts><BookgDt><Dt>${date}</Dt></BookgDt>${tag("AcctSvcrRef", ref)}
+    ${tag("BkTxCd", family && `<Domn><Cd>PMNT</Cd><Fmly><Cd>${family}</Cd></Fmly></Domn>`)}
     <NtryDtls>${details.map(detailXml).join("")}</NtryDtls></Ntry>`;
 }
 

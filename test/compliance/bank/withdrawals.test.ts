@@ -11,7 +11,7 @@ function requested(sender?: string) {
   const hold = issuer.withdraw(sender);
   const paymentId = paymentIdOf(hold);
   const entry = (ref: string, more: object) =>
-    statementXml([{ amount: "40.00", ref, paymentId, ...more }], { id: ref });
+    statementXml([{ amount: "40.00", ref, paymentId, family: "ICDT", ...more }], { id: ref });
   return {
     issuer,
     hold,
@@ -158,11 +158,7 @@ test("a payer who puts a payment id on its own transfer does not end the withdra
 
 const DIRECT_DEBITS: readonly (readonly [string, string, string])[] = [
   ["its mandate", "</Refs>", "<MndtId>M1</MndtId></Refs>"],
-  [
-    "its code",
-    "<NtryDtls>",
-    "<BkTxCd><Domn><Cd>PMNT</Cd><Fmly><Cd>RDDT</Cd></Fmly></Domn></BkTxCd><NtryDtls>",
-  ],
+  ["its code", "ICDT", "RDDT"],
 ];
 
 test.each(DIRECT_DEBITS)(
@@ -175,6 +171,20 @@ test.each(DIRECT_DEBITS)(
     expect([outcome(), issuer.review]).toEqual([
       [6_000, 6_000, "paid"],
       ["unexpected-debit", "reversed"],
+    ]);
+  },
+);
+
+test.each([undefined, "OTHR"])(
+  "BK-5 a direct debit by the withdrawal's own creditor burns and mints nothing, if its code is %s",
+  async (family) => {
+    const { issuer, entry, debit, outcome } = await sent();
+    await issuer.run(entry("DD", { isDebit: true, family }), entry("DR", { isReversal: true, family }));
+    expect(outcome()).toEqual([6_000, 10_000, "sent"]);
+    await issuer.run(debit);
+    expect([outcome(), issuer.review]).toEqual([
+      [6_000, 6_000, "paid"],
+      ["transfer-unconfirmed", "transfer-unconfirmed"],
     ]);
   },
 );

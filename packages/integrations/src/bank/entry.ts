@@ -14,6 +14,8 @@ export const REVIEW_REASONS = {
   reversed: "The bank has reversed a payment. If it was minted, you bear the loss.",
   "account-closed": "The participant has closed its account. Pay the money back.",
   "unexpected-debit": "The debit is not a withdrawal. It may be a bank charge.",
+  "transfer-unconfirmed":
+    "The entry names a withdrawal, but may be a direct debit. If the bank confirms your own transfer, run `touchmark pay currency honour`. Then dismiss a debit, or assign a return.",
   "withdrawal-mismatch": "The entry does not fit the amount or the status of its withdrawal. Ask the bank.",
   "rejection-unclear":
     "The bank may have rejected only a second copy. If it will not pay, run `touchmark pay currency refund`.",

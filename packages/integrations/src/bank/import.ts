@@ -58,7 +58,8 @@ function kindOf({ isCredit, isReversal }: BankTransaction): ImportedEntry["kind"
 
 function reasonOf(it: BankTransaction, references: number, isWithdrawal: boolean): ReviewReason | undefined {
   if (it.isUnsplitBatch) return "batch";
-  if (isWithdrawal) return undefined;
+  // BK-5: a bank need not mark a direct debit. Its creditor can be the withdrawal's own, so the IBAN proves nothing.
+  if (isWithdrawal) return it.isTransfer ? undefined : "transfer-unconfirmed";
   if (it.isReversal) return "reversed";
   if (!it.isCredit) return "unexpected-debit";
   if (it.bankReference === undefined) return "no-bank-reference";

@@ -11,6 +11,8 @@ const PLACEHOLDER = /^(?:NOTPROVIDED|NOTAVAILABLE|NONREF|NONE|N\/?A|0+|-+)$/;
 const RETURN_CODES: ReadonlySet<string> = new Set(["RRTN", "ARET", "RPCR", "UPDD"]);
 /** The families of bank transaction codes for direct debits, received and issued. */
 const DIRECT_DEBIT_CODES: ReadonlySet<string> = new Set(["RDDT", "IDDT"]);
+/** The families for credit transfers: issued and received, ordinary and instant. */
+const TRANSFER_CODES: ReadonlySet<string> = new Set(["ICDT", "RCDT", "IRCT", "RRCT"]);
 
 export interface BankAmount {
   /** In units of 10^-5. It is negative only in a balance. */
@@ -28,6 +30,8 @@ export interface BankTransaction {
   readonly isReversal: boolean;
   /** A direct debit or its reversal. The creditor started it, and chose its ids. */
   readonly isDirectDebit: boolean;
+  /** The bank's transaction code shows a credit transfer or its return. No other party can set that code. */
+  readonly isTransfer: boolean;
   /** Such as "2026-01-31". */
   readonly bookingDate: string | undefined;
   /** The bank's own reference (`AcctSvcrRef`). With `detail`, it identifies the payment in every statement. */
@@ -93,8 +97,12 @@ function isReturn(element: XmlElement | undefined): boolean {
   return RETURN_CODES.has(code) || (childAt(element, "RtrInf")?.children.length ?? 0) > 0;
 }
 
+function familyOf(element: XmlElement | undefined): string | undefined {
+  return textAt(element, "BkTxCd", "Domn", "Fmly", "Cd");
+}
+
 function isDirectDebit(element: XmlElement | undefined): boolean {
-  const family = textAt(element, "BkTxCd", "Domn", "Fmly", "Cd") ?? "";
+  const family = familyOf(element) ?? "";
   return DIRECT_DEBIT_CODES.has(family) || referenceAt(element, "Refs", "MndtId") !== undefined;
 }
 
@@ -176,6 +184,7 @@ export class StatementReader {
       isBooked: status === "BOOK",
       isReversal: isReversed || isReturn(detail),
       isDirectDebit: isDirectDebit(entry) || isDirectDebit(detail),
+      isTransfer: TRANSFER_CODES.has(familyOf(detail) ?? familyOf(entry) ?? ""),
       bookingDate: dateOf(childAt(entry, "BookgDt")),
       bankReference: entryReference ?? referenceAt(detail, "Refs", "AcctSvcrRef"),
       detail: entryReference === undefined ? 0 : index,
