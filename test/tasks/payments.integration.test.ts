@@ -91,6 +91,7 @@ taskStories("payments", {
     await startBankServer(story);
     expect(await story.failure(withdraw(PAYER_IBAN.replace(/.$/, "2")))).toContain("not a valid IBAN");
     expect(await story.failure(withdraw(ISSUER_IBAN))).toContain("Enter your own IBAN");
+    expect(await story.failure(withdraw(PAYER_IBAN).replace("5 EUR", "0.99 EUR"))).toContain("1.00 EUR");
     expect(await changes()).toEqual({ mia: 0 });
 
     const { hold: paid = "" } = await story.example(payments.withdrawMoney);

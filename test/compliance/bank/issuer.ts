@@ -84,15 +84,15 @@ export class TestIssuer {
     return texts;
   }
 
-  /** Mia withdraws 40 EUR. `sender` tells the server the bank account. */
-  withdraw(sender = "Mia"): Id<"hold"> {
+  /** Mia withdraws, by default 40 EUR. `sender` tells the server the bank account. */
+  withdraw(sender = "Mia", cents = 4_000): Id<"hold"> {
     const payout = { salt: digestOf(`salt ${this.files++}`), holder: PAYER_NAME, iban: PAYER_IBAN };
     const digest = payoutDigest("test", payout);
     this.bank.withdrawals.addPayout(this.ledger.id(sender), digest, payout);
     const receipt = this.ledger.send("Mia", {
       kind: "pay.redeem",
       currency: "EUR",
-      amount: amount(4_000),
+      amount: amount(cents),
       payout: digest,
     });
     return toId("hold", createdId(receipt, "hold"));

@@ -106,6 +106,17 @@ test("a withdrawal is refunded if only another participant has sent its bank acc
   expect([issuer.collect(), outcome()]).toEqual([[], [10_000, 10_000, "refunded"]]);
 });
 
+test("BK-3 a withdrawal below the minimum is refunded without a payment, and one at the minimum is paid", async () => {
+  const issuer = new TestIssuer();
+  issuer.withdraw("Mia", 99);
+  const paid = issuer.withdraw("Mia", 100);
+  await issuer.run();
+  expect([issuer.collect(), issuer.free("Mia")]).toEqual([
+    [expect.stringContaining(paymentIdOf(paid))],
+    9_900,
+  ]);
+});
+
 test("a withdrawal is refunded if the database is lost between its lock and its file", async () => {
   const { issuer, outcome } = requested();
   issuer.crash = "after";

@@ -91,7 +91,7 @@ test("a client rejects altered or borrowed pay-in details, and the server reject
   });
 
   const ask = async (signer: string, time = cy.now()) => {
-    const request = { currency: "EUR", time, payout: undefined };
+    const request = { currency: "EUR", time, payout: undefined, amount: undefined };
     const signature = (await devnet.actors.signer(signer)).sign(bankRequestDigest(cy.chainId, request));
     const body = toJson(signedBankRequest, { request, key: await cy.publicKey(), signature });
     return await callServer(cy, url, {

@@ -16,6 +16,8 @@ const OUTCOMES: ReadonlyMap<string, WithdrawalStatus> = new Map([
   ["currency.issuerDefaulted", "refunded"],
 ] as const);
 
+const NO_IBAN = "the server does not have its IBAN";
+
 export function endWithdrawal(bank: Bank, hold: Id<"hold">, status: WithdrawalStatus): void {
   bank.withdrawals.setStatus(hold, status);
   bank.store.retryEntriesOf(hold);
@@ -46,21 +48,24 @@ export async function readWithdrawal({ ledger, issuer, account }: Bank, id: Id<"
   return isOwn ? { ...hold, ...hold.owner } : undefined;
 }
 
-async function refund(bank: Bank, hold: Id<"hold">, lock: Digest | undefined): Promise<void> {
+async function refund(bank: Bank, hold: Id<"hold">, lock: Digest | undefined, why: string): Promise<void> {
   await bank.ledger.submit([op("currency.refund", { hold, lock })]);
   endWithdrawal(bank, hold, "refunded");
-  bank.log.warn(`Refunded the withdrawal ${paymentIdOf(hold)}, because the server does not have its IBAN.`);
+  bank.log.warn(`Refunded the withdrawal ${paymentIdOf(hold)}, because ${why}.`);
 }
 
 async function lockWithdrawal(
   bank: Bank,
-  { hold, account, status }: Withdrawal,
+  { hold, account, amount, status }: Withdrawal,
   payout: Digest,
 ): Promise<void> {
   // BK-7: a recovery has lost the lock of a payment that the bank already has. No marker means no second file.
   const isAtBank = status === "sent";
   if (!isAtBank && bank.withdrawals.payout(account, payout) === undefined)
-    return await refund(bank, hold, undefined);
+    return await refund(bank, hold, undefined, NO_IBAN);
+  // BK-3: a client can state another amount to the server than to the ledger.
+  if (!isAtBank && amount < bank.minWithdrawal)
+    return await refund(bank, hold, undefined, "it is below the minimum");
   await bank.ledger.submit([
     op("currency.lock", { hold, lock: isAtBank ? newLockId() : bank.outbox.reserve(hold) }),
   ]);
@@ -80,7 +85,7 @@ export async function processWithdrawal(bank: Bank, withdrawal: Withdrawal): Pro
   if (outbox.isReserved(id, lock.id)) {
     const creditor = withdrawals.payout(payer, payout);
     // The marker shows that no file has left.
-    if (creditor === undefined) return await refund(bank, id, lock.id);
+    if (creditor === undefined) return await refund(bank, id, lock.id, NO_IBAN);
     await requireNotPaused(bank.ledger, bank.store);
     const xml = creditTransferXml({
       id: paymentIdOf(id),
