@@ -1,5 +1,6 @@
 import { MAILBOX_PAGE_MAX, messageId } from "@touchmark/api";
 import { DAY, HOUR, MINUTE, must, Nanos } from "@touchmark/core";
+import { payingCustomers } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { sizeOf } from "../../../packages/node/test/messages/support.ts";
 import { messageKey, rotation, sendOk } from "../../../packages/state/test/modules/identity/world.ts";
@@ -84,12 +85,16 @@ test("MS-6 one sender cannot fill a mailbox, and a full mailbox keeps its messag
 test("MS-6 an author's quota depends on its status, and also limits the copies from a faulty validator", () => {
   const world = new MessageWorld();
   const size = sizeOf(world.message("Cy", "Mia"));
-  const mailboxes = world.mailboxes({ author: { verified: 3 * size, admitted: 2 * size, unverified: size } });
+  const mailboxes = world.mailboxes({
+    author: { verified: 4 * size, admitted: 3 * size, unpaid: 2 * size, unverified: size },
+  });
   plantAccount(world.ledger, world.ledger.id("Ben"), { status: "ADMITTED", memberSince: undefined });
   plantAccount(world.ledger, world.ledger.id("Max"), { status: "UNVERIFIED", memberSince: undefined });
   const stored = (from: string) =>
-    [1, 2, 3, 4].filter(() => mailboxes.add(world.message(from, "Mia"), "copied") === undefined).length;
-  expect(["Cy", "Ben", "Max"].map(stored)).toEqual([3, 2, 1]);
+    [1, 2, 3, 4, 5].filter(() => mailboxes.add(world.message(from, "Mia"), "copied") === undefined).length;
+  expect(["Cy", "Ben", "Max"].map(stored)).toEqual([4, 2, 1]);
+  world.ledger.plant(payingCustomers, world.ledger.id("Ben"), true);
+  expect(stored("Ben")).toBe(1);
 });
 
 test("MS-6 the address messages of an order are small, and a faulty validator cannot add a stranger's", () => {

@@ -1,7 +1,7 @@
 /** The mailboxes on one validator: the ledger's rules, blocks, quotas and retention applied to its store. */
 import { type Envelope, type MessageHeader, messageId, type SignedQuery, type Topic } from "@touchmark/api";
 import { compareBytes, equalBytes, must } from "@touchmark/core";
-import { isCustomer, orders, participants } from "@touchmark/state";
+import { isCustomer, orders, participants, payingCustomers } from "@touchmark/state";
 import {
   type Arrival,
   checkMessage,
@@ -19,7 +19,7 @@ const MIB = 1_024 * KIB;
 /** MS-6: in bytes. A message is refused if it would exceed a quota. No message ever displaces another. */
 export const MESSAGE_QUOTAS = {
   /** What one author may hold in each pool, by its status. Anyone can register an unverified account. */
-  author: { verified: 256 * MIB, admitted: 2 * MIB, unverified: 16 * KIB },
+  author: { verified: 256 * MIB, admitted: 2 * MIB, unpaid: 256 * KIB, unverified: 16 * KIB },
   /** From one author to one recipient about one order. */
   orderConversation: 256 * KIB,
   /** The same to an arbiter. It has room for both sides of a full conversation, so a flood cannot hide evidence. */
@@ -128,8 +128,13 @@ export class Mailboxes {
     const participant = state.get(participants, author);
     const isAdmitted =
       participant !== undefined && (isCustomer(participant) || participant.suspendedFrom === "ADMITTED");
+    // `from` is the author, or the company for which it writes.
+    const isPaying =
+      state.get(payingCustomers, header.from) === true ||
+      state.get(participants, header.from)?.memberSince !== undefined;
+    const admitted = isPaying ? "admitted" : "unpaid";
     const standing =
-      participant?.memberSince !== undefined ? "verified" : isAdmitted ? "admitted" : "unverified";
+      participant?.memberSince !== undefined ? "verified" : isAdmitted ? admitted : "unverified";
     if (!fits({ kinds: pool, author }, quotas.author[standing])) return false;
     if (topic.kind === "order") {
       const { arbiter, backupArbiter } = must(state.get(orders, topic.id), "a checked order").terms;

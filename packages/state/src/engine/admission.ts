@@ -8,7 +8,13 @@ import { parameterOf, parameters } from "../records/parameters.ts";
 import { decodeStored, type Keyspace, numberOfKey, type StateView } from "../store/keyspace.ts";
 import type { Reader, Write } from "../store/store.ts";
 import { payerOf } from "./actor.ts";
-import { type Allowance, allowanceOf, storageLimits } from "./limits/budgets.ts";
+import {
+  type Allowance,
+  allowanceOf,
+  allowanceStageOf,
+  allowanceUsage,
+  storageLimits,
+} from "./limits/budgets.ts";
 import { validatorSet, validators } from "./validators.ts";
 
 const ENABLED = 1;
@@ -47,6 +53,7 @@ const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map
   [keys.number, bytesToKey],
   [parameters.number, bytesToKey],
   [storageLimits.number, bytesToKey],
+  fingerprintOf(allowanceUsage, (used) => [allowanceStageOf(used)]),
   fingerprintOf(validatorSet, ({ current }) => [current.length]),
   fingerprintOf(participants, ({ status, key, recoveryKey, previousKey, sessionGeneration }) => [
     status,

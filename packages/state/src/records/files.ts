@@ -390,6 +390,11 @@ export const filesManifest = {
   },
   refusals: {
     STORAGE_QUOTA: [1100, "Storage quota is used up", "Remove files that you no longer need."],
+    CUSTOMER_STORAGE_FULL: [
+      3200,
+      "The storage for customers' files is full",
+      "If you have never added money by bank transfer, do so first. Otherwise ask your registrar to propose a higher value of the parameter customerStorageMiB.",
+    ],
     THRESHOLD_INVALID: [
       1101,
       "Threshold does not fit the number of custodians",

@@ -136,14 +136,18 @@ export const CUSTOMER_LIMITS = {
   openObjectsMax: 200,
 } as const;
 
+/** Whether the participant is an admitted customer, even while it is suspended. */
+export function isAdmitted(participant: Participant | undefined): boolean {
+  return (participant?.suspendedFrom ?? participant?.status) === "ADMITTED";
+}
+
 /** I-17: the limit that applies to the participant if the parameter has this value. */
 export function limitFor(
   participant: Participant | undefined,
   name: keyof typeof CUSTOMER_LIMITS,
   value: number,
 ): number {
-  const isAdmitted = (participant?.suspendedFrom ?? participant?.status) === "ADMITTED";
-  return isAdmitted ? Math.min(value, CUSTOMER_LIMITS[name]) : value;
+  return isAdmitted(participant) ? Math.min(value, CUSTOMER_LIMITS[name]) : value;
 }
 
 /** I-16: for each registrar, the time at which its recent admissions stop counting against its rate. */
@@ -152,6 +156,24 @@ export const admissionUsage = keyspace(
   730,
   acct,
   Nanos.schema,
+  keyParties("The registrar", (id) => [id]),
+);
+
+/** I-26: the customers for which an issuer has minted, or whose order a maker has accepted. */
+export const payingCustomers = keyspace(
+  "payingCustomers",
+  790,
+  acct,
+  boolean,
+  keyParties("The participant", (id) => [id]),
+);
+
+/** I-27: for each registrar, the part of `storageUsage` that belongs to its admitted customers. Absent if zero. */
+export const customerStorageUsage = keyspace(
+  "customerStorageUsage",
+  791,
+  acct,
+  countSchema,
   keyParties("The registrar", (id) => [id]),
 );
 
@@ -418,6 +440,8 @@ export const identityManifest = {
     participantNames,
     accountUsage,
     admissionUsage,
+    payingCustomers,
+    customerStorageUsage,
     keys,
     machines,
     publicMachines,

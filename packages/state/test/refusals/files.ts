@@ -7,9 +7,10 @@ import {
   fileGrants,
   VERSION_IMAGES_MAX,
 } from "../../src/records/files.ts";
+import { customerStorageUsage } from "../../src/records/identity.ts";
 import { balances, currencies } from "../../src/records/payments.ts";
 import { FEE, FileFixture } from "../modules/files/file-fixture.ts";
-import { machineRegistration } from "../modules/identity/world.ts";
+import { admission, machineRegistration } from "../modules/identity/world.ts";
 import { endDrawPeriod } from "../support/draws.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
@@ -72,6 +73,11 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
         "Cy",
         ...Array.from({ length: 11 }, () => ({ ...it.storeOp(digest), size: FILE_BYTES_MAX })),
       ),
+    CUSTOMER_STORAGE_FULL: (it) => [
+      it.ledger.send("Reg", admission(it.ledger, "Nova")),
+      it.ledger.plant(customerStorageUsage, it.ledger.id("Reg"), 100 * FILE_BYTES_MAX),
+      it.code("Nova", it.storeOp(digest)),
+    ],
     THRESHOLD_INVALID: (it) => it.code("Cy", it.storeOp(digest, it.custody(1))),
     NOT_A_CUSTODIAN: (it) => it.code("Cy", it.storeOp(digest, it.custody(2, ["Sue", "Cy"]))),
     DUPLICATE: (it) => it.code("Cy", it.storeOp(digest, it.custody(2, ["Sue", "Sue"]))),

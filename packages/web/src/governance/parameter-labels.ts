@@ -59,6 +59,16 @@ export const PARAMETER_LABELS: Readonly<Record<ParameterName, ParameterLabel>> =
   storageQuotaMiB: { group: "designs", label: "Storage for each participant", unit: "mebibytes" },
   machineStorageMiB: { group: "designs", label: "Storage for each machine", unit: "mebibytes" },
   challengeTerm: { group: "designs", label: "Time to challenge a file" },
+  customerBudgetMiB: {
+    group: "accounts",
+    label: "Daily budget that a registrar's customers share",
+    unit: "mebibytes",
+  },
+  customerStorageMiB: {
+    group: "accounts",
+    label: "Storage that a registrar's customers share",
+    unit: "mebibytes",
+  },
   admissionsPerHour: { group: "accounts", label: "Customers that a registrar can admit per hour" },
   calibrationMax: { group: "production", label: "Longest calibration" },
   programmeMax: { group: "production", label: "Longest certification programme" },

@@ -12,9 +12,17 @@ import { PARAMETERS, parameters, STORAGE_LIMIT_FIELDS } from "../../records/para
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties } from "../../store/visibility.ts";
 import { readValidatorSet, type StateWriter } from "../validators.ts";
-import { type Charged, chargedSchema, isShared, KEYS_PER_SHARED_QUOTA, type Payer } from "./quota.ts";
+import {
+  type Charged,
+  chargedSchema,
+  isShared,
+  KEYS_PER_SHARED_QUOTA,
+  type Payer,
+  payerSchema,
+} from "./quota.ts";
 
-const MIB = 1_024 * 1_024;
+const KIB = 1_024;
+const MIB = KIB * KIB;
 
 /** The daily size of a reserve, of a budget that cannot be raised, and of a suspended or closed account's. */
 export const SMALL_BUDGET_BYTES = 8 * MIB;
@@ -61,6 +69,25 @@ export const stateUsage = keyspace(
   countSchema,
   keyParties("the participant", ({ account }) => [account]),
 );
+
+/** I-26: what each kind of a customer's key may add without the shared budgets. These bytes do not refill with time. */
+const CUSTOMER_ALLOWANCE = { anyBytes: 256 * KIB, essentialBytes: 128 * KIB } as const;
+
+/** I-26: how much of its allowance each kind of a customer's key has used. */
+export const allowanceUsage = keyspace(
+  "allowanceUsage",
+  ENGINE_KEYSPACES.allowanceUsage,
+  payerSchema,
+  countSchema,
+  keyParties("the participant", ({ account }) => [account]),
+);
+
+/** The transactions for which the rest of an allowance pays. */
+export function allowanceStageOf(used: number): "any" | "essential" | "none" {
+  const { anyBytes, essentialBytes } = CUSTOMER_ALLOWANCE;
+  if (used < anyBytes) return "any";
+  return used < anyBytes + essentialBytes ? "essential" : "none";
+}
 
 type LimitName = keyof typeof STORAGE_LIMIT_FIELDS;
 
@@ -128,11 +155,37 @@ export function allowanceOf(state: StateView, charged: Charged, sender: Uint8Arr
       id: { payer, isReserve: false, key: sender },
       bytesPerDay: bytesPerDay / KEYS_PER_SHARED_QUOTA,
     });
+  const registrar = sharingRegistrarOf(participant);
+  const stage = payer && registrar ? allowanceStageOf(state.get(allowanceUsage, payer) ?? 0) : "any";
+  const customers = registrar && ({ account: registrar, by: "customers" } as const);
+  if (stage !== "any") {
+    const { number, defaultValue } = PARAMETERS.customerBudgetMiB;
+    const shared = Number(state.get(parameters, number)?.value ?? defaultValue) * MIB;
+    regular.push({ id: { payer: customers, isReserve: false, key: undefined }, bytesPerDay: shared });
+  }
+  const reserve = { payer: stage === "none" ? customers : payer, isReserve: true, key: undefined };
   return {
     regular,
-    reserve: { id: { payer, isReserve: true, key: undefined }, bytesPerDay: SMALL_BUDGET_BYTES },
+    reserve: { id: reserve, bytesPerDay: SMALL_BUDGET_BYTES },
     overhead: blockOverhead(state),
   };
+}
+
+/** I-26: the registrar whose shared budgets limit a participant that was never verified. Closing does not end that. */
+function sharingRegistrarOf(participant: Participant | undefined): Id<"acct"> | undefined {
+  return participant?.memberSince === undefined ? participant?.registrar : undefined;
+}
+
+/** I-26: counts a customer's transaction against its allowance, unless a shared budget has paid for it. */
+export function chargeAllowance(
+  state: StateWriter,
+  payer: Charged,
+  paid: readonly Budget[],
+  bytes: number,
+): void {
+  if (payer === undefined || sharingRegistrarOf(state.get(participants, payer.account)) === undefined) return;
+  if (paid.some(({ id }) => id.payer?.by === "customers")) return;
+  state.put(allowanceUsage, payer, (state.get(allowanceUsage, payer) ?? 0) + bytes);
 }
 
 /** The budgets that pay for a transaction, or undefined if they are used up. */

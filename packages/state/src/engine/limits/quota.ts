@@ -7,20 +7,21 @@ import { type HashSecret, KeyBytes, KeyCache, NO_KEYSPACE } from "../../store/ke
 import { UndoLog } from "../../store/undo-log.ts";
 import { ChargeQueue } from "./charge-queue.ts";
 
-const KEY_KINDS = ["key", "recovery", "previous", "session", "machine", "validator"] as const;
+/** "customers" is not a key. It names the budgets that a registrar's customers share (I-26). */
+const KEY_KINDS = ["key", "recovery", "previous", "session", "machine", "validator", "customers"] as const;
 
 /**
  * Identifies a quota. A participant has one per kind of key, so a stolen session key, for example, cannot use
  * up the quota of the key that would revoke it.
  */
-const payer = tuple({
+export const payerSchema = tuple({
   account: acct,
   by: choice(KEY_KINDS),
 });
-export type Payer = ValueOf<typeof payer>;
+export type Payer = ValueOf<typeof payerSchema>;
 
 /** All unregistered keys share one quota (`undefined`), because new keys are free to create. */
-export const chargedSchema = optional(payer);
+export const chargedSchema = optional(payerSchema);
 export type Charged = Payer | undefined;
 
 /** A participant can have many sessions and machines. The keys of each kind share one quota. */
@@ -38,7 +39,7 @@ interface Total {
   readonly shared: Total | undefined;
 }
 
-const sharingKey = tuple({ payer, sender: binary(32) });
+const sharingKey = tuple({ payer: payerSchema, sender: binary(32) });
 
 export class QuotaUsage {
   private readonly lookupKey: KeyBytes;

@@ -9,6 +9,7 @@ import {
   allowanceOf,
   type Budget,
   budgetUsage,
+  chargeAllowance,
   chargeBudget,
   LEVEL_MAX,
   levelAt,
@@ -76,8 +77,9 @@ export class StorageMeter {
 
   /** Charges the transaction, even if it was refused, because nodes store it all the same. */
   finish(): void {
-    for (const budget of this.budgets ?? this.allowance.regular)
-      chargeBudget(this.overlay, budget, this.bytes, this.now);
+    const budgets = this.budgets ?? this.allowance.regular;
+    for (const budget of budgets) chargeBudget(this.overlay, budget, this.bytes, this.now);
+    chargeAllowance(this.overlay, this.payer, budgets, this.bytes);
     this.overlay.commit();
   }
 

@@ -44,6 +44,7 @@ import { acct, limitFor } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { keepGrantees } from "../file-lifecycle/grants.ts";
+import { addCustomerStorage, chargeCustomerStorage } from "../identity/customer-limits.ts";
 import { requireCustomer, requireVerified } from "../identity/guards.ts";
 import { CUSTODY_CODES, putCustody } from "./custody.ts";
 import { requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
@@ -108,7 +109,7 @@ export const register = operation({
   who: "Any verified participant or admitted customer",
   description:
     "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian, and a copy of the key for its owner.",
-  codes: ["STORAGE_QUOTA", ...CUSTODY_CODES],
+  codes: ["STORAGE_QUOTA", "CUSTOMER_STORAGE_FULL", ...CUSTODY_CODES],
   events: [registered],
   run(ctx, fields) {
     const { size } = fields;
@@ -118,6 +119,7 @@ export const register = operation({
       size,
       quota,
     });
+    chargeCustomerStorage(ctx, ctx.acting, chargeFor(size));
     addFile(ctx, fields);
   },
 });
@@ -179,6 +181,7 @@ function removeFile(ctx: Context, id: Id<"file">, file: FileRecord): void {
   removeLookup(ctx, id, file);
   keepGrantees(ctx, id, []);
   addToCounter(ctx, storageUsage, registrant, -chargeFor(size));
+  addCustomerStorage(ctx, registrant, -chargeFor(size));
   if (machine !== undefined)
     addToCounter(ctx, machineStorageUsage, { machine, owner: registrant }, -chargeFor(size));
   addToCounter(ctx, storedFiles, { digest, size }, -1);

@@ -26,6 +26,7 @@ import { indexName } from "../../engine/participant-names.ts";
 import { check } from "../../engine/refusal.ts";
 import { readMembers } from "../../engine/validators.ts";
 import { countryCode } from "../../records/fields.ts";
+import { storageUsage } from "../../records/files.ts";
 import {
   AFFILIATES_MAX,
   acct,
@@ -40,6 +41,7 @@ import {
   roleSchema,
   usageOf,
 } from "../../records/identity.ts";
+import { addCustomerStorage } from "./customer-limits.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
   requireIndependent,
@@ -122,6 +124,7 @@ export const verifyParticipant = operation({
     requireIndependent(ctx, ctx.acting, id);
     // The independence check ignores unverified legal digests, so compare this one directly.
     check(!equalBytes(legalDigest, registrar.legalDigest), "NOT_INDEPENDENT");
+    addCustomerStorage(ctx, id, -(ctx.get(storageUsage, id) ?? 0));
     updateParticipant(ctx, id, { status: "VERIFIED", registrar: ctx.acting, memberSince: ctx.now });
     indexName(ctx, ctx.chain, id, name);
     ctx.emit(participantVerified, { participant: id, by: ctx.acting });

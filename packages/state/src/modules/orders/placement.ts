@@ -41,6 +41,7 @@ import {
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import { isOwnBackup } from "../identity/arbiters.ts";
+import { recordPayingCustomer } from "../identity/customer-limits.ts";
 import {
   closeObject,
   openObject,
@@ -354,6 +355,7 @@ export const accept = operation({
     const licence = chosen ?? (isPartOrder(ctx, order) ? grantPartLicence(ctx, id, order) : undefined);
     const purchase = order.purchase && { ...order.purchase, checkUntil: fromNow(ctx, "fileCheckTerm") };
     changeOrder(ctx, id, { ...commitMaker(ctx, id, order, { licence, committedAt: ctx.now }), purchase });
+    recordPayingCustomer(ctx, order.terms.buyer);
   },
 });
 

@@ -19,6 +19,7 @@ import {
   payerAccounts,
 } from "../../records/payments.ts";
 import { either, named } from "../../store/visibility.ts";
+import { recordPayingCustomer } from "../identity/customer-limits.ts";
 import { addDependent, requireIndependent, requireRole } from "../identity/guards.ts";
 import { addAmounts, credit, DEBIT_CODES, debit, moneyFields, subtractCovered } from "./money.ts";
 
@@ -110,6 +111,7 @@ export const mint = operation({
     if (supply > currency.attested) refuse("RESERVES_EXCEEDED", { supply, attested: currency.attested });
     ctx.put(currencies, code, { ...currency, supply });
     credit(ctx, to, code, amount);
+    recordPayingCustomer(ctx, to);
     ctx.emit(minted, { currency: code, to, amount });
   },
 });

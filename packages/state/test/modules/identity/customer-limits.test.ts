@@ -1,0 +1,94 @@
+import { DAY, MILLISECOND } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { payingCustomers } from "../../../src/records/identity.ts";
+import { PARAMETERS, parameters } from "../../../src/records/parameters.ts";
+import { codeOf, type Ledger } from "../../support/ledger.ts";
+import { amount, fundedLedger } from "../../support/money.ts";
+import { digestOf } from "../../support/parties.ts";
+import { idIn } from "../certification/world.ts";
+import { FileFixture } from "../files/file-fixture.ts";
+import { PurchaseFixture } from "../orders/purchase-fixture.ts";
+import { admission, code, later, sendOk, sessionGrant } from "./world.ts";
+
+const KIB = 1_024;
+const MIB = KIB * KIB;
+const FLOOD_MAX = 200;
+const ATTACKERS = ["A", "B", "C", "D", "E", "F"];
+
+function pay(ledger: Ledger, to: string, value: number) {
+  return { kind: "pay.transfer", to: ledger.id(to), currency: "EUR", amount: amount(value) } as const;
+}
+
+function mint(ledger: Ledger, to: string): void {
+  sendOk(ledger, "Iss", { ...pay(ledger, to, 100), kind: "currency.mint", credit: undefined });
+}
+
+function withdrawal(value: number) {
+  return { kind: "pay.redeem", currency: "EUR", amount: amount(value), payout: digestOf("iban") } as const;
+}
+
+/** Sends large ordinary and then essential transactions until none is accepted. Returns their total size. */
+function flood(ledger: Ledger, by: string): number {
+  let total = 0;
+  for (const op of [pay(ledger, "Max", 1_000), withdrawal(1_000)])
+    for (let count = 0; count < FLOOD_MAX; count++) {
+      const sent = ledger.sendAny({ by, ops: [op], bytes: 32 * KIB, time: later(ledger, MILLISECOND) });
+      if (codeOf(sent) === "DAILY_BUDGET") break;
+      total += 32 * KIB;
+    }
+  return total;
+}
+
+/** The shared budget allows a burst of 1.3 MiB. */
+function withCustomers(): Ledger {
+  const ledger = fundedLedger({ Mia: 1_000 });
+  ledger.plant(parameters, PARAMETERS.customerBudgetMiB.number, { kind: "number", value: 16 });
+  for (const name of [...ATTACKERS, "Nova"]) sendOk(ledger, "Reg", admission(ledger, name));
+  return ledger;
+}
+
+test("I-26 once their allowances are spent, many accounts add no more than the shared budget and reserve", () => {
+  const ledger = withCustomers();
+  const floodAll = () => ATTACKERS.reduce((sum, it) => sum + flood(ledger, it), 0);
+  floodAll();
+  ledger.wait(DAY);
+  expect(floodAll() / MIB).toBeCloseTo(2, 0);
+});
+
+test("I-26 a flood stops neither a new customer nor a withdrawal, and only an issuer's mint renews an allowance", () => {
+  const ledger = withCustomers();
+  const signIn = (key: string) => code(ledger, "Nova", sessionGrant(ledger, ledger.id("Nova"), key));
+  flood(ledger, "A");
+  flood(ledger, "B");
+  expect(["phone", "laptop", "tablet"].map(signIn)).toEqual(["ok", "ok", "ok"]);
+  ledger.sendAny({ by: "Nova", ops: [pay(ledger, "Max", 1)], bytes: 256 * KIB });
+  sendOk(ledger, "Mia", pay(ledger, "Nova", 100));
+  flood(ledger, "C");
+  expect([signIn("desk"), code(ledger, "Nova", withdrawal(100))]).toEqual(["DAILY_BUDGET", "ok"]);
+  mint(ledger, "Nova");
+  expect(signIn("desk")).toBe("ok");
+});
+
+test("I-26 a customer whose order a maker accepts is paying", () => {
+  const it = new PurchaseFixture();
+  const isPaying = () => it.ledger.view.get(payingCustomers, it.ledger.id("Cy"));
+  const { version } = it.part();
+  expect(isPaying()).toBeUndefined();
+  it.bought({ version });
+  expect(isPaying()).toBe(true);
+});
+
+test("I-27 unpaid accounts can fill half of the shared storage, and removal and verification free it", () => {
+  const fixture = new FileFixture();
+  const { ledger } = fixture;
+  ledger.plant(parameters, PARAMETERS.customerStorageMiB.number, { kind: "number", value: 2 });
+  for (const name of ["A", "B", "Nova"]) sendOk(ledger, "Reg", admission(ledger, name));
+  const file = (name: string) => ({ ...fixture.storeOp(digestOf(name)), size: MIB });
+  const first = idIn(ledger.send("A", file("a")), "file.registered", "file", "file");
+  expect(code(ledger, "B", file("b"))).toBe("CUSTOMER_STORAGE_FULL");
+  mint(ledger, "Nova");
+  expect(["c", "d"].map((it) => code(ledger, "Nova", file(it)))).toEqual(["ok", "CUSTOMER_STORAGE_FULL"]);
+  sendOk(ledger, "A", { kind: "file.remove", file: first });
+  sendOk(ledger, "Reg", { kind: "participant.verify", participant: ledger.id("Nova") });
+  expect(code(ledger, "B", file("b"))).toBe("ok");
+});
