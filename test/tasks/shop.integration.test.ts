@@ -64,6 +64,9 @@ taskStories("shop", {
     expect(await story.example(shop.checkPurchaseFile)).toMatchObject({ isPriceCovered: true });
     await story.example(shop.markPurchaseMade);
     expect(await story.failure('shop ship "Wheel hub" --tracking 1 --as mia')).toContain("no carrier");
+    expect(await story.failure('shop ship "Wheel hub" --carrier DHL --link dhl.de/1 --as mia')).toContain(
+      "starting with https://",
+    );
     await story.example(shop.shipPurchase);
     const cy = await story.as("cy");
     const { id } = await resolve(cy, orders, order);

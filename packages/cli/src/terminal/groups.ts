@@ -73,6 +73,7 @@ const SUMMARIES: Readonly<Record<string, string>> = {
   "node genesis": "Build a genesis file with other organisations",
   "participant staff": "Let people work for your company, with roles and limits",
   "pay hold": "Set money aside, and release it later",
+  "shop card": "Publish your prices as a maker, or withdraw them",
   "unit chip": "Manage software chips, which `touchmark unit seal` uses as seals",
   "unit ntag": "Use NTAG 424 DNA tags, which phones can read, as seals",
 };

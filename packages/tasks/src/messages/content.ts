@@ -45,10 +45,12 @@ export const addressFields = {
   salt,
 } as const;
 
+export const trackingLink = where(text(1, 500), (it) => /^https:\/\/\S+$/.test(it) && URL.canParse(it));
+
 const trackingFields = {
   carrier: text(1, 64),
   number: text(0, 64),
-  link: optional(where(text(1, 500), (it) => /^https:\/\/\S+$/.test(it) && URL.canParse(it))),
+  link: optional(trackingLink),
 } as const;
 
 /** A message with its plaintext, which anyone can verify against the author's registered key. */

@@ -6,12 +6,14 @@ import {
   encode,
   equalBytes,
   type Id,
+  isRejection,
   portableHasher,
   tuple,
+  validate,
 } from "@touchmark/core";
 import { type Order, orders } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { addressFields, destinationFields, type MessageBody, SALT_BYTES } from "./content.ts";
+import { addressFields, destinationFields, type MessageBody, SALT_BYTES, trackingLink } from "./content.ts";
 import { isAuthorConfirmed, type Message, requireValidBody } from "./envelopes.ts";
 import { listEnvelopes, openEnvelopes, postMessage, readMessages } from "./mailbox.ts";
 
@@ -169,6 +171,11 @@ async function sendDetails(
 
 /** Throws if a field is invalid. Call it before the transaction that ships the order. */
 export function trackingBody({ carrier, number, link }: Tracking): BodyOf<"tracking"> {
+  if (link && isRejection(validate(trackingLink, link)))
+    throw new InputError(
+      "the tracking link is invalid",
+      "Enter the whole link, starting with https://, or leave it out.",
+    );
   const body = { kind: "tracking", carrier, number, link: link || undefined } as const;
   requireValidBody(body);
   return body;

@@ -1,4 +1,5 @@
 /** Withdrawals to a bank account, which the ledger calls redemptions. The issuer's server normally ends them. */
+
 import { InputError, op } from "@touchmark/client";
 import { bytesToHex, DIGEST_BYTES, type Id, idToText, toDigest } from "@touchmark/core";
 import { HOLDER_NAME_MAX, inGroups, parseHolderName, parseIban } from "@touchmark/standards/bank";
@@ -10,7 +11,7 @@ import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { payoutDigest } from "./bank-protocol.ts";
 import { sendPayout } from "./bank-server.ts";
-import { MONEY_FIELDS } from "./payments.ts";
+import { MONEY_FIELDS, requireFunds } from "./payments.ts";
 
 function requireIban(text: string): string {
   const iban = parseIban(text);
@@ -41,6 +42,7 @@ export const withdrawMoney = task({
     const salt = await run.remember("salt", () => crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)));
     const payout = { salt: toDigest(salt), holder, iban };
     const receipt = await run.submit("withdraw", async () => {
+      await requireFunds(client, amount, currency);
       const redeem = op("pay.redeem", { amount, currency, payout: payoutDigest(client.chainId, payout) });
       await client.confirm({
         title: "Withdraw to your bank",

@@ -122,10 +122,8 @@ function ShopSections({
   ...layout
 }: LayoutProps & { readonly market: Market; readonly part: MarketPart }) {
   const { id: version, title } = layout.view;
-  const props = {
-    prices: usePrices(market, part),
-    onBuy: useStartCheckout({ kind: "design", title, version }),
-  };
+  const goods = { kind: "design", title, version } as const;
+  const props = { prices: usePrices(market, part, goods), onBuy: useStartCheckout(goods) };
   return <Layout {...layout} buying={<BuyCard {...props} />} makers={<MakerList {...props} />} />;
 }
 

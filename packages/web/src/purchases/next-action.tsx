@@ -2,7 +2,7 @@
 
 import { addNanos, idToText } from "@touchmark/core";
 import type { CancellationReason } from "@touchmark/state";
-import type { AnyTask, TaskClient, TaskReport } from "@touchmark/tasks";
+import type { AnyTask, Entries, TaskClient, TaskReport } from "@touchmark/tasks";
 import * as shop from "@touchmark/tasks/shop";
 import { cancelOrder, noteOrder, proposeOrderChange, rejectOrder } from "@touchmark/tasks/trade";
 import { Download } from "lucide-preact";
@@ -47,14 +47,16 @@ function Stage({ title, actions, children }: StageProps) {
 interface OrderTaskProps extends ButtonStyle {
   readonly view: PurchaseView;
   readonly task: AnyTask;
+  readonly fixed?: Entries;
+  readonly initial?: Entries;
   readonly onDone?: (report: TaskReport) => void;
 }
 
-function OrderTask({ view, ...props }: OrderTaskProps) {
+function OrderTask({ view, fixed, ...props }: OrderTaskProps) {
   return (
     <TaskButton
       {...props}
-      fixed={{ order: idToText("ordr", view.id) }}
+      fixed={{ ...fixed, order: idToText("ordr", view.id) }}
       currency={view.order.terms.currency}
     />
   );
@@ -98,6 +100,16 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
   );
 }
 
+/** A disputed order can only be settled, so the form leaves out amendments and cancellation. */
+const SETTLEMENT_ONLY = {
+  qty: [],
+  unitPrice: [],
+  dueIn: [],
+  lateMax: [],
+  inspectionFee: [],
+  isCancellation: [],
+} satisfies Partial<Record<keyof typeof proposeOrderChange.input, []>>;
+
 function Problem({ view }: ActionProps) {
   const { status, until } = view.order;
   const deadline = until !== undefined && <Time isDate value={until} />;
@@ -108,7 +120,7 @@ function Problem({ view }: ActionProps) {
       <OrderTask view={view} task={noteOrder} variant="primary">
         Send evidence to the arbiter
       </OrderTask>
-      <OrderTask view={view} task={proposeOrderChange}>
+      <OrderTask view={view} task={proposeOrderChange} fixed={SETTLEMENT_ONLY} initial={{ buyerBps: "" }}>
         Propose a solution
       </OrderTask>
     </>

@@ -26,7 +26,7 @@ import "./action-dialog.css";
 
 const PASSPHRASE_REASONS: Readonly<Record<PassphraseReason, string>> = {
   noSession: "It unlocks your participant key for this task only.",
-  outOfScope: "Your session may not sign this. Your participant key is unlocked for this task only.",
+  outOfScope: "This task needs your account's key, which is unlocked for this task only.",
   overLimit:
     "This is above your session's spending limit, so nothing was paid. Your participant key can sign it.",
 };

@@ -224,6 +224,16 @@ function Payment({ price, missing }: PaymentProps) {
       {(amount = 0) =>
         amount > 0 ? (
           <>
+            {amount < dueNow && (
+              <p>
+                You have <Money amount={dueNow - amount} currency={currency} /> in your balance. Transfer the
+                remaining{" "}
+                <strong>
+                  <Money amount={amount} currency={currency} />
+                </strong>
+                .
+              </p>
+            )}
             <PayIn currency={currency} amount={amount} onFunded={missing.reload} />
             <p class="muted small">
               This browser keeps your checkout. Come back and place the order once the money has arrived.

@@ -1,5 +1,6 @@
 /** The buyer's choices for a part, and the makers' prices for them. */
 import type { InputError } from "@touchmark/client";
+import { equalBytes } from "@touchmark/core";
 import { ORDER_UNITS_MAX } from "@touchmark/state";
 import {
   type MakerQuote,
@@ -9,7 +10,9 @@ import {
   noQuoteError,
 } from "@touchmark/tasks/shop";
 import { useState } from "preact/hooks";
+import type { Checkout } from "../account/database.ts";
 import { useRead } from "../account/reads.tsx";
+import { savedCheckout } from "../account/saved-checkout.ts";
 import { type Load, useLoad } from "../network/use-load.ts";
 import { destination } from "./destination.tsx";
 
@@ -36,9 +39,23 @@ export interface Prices {
   readonly whyNone: () => InputError;
 }
 
+type Goods = Checkout["goods"];
+
+function isSameGoods(a: Goods, b: Goods): boolean {
+  if (a.kind === "design" && b.kind === "design") return equalBytes(a.version, b.version);
+  return a.kind === b.kind && a.title === b.title;
+}
+
+/** A buyer who comes back from the checkout keeps the earlier choices. */
+function initialOptions(goods: Goods): Options {
+  const saved = savedCheckout.peek();
+  if (saved === undefined || !isSameGoods(saved.goods, goods)) return { material: "", colour: "", qty: "1" };
+  return { material: saved.material, colour: saved.colour, qty: `${saved.qty}` };
+}
+
 /** `part` must keep its identity between renders. */
-export function usePrices(market: Market, part: MarketPart): Prices {
-  const [entered, setEntered] = useState<Options>({ material: "", colour: "", qty: "1" });
+export function usePrices(market: Market, part: MarketPart, goods: Goods): Prices {
+  const [entered, setEntered] = useState(() => initialOptions(goods));
   const { country } = destination.value;
   const materials = market.materials(part, country);
   const material = materials.find((it) => it.name === entered.material) ?? materials[0];

@@ -1,6 +1,8 @@
 import type { Market } from "@touchmark/tasks/shop";
 import { Lock } from "lucide-preact";
 import { useMemo, useState } from "preact/hooks";
+import { readCheckoutFile, savedCheckout } from "../account/saved-checkout.ts";
+import { useLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -11,7 +13,16 @@ import { useStartCheckout } from "./place-order.ts";
 import { useMarket, usePrices } from "./prices.ts";
 import { ResumeNotice } from "./resume-notice.tsx";
 
+/** The part in the unfinished checkout, so that the buyer can change the order without choosing the file again. */
+async function readSavedPart() {
+  const goods = savedCheckout.peek()?.goods;
+  if (goods?.kind !== "file") return undefined;
+  const file = await readCheckoutFile();
+  return file && { file, unit: goods.unit };
+}
+
 export function UploadPage() {
+  const saved = useLoad(readSavedPart, []);
   const [uploaded, setUploaded] = useState<UploadedPart>();
   const market = useMarket();
   return (
@@ -22,7 +33,7 @@ export function UploadPage() {
       <ResumeNotice />
       <div class="with-aside">
         <Card>
-          <ModelUpload onChange={setUploaded} />
+          <Loaded load={saved}>{(it) => <ModelUpload initial={it} onChange={setUploaded} />}</Loaded>
         </Card>
         {uploaded === undefined ? (
           <Card title="Your file stays private">
@@ -43,8 +54,9 @@ export function UploadPage() {
 function UploadPrices({ market, uploaded }: { readonly market: Market; readonly uploaded: UploadedPart }) {
   const { file, unit, measurements: size } = uploaded;
   const part = useMemo(() => ({ size }), [size]);
-  const prices = usePrices(market, part);
-  const onBuy = useStartCheckout({ kind: "file", title: file.name, unit, size }, file);
+  const goods = { kind: "file", title: file.name, unit, size } as const;
+  const prices = usePrices(market, part, goods);
+  const onBuy = useStartCheckout(goods, file);
   return (
     <>
       <BuyCard prices={prices} onBuy={onBuy} />

@@ -32,13 +32,16 @@ export interface ModelSize {
   readonly error?: unknown;
 }
 
-/** Starts with the likely unit of each new model. The result changes only with the model and the unit. */
-export function useModelSize(measurements: ModelMeasurements | undefined): ModelSize | undefined {
+/** Each new model starts with `initialUnit`, or else its likely unit. The result changes only with the model and the unit. */
+export function useModelSize(
+  measurements: ModelMeasurements | undefined,
+  initialUnit?: LengthUnit,
+): ModelSize | undefined {
   const [chosen, choose] = useState<{ readonly of: ModelMeasurements; readonly unit: LengthUnit }>();
   return useMemo(() => {
     if (measurements === undefined) return undefined;
     const size = {
-      unit: chosen?.of === measurements ? chosen.unit : likelyUnit(measurements),
+      unit: chosen?.of === measurements ? chosen.unit : (initialUnit ?? likelyUnit(measurements)),
       isUnitStated: measurements.unit !== undefined,
       setUnit: (unit: LengthUnit) => choose({ of: measurements, unit }),
     };
@@ -47,7 +50,7 @@ export function useModelSize(measurements: ModelMeasurements | undefined): Model
     } catch (error) {
       return { ...size, error };
     }
-  }, [measurements, chosen]);
+  }, [measurements, chosen, initialUnit]);
 }
 
 export function SizeFields({ unit, isUnitStated, setUnit, geometry, error }: ModelSize) {

@@ -19,16 +19,20 @@ export interface UploadedPart {
 }
 
 interface ModelUploadProps {
+  readonly initial?: Pick<UploadedPart, "file" | "unit"> | undefined;
   /** Receives undefined while there is no measured part. */
   readonly onChange: (part: UploadedPart | undefined) => void;
 }
 
 /** Measures and shows a part in this browser. No request carries the file. */
-export function ModelUpload({ onChange }: ModelUploadProps) {
-  const [file, setFile] = useState<File>();
+export function ModelUpload({ initial, onChange }: ModelUploadProps) {
+  const [file, setFile] = useState(initial?.file);
   const input = file && fileInputOf(file);
   const load = useModel(input, { mustMeasure: true });
-  const size = useModelSize(valueOfLoad(load)?.model.measurements);
+  const size = useModelSize(
+    valueOfLoad(load)?.model.measurements,
+    file === initial?.file ? initial?.unit : undefined,
+  );
   useLayoutEffect(() => {
     onChange(file && size?.geometry && { file, unit: size.unit, measurements: size.geometry });
   }, [file, size]);
