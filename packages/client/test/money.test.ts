@@ -19,3 +19,11 @@ test.each([
 test.each(["2.505", "2,50", "-1", "1e3", "", ".", "90071992547409.92"])("%j is not an amount", (text) => {
   expect(() => parseMoney(text, EUR)).toThrow("invalid amount");
 });
+
+test.each([
+  ["10,50", "Write 10.50, with a point instead of the comma."],
+  ["10,5 EUR", "Write 10.5 EUR, with a point instead of the comma."],
+  ["1,000", "Write a number such as 12.50, without a sign or separators."],
+])("the error for %j shows the right spelling", (text, advice) => {
+  expect(() => parseMoney(text, EUR)).toThrow(expect.objectContaining({ advice }));
+});

@@ -91,10 +91,11 @@ const signUpCommand = command("participant sign-up", {
   const registrar = flags.registrar === undefined ? undefined : await cli.participant(flags.registrar);
   const server = await chooseRegistrarServer(client, profile.business ? "business" : "customer", registrar);
   const sent = await sentCodeOf(cli, server, flags);
-  const code = flags.code ?? (await cli.session.io.promptHidden(`Code sent to ${sent.email}: `));
+  const sender = await participantName(client, server.participant);
+  const code = flags.code ?? (await cli.session.io.promptHidden(`Code sent to ${sent.email} by ${sender}: `));
   if (code === undefined) {
     const ticket = bytesToHex(sent.ticket);
-    const message = `Sent a code to ${sent.email}. Repeat the command with --ticket ${ticket} --code CODE.`;
+    const message = `Sent a code to ${sent.email} from ${sender}. Repeat the command with --ticket ${ticket} --code CODE.`;
     return cli.done({ message, fields: { ticket } });
   }
   const confirmation = await confirmEmail(client, server, sent, code);
@@ -105,7 +106,7 @@ const signUpCommand = command("participant sign-up", {
     await enableNotifications(new TaskClient({ ...client.options, key: signer }), {});
   const outcome =
     account === undefined
-      ? `${await participantName(client, server.participant)} has your application, and will answer by email.`
+      ? `${sender} has your application, and will answer by email.`
       : "Created your account.";
   cli.done({
     message: `${outcome} Use it with --as ${key}, and keep a copy of ${cli.session.keys.path(key)}.`,

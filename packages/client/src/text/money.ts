@@ -8,12 +8,16 @@ export interface CurrencyFormat {
 }
 
 const DECIMAL = /^(\d+)(?:\.(\d+))?$/;
+/** Three digits after a comma may be thousands, so they get no suggestion. */
+const DECIMAL_COMMA = /^\d+,\d{1,2}(?: ?[A-Za-z]{3,})?$/;
 
 /** Parses text such as "2.50". An amount that the currency cannot represent is an error, and is never rounded. */
 export function parseMoney(text: string, { code, decimals }: CurrencyFormat): Amount {
   const [, whole, fraction = ""] = DECIMAL.exec(text) ?? [];
   const subject = `invalid amount ${JSON.stringify(text)}`;
   const example = decimals === 0 ? "12" : `12.${"5".padEnd(decimals, "0")}`;
+  if (decimals > 0 && DECIMAL_COMMA.test(text))
+    throw new InputError(subject, `Write ${text.replace(",", ".")}, with a point instead of the comma.`);
   if (whole === undefined)
     throw new InputError(subject, `Write a number such as ${example}, without a sign or separators.`);
   if (/[1-9]/.test(fraction.slice(decimals)))

@@ -1,13 +1,17 @@
 /** The codes that confirm an email address. The table holds only digests of addresses, for one day. */
 import { createHash, randomBytes, randomInt, timingSafeEqual } from "node:crypto";
-import { CODE_DIGITS, type EmailConfirmation, TICKET_BYTES } from "@touchmark/tasks/identity";
+import {
+  CODE_DIGITS,
+  CODE_VALID_MINUTES,
+  type EmailConfirmation,
+  TICKET_BYTES,
+} from "@touchmark/tasks/identity";
 import type { Database } from "../server/database.ts";
 import { HttpError } from "../server/http-error.ts";
 import { networkOf } from "../server/rate-limit.ts";
 
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
-export const CODE_VALID_MINUTES = 15;
 /** With these two limits, a day of guessing confirms another person's address with a chance of 1 in 20,000. */
 export const ATTEMPTS_MAX = 5;
 export const CODES_PER_MAILBOX_PER_DAY = 10;

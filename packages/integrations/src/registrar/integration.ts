@@ -4,8 +4,9 @@ import { InputError } from "@touchmark/client";
 import { publicKeyOfFile } from "@touchmark/client/keys";
 import { MILLISECOND, Nanos } from "@touchmark/core";
 import { isCustomer, participants } from "@touchmark/state";
-import { requireOwnRole } from "@touchmark/tasks";
+import { participantName, requireOwnRole } from "@touchmark/tasks";
 import {
+  CODE_VALID_MINUTES,
   OPEN_ROUTES,
   operationNamed,
   PASSKEYS_MAX,
@@ -15,7 +16,7 @@ import {
 import { HttpError } from "../server/http-error.ts";
 import type { Integration, ServerContext } from "../server/integration.ts";
 import { Applications } from "./applications.ts";
-import { CODE_VALID_MINUTES, EmailCodes } from "./email-codes.ts";
+import { EmailCodes } from "./email-codes.ts";
 import { erasePerson } from "./erasure.ts";
 import { smtpMailer } from "./mailer.ts";
 import { Notifications, sendNotifications } from "./notifications.ts";
@@ -51,13 +52,18 @@ async function requireAdmissionKey({ client }: ServerContext): Promise<void> {
   );
 }
 
-function addSignUpRoutes({ server, settings, codes, mailer }: Registrar, applications: Applications): void {
+function addSignUpRoutes(
+  { server, settings, codes, mailer }: Registrar,
+  applications: Applications,
+  name: string,
+): void {
   const { admitsCustomers, origins, codesPerClientPerHour: max } = settings;
   addOpenRoute(server, OPEN_ROUTES.policy, () => ({ admitsCustomers, origins }));
   addOpenRoute(server, OPEN_ROUTES.sendCode, async ({ email }, { request }) => {
     const { ticket, code } = codes.issue(email, { ip: request.ip, max }, Date.now());
-    // The mail has no text that the caller chose, so it cannot carry spam.
-    const text = `Your code is ${code}. It is valid for ${CODE_VALID_MINUTES} minutes.\n\nEnter it only at ${origins[0]} or in the touchmark command. If you did not ask for it, ignore this email.`;
+    // The mail has no text that the caller chose, so it cannot carry spam. It names the registrar, because another
+    // registrar's server can be the caller.
+    const text = `Your code is ${code}. It is valid for ${CODE_VALID_MINUTES} minutes.\n\nIt is for the registrar "${name}". Enter it only at ${origins[0]} or in the touchmark command, and only if you see the same name there. If you did not ask for it, ignore this email.`;
     await mailer.send({ to: email, subject: `Your Touchmark code is ${code}`, text });
     return { ticket };
   });
@@ -138,13 +144,14 @@ export const registrar: Integration = {
     const settings = readRegistrarSettings(config, serverSettings);
     return async (server) => {
       await requireAdmissionKey(server);
+      const name = await participantName(server.client, server.organisation);
       const mailer = await smtpMailer(settings.smtp);
       const people = new People(serverSettings.dataDirectory);
       server.onStop(() => people.db.close());
       const [codes, passkeys] = [new EmailCodes(people.db), new Passkeys(people, settings.origins)];
       const parts = { server, settings, people, codes, passkeys, mailer };
       const applications = new Applications(parts);
-      addSignUpRoutes(parts, applications);
+      addSignUpRoutes(parts, applications, name);
       addReviewRoutes(parts, applications);
       addPasskeyRoutes(parts);
       addPersonalDataRoutes(parts);

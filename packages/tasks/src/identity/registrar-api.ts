@@ -28,6 +28,7 @@ export const TICKET_BYTES = 16;
 export const CHALLENGE_BYTES = 16;
 export const PERSON_SALT_BYTES = 32;
 export const CODE_DIGITS = 6;
+export const CODE_VALID_MINUTES = 15;
 export const APPLICATIONS_MAX = 500;
 export const PASSKEYS_MAX = 8;
 export const ORIGINS_MAX = 64;
@@ -35,6 +36,8 @@ export const REASON_BYTES_MAX = 500;
 const EMAIL_BYTES_MAX = 254;
 const SIGNED_BODY_BYTES_MAX = 24_576;
 const WEBAUTHN_CHARACTERS_MAX = 8_192;
+/** A client asks every registrar and waits for all of them, so one dead server must not delay it for long. */
+const DISCOVERY_TIMEOUT_MS = 8_000;
 
 /** It excludes every character with which an address could name a second recipient or add a header. */
 const EMAIL = /^[a-z0-9_'+=.-]+@[a-z0-9-]+(?:\.[a-z0-9-]+)+$/;
@@ -103,14 +106,16 @@ export interface RegistrarRoute<Request, Response> {
   readonly path: string;
   readonly request: Schema<Request>;
   readonly response: Schema<Response>;
+  readonly timeoutMs?: number | undefined;
 }
 
 export function registrarRoute<Request, Response>(
   path: string,
   request: Schema<Request>,
   response: Schema<Response>,
+  timeoutMs?: number,
 ): RegistrarRoute<Request, Response> {
-  return { path: `/registrar/${path}`, request, response };
+  return { path: `/registrar/${path}`, request, response, timeoutMs };
 }
 
 export const OPEN_ROUTES = {
@@ -118,10 +123,16 @@ export const OPEN_ROUTES = {
     "policy",
     nothing,
     tuple({ admitsCustomers: boolean, origins: list(text(1, 256), 0, ORIGINS_MAX) }),
+    DISCOVERY_TIMEOUT_MS,
   ),
   sendCode: registrarRoute("send-code", tuple({ email }), tuple({ ticket: binary(TICKET_BYTES) })),
   checkCode: registrarRoute("check-code", confirmation, nothing),
-  challenge: registrarRoute("challenge", nothing, tuple({ challenge: binary(CHALLENGE_BYTES) })),
+  challenge: registrarRoute(
+    "challenge",
+    nothing,
+    tuple({ challenge: binary(CHALLENGE_BYTES) }),
+    DISCOVERY_TIMEOUT_MS,
+  ),
   releaseKey: registrarRoute(
     "release-key",
     assertion,
@@ -172,10 +183,11 @@ function rethrowInPlainWords(error: unknown): never {
 export function callRegistrar<Request, Response>(
   client: TaskClient,
   { url }: ListedServer,
-  { path, request, response }: RegistrarRoute<Request, Response>,
+  { path, request, response, timeoutMs }: RegistrarRoute<Request, Response>,
   value: Request,
 ): Promise<Response> {
-  return callServer(client, url, { method: "POST", path, json: toJson(request, value), response }).catch(
+  const json = toJson(request, value);
+  return callServer(client, url, { method: "POST", path, json, response, timeoutMs }).catch(
     rethrowInPlainWords,
   );
 }

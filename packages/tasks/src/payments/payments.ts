@@ -17,13 +17,18 @@ export const MONEY_FIELDS = {
   currency: field.currency().positional(),
 };
 
+/** What the caller can spend. Undefined for a delegate that cannot read the balance. */
+export async function freeBalance(client: TaskClient, currency: string): Promise<number | undefined> {
+  return await client.get(balances, { account: await client.me(), currency }).then(
+    (balance) => balance?.free ?? 0,
+    (error: unknown) => (isAccessDenied(error) ? undefined : Promise.reject(error)),
+  );
+}
+
 /** Throws unless the caller can spend this much. A delegate may be unable to read the balance, and is not stopped. */
 export async function requireFunds(client: TaskClient, amount: number, currency: string): Promise<void> {
   if (amount === 0) return;
-  const free = await client.get(balances, { account: await client.me(), currency }).then(
-    (balance) => balance?.free ?? 0,
-    (error: unknown) => (isAccessDenied(error) ? amount : Promise.reject(error)),
-  );
+  const free = (await freeBalance(client, currency)) ?? amount;
   if (free >= amount) return;
   const [needed, available] = [await client.money(amount, currency), await client.money(free, currency)];
   const { reason, advice, fix } = await missingFunds(client, currency, needed, available);

@@ -11,7 +11,7 @@ import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { payoutDigest } from "./bank-protocol.ts";
 import { sendPayout } from "./bank-server.ts";
-import { MONEY_FIELDS, requireFunds } from "./payments.ts";
+import { freeBalance, MONEY_FIELDS } from "./payments.ts";
 
 function requireIban(text: string): string {
   const iban = parseIban(text);
@@ -23,6 +23,17 @@ function requireHolderName(text: string): string {
   const name = parseHolderName(text);
   if (name !== undefined) return name;
   throw new InputError("invalid account holder", `Write a name of at most ${HOLDER_NAME_MAX} characters.`);
+}
+
+async function requireAvailable(client: TaskClient, amount: number, currency: string): Promise<void> {
+  const free = (await freeBalance(client, currency)) ?? amount;
+  if (free >= amount) return;
+  const [wanted, available] = [await client.money(amount, currency), await client.money(free, currency)];
+  throw new InputError(
+    `you cannot withdraw ${wanted}, because ${available} is available`,
+    `${free > 0 ? `Withdraw at most ${available}. ` : ""}Money on hold cannot be withdrawn.`,
+    "INSUFFICIENT_FUNDS",
+  );
 }
 
 export const withdrawMoney = task({
@@ -42,7 +53,7 @@ export const withdrawMoney = task({
     const salt = await run.remember("salt", () => crypto.getRandomValues(new Uint8Array(DIGEST_BYTES)));
     const payout = { salt: toDigest(salt), holder, iban };
     const receipt = await run.submit("withdraw", async () => {
-      await requireFunds(client, amount, currency);
+      await requireAvailable(client, amount, currency);
       const redeem = op("pay.redeem", { amount, currency, payout: payoutDigest(client.chainId, payout) });
       await client.confirm({
         title: "Withdraw to your bank",

@@ -32,6 +32,7 @@ export interface ServerRequest<T> {
   readonly json?: Json;
   /** The server sends `toJson(response, value)`. */
   readonly response: Schema<T>;
+  readonly timeoutMs?: number | undefined;
 }
 
 /** The usual messages and advice of these errors are about a node. */
@@ -47,10 +48,10 @@ function toServerError(url: string, cause: unknown): unknown {
 export async function callServer<T>(
   { signal }: TaskClient,
   url: string,
-  { method, path, json, response }: ServerRequest<T>,
+  { method, path, json, response, timeoutMs = SERVER_TIMEOUT_MS }: ServerRequest<T>,
 ): Promise<T> {
   const body = json === undefined ? {} : { body: JSON.stringify(json) };
-  const request = { method, path, signal, timeoutMs: SERVER_TIMEOUT_MS, ...body };
+  const request = { method, path, signal, timeoutMs, ...body };
   return await new LightApi({ url })
     .json(response, request)
     .catch((error: unknown) => Promise.reject(toServerError(url, error)));

@@ -8,7 +8,7 @@ import { registerPart } from "../designs/unlisted-part.ts";
 import { field } from "../fields/field.ts";
 import { versionField } from "../fields/version.ts";
 import { checkStorable } from "../files/store-file.ts";
-import { ensureMessageKey, requireKeyring } from "../messages/keys.ts";
+import { ensureMessageKey, requireKeyring, requireMessageKey } from "../messages/keys.ts";
 import { addressDigest, newAddressSalt, sendAddress, sendPartDetails } from "../messages/order-details.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { participantName } from "../records/names.ts";
@@ -121,6 +121,8 @@ async function prepareOrder(
   const price = await chooseQuote(client, input, goods);
   const { currency, material, colour, unitPrice, lines } = price;
   await requireFunds(client, price.dueNow, currency);
+  // The address is also encrypted to the company, whose key a member of its staff cannot register.
+  if (client.options.for !== undefined) await requireMessageKey(client, client.options.for);
   if (source.own !== undefined) await checkStorable(client, source.own.file);
   await confirmPurchase(client, input, goods, price, source.own ? describeOwnGoods(source.own) : []);
   await ensureMessageKey(client, run);

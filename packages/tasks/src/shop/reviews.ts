@@ -146,6 +146,13 @@ export const createReview = task({
   execute: (client, { order, stars, text }, run) =>
     run.submit("review", async () => {
       const review = (file?: Id<"file">) => op("review.create", { order, stars, text: file });
+      await client.confirm({
+        title: "Review the maker",
+        lines: [{ label: "Rating", value: `${stars} of ${STARS_MAX} stars` }],
+        notes: [
+          `Your review is public, and the rating is permanent.${text === undefined ? "" : " You can withdraw the text later."}`,
+        ],
+      });
       if (text === undefined) return review();
       await client.checkBeforeUpload([review()], () => run.isSigned("review"));
       return review(await storeText(client, run, text));

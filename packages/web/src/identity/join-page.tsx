@@ -1,6 +1,6 @@
 import { PartyPopper } from "lucide-preact";
 import { useState } from "preact/hooks";
-import { type Me, useConnection, useMe } from "../account/account.ts";
+import { type Me, useClient, useConnection, useMe } from "../account/account.ts";
 import { isApplicant, storedKeys } from "../account/stored-keys.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -9,6 +9,7 @@ import { Page } from "../ui/page.tsx";
 import { EmptyCard } from "../ui/states.tsx";
 import { ApplicationStatus } from "./application-status.tsx";
 import { SecureContext } from "./key-parts.tsx";
+import { readSignUp } from "./saved-sign-up.ts";
 import { SignUp } from "./sign-up.tsx";
 import { TestMoneyButton } from "./test-money.tsx";
 
@@ -37,7 +38,10 @@ function Welcome({ me }: { readonly me: Me }) {
 }
 
 function NewAccount() {
-  const [kind, setKind] = useState<(typeof KINDS)[number]["value"]>("customer");
+  const client = useClient();
+  const [kind, setKind] = useState<(typeof KINDS)[number]["value"]>(() =>
+    readSignUp(client.now())?.profile.business === undefined ? "customer" : "business",
+  );
   return (
     <>
       <Card>

@@ -95,3 +95,8 @@ export function PassphraseField({ value, onChange }: PassphraseProps) {
     />
   );
 }
+
+/** A dishonest server can have another registrar send the code, so the user compares the names. */
+export function codeHint(email: string, registrar: string): string {
+  return `We sent it to ${email}. Enter it only if the email names “${registrar}”.`;
+}

@@ -14,7 +14,7 @@ const ITEMS: readonly DataItem[] = [
   {
     title: "Your name, email address and passkeys",
     where:
-      "On the server of the registrar with which you signed up. This browser also keeps your name, and your passkey is labelled with your email address.",
+      "On the server of the registrar with which you signed up. This browser also keeps your name, and your passkey is labelled with your email address. While you sign up, this tab keeps what you entered.",
     readers:
       "The registrar. If email notifications are on, it also learns the kind and the deadline of anything that waits for you.",
     erasure: (

@@ -33,6 +33,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import {
   checkedPassphrase,
+  codeHint,
   downloadBackup,
   Fingerprint,
   NewPassphraseFields,
@@ -43,7 +44,7 @@ type Request = KeyRequestOf<"recovery">;
 
 /** An email address is confirmed with the registrar that has it. */
 type Lookup =
-  | { readonly server: RegistrarServer; readonly sent: SentCode }
+  | { readonly server: Choices["servers"][number]; readonly sent: SentCode }
   | { readonly participant: Id<"acct"> };
 
 interface Choices {
@@ -126,7 +127,7 @@ function KeyStep({ lookup, onDone }: { readonly lookup: Lookup; readonly onDone:
       {"sent" in lookup && (
         <TextField
           label="Code from the email"
-          hint={`We sent it to ${lookup.sent.email}.`}
+          hint={codeHint(lookup.sent.email, lookup.server.name)}
           autoComplete="one-time-code"
           required
           {...bind("code")}

@@ -1,7 +1,7 @@
 /** Creates an account in place, and signs in: an email code first, then a passkey or a passphrase. */
 import { InputError } from "@touchmark/client";
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
-import { idToText, type SecretKey } from "@touchmark/core";
+import { equalBytes, idToText, type SecretKey } from "@touchmark/core";
 import type { Role } from "@touchmark/state";
 import { participantName, type TaskClient } from "@touchmark/tasks";
 import {
@@ -31,9 +31,16 @@ import { Form } from "../ui/forms/form.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
 import { countryOptions } from "./countries.ts";
-import { checkedPassphrase, downloadBackup, NewPassphraseFields, SecureContext } from "./key-parts.tsx";
+import {
+  checkedPassphrase,
+  codeHint,
+  downloadBackup,
+  NewPassphraseFields,
+  SecureContext,
+} from "./key-parts.tsx";
 import { acceptsPasskeys, HostNote } from "./passkey-controls.tsx";
 import { RolesField } from "./roles.tsx";
+import { deleteSignUp, readSignUp, saveSignUp } from "./saved-sign-up.ts";
 
 interface SignUpProps {
   /** If the page has already asked for the name or the country, this form does not. */
@@ -50,7 +57,7 @@ interface NamedServer extends RegistrarServer {
 }
 
 interface Started {
-  readonly server: RegistrarServer;
+  readonly server: NamedServer;
   readonly profile: SignUpProfile;
   readonly sent: SentCode;
 }
@@ -102,6 +109,7 @@ function useCreateAccount({ started, onDone }: CodeStepProps) {
     const { secret, stored, passkey } = progress.key;
     const signer = signerOf(secret);
     const account = await signUp(client, { ...profile, server, confirmation, signer, passkey });
+    deleteSignUp();
     if (passkey === undefined) await downloadBackup(stored);
     const waitsFor = idToText("acct", server.participant);
     await updateKey(stored, { waitsFor });
@@ -142,7 +150,7 @@ function CodeStep(props: CodeStepProps) {
         {isDevnet() && <TestMailboxLink />}
         <TextField
           label="Code from the email"
-          hint={`We sent it to ${sent.email}.`}
+          hint={codeHint(sent.email, server.name)}
           inputMode="numeric"
           autoComplete="one-time-code"
           required
@@ -170,6 +178,17 @@ function CodeStep(props: CodeStepProps) {
   );
 }
 
+function restoreStep(
+  client: TaskClient,
+  servers: readonly NamedServer[],
+  isBusiness: boolean,
+): Started | undefined {
+  const saved = readSignUp(client.now());
+  if (saved === undefined || (saved.profile.business !== undefined) !== isBusiness) return undefined;
+  const server = servers.find((it) => equalBytes(it.participant, saved.registrar));
+  return server && { server, profile: saved.profile, sent: saved.sent };
+}
+
 function Steps({
   servers,
   ...props
@@ -185,7 +204,7 @@ function Steps({
     url: servers[0].url,
     roles,
   });
-  const [started, setStarted] = useState<Started>();
+  const [started, setStarted] = useState(() => restoreStep(client, servers, isBusiness));
   const server = servers.find((it) => it.url === draft.url) ?? servers[0];
   const send = async (): Promise<void> => {
     const business = isBusiness
@@ -194,10 +213,15 @@ function Steps({
     const profile = { name: props.name ?? draft.name, country: props.country ?? draft.country, business };
     if (profile.name.trim() === "") throw new InputError("your name is missing", "Enter it above.");
     await checkSignUp(client, profile);
-    setStarted({ server, profile, sent: await sendEmailCode(client, server, draft.email) });
+    const sent = await sendEmailCode(client, server, draft.email);
+    setStarted({ server, profile, sent });
+    saveSignUp({ registrar: server.participant, profile, sent, sentAt: client.now() });
   };
-  if (started !== undefined)
-    return <CodeStep started={started} onDone={props.onDone} onBack={() => setStarted(undefined)} />;
+  const back = (): void => {
+    deleteSignUp();
+    setStarted(undefined);
+  };
+  if (started !== undefined) return <CodeStep started={started} onDone={props.onDone} onBack={back} />;
   return (
     <Form submitLabel="Email me a code" busyLabel="Sending…" onSubmit={send}>
       {props.name === undefined && (

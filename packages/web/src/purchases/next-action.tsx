@@ -197,6 +197,11 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
   const { id, order } = view;
   const download = async (client: TaskClient) => {
     const { file, name } = await shop.orderedFile(client, id, await shop.readOrderedPart(client, id, order));
+    await client.confirmNow({
+      title: `Download ${name}`,
+      lines: [],
+      notes: ["The file is decrypted in this browser. Its owner can see that you asked for it."],
+    });
     await saveFile(client, file, name);
   };
   const [fileCheck, setFileCheck] = useState<TaskReport>();

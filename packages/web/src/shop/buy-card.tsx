@@ -40,6 +40,11 @@ function BestPrice({ best }: { readonly best: MakerQuote }) {
         </span>{" "}
         <span class="muted small">with shipping and tax</span>
       </p>
+      {best.deposit > 0 && (
+        <p class="muted small">
+          Plus a refundable deposit of <Money amount={best.deposit} currency={best.currency} />
+        </p>
+      )}
       <p class="small">
         Arrives by{" "}
         <strong>
