@@ -14,6 +14,7 @@ import { command, commands } from "../session/command.ts";
 const listStaffCommand = command("participant staff list", {
   summary: "List your staff, and the companies that you work for",
   examples: ["participant staff list --as cy"],
+  csv: true,
 }).onRead(async (cli) => {
   const { client } = cli;
   const rows = [...(await listStaff(client)), ...(await listEmployers(client))].map(
@@ -37,6 +38,7 @@ const listStaffCommand = command("participant staff list", {
 const listApprovalsCommand = command("participant approval list", {
   summary: "List the undecided requests of your company and of those that you work for",
   examples: ["participant approval list --as ada"],
+  csv: true,
 }).onRead(async (cli) => {
   const { client } = cli;
   const companies = [await client.me(), ...(await listEmployers(client)).map((it) => it.company)];

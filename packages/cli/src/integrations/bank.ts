@@ -26,6 +26,7 @@ const importCommand = databaseCommand("integrations bank import <files...>", {
 const reviewCommand = databaseCommand("integrations bank review", {
   summary: "List the bank entries that need your decision",
   examples: ["integrations bank review --as bank"],
+  csv: true,
 }).onOpen(({ cli, db, library }) => {
   const rows = library.BankStore.existing(db)
     .entries("review")

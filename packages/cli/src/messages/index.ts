@@ -30,6 +30,7 @@ const list = command("message list", {
   summary: "List your conversations, newest first",
   examples: ["message list --as mia"],
   flags: [FOR_FLAG],
+  csv: true,
 }).onRead(async (cli) => {
   const { client, out } = cli;
   const rows = await Promise.all(

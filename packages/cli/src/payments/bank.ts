@@ -30,6 +30,7 @@ const listCommand = command("pay withdrawals", {
   summary: "List your latest withdrawals, as the currency's issuer reports them",
   examples: ["pay withdrawals --as mia"],
   flags: [CURRENCY],
+  csv: true,
 }).onRead(async ({ client, out, session }, flags: Flags) => {
   const { code } = await client.currency(flags.currency);
   const { withdrawals } = await readBankActivity(client, code, await client.signer());

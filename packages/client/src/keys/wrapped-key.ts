@@ -36,7 +36,7 @@ export type WrappedKey = ValueOf<typeof wrappedKeySchema>;
 
 async function cipherOf(prf: Uint8Array, { publicKey, credential, nonce }: Omit<WrappedKey, "box">) {
   const material = await crypto.subtle.importKey("raw", Uint8Array.from(prf), "HKDF", false, ["deriveKey"]);
-  const info = Uint8Array.from(utf8ToBytes(`touchmark wrapped key 1 ${publicKey}`));
+  const info = Uint8Array.from(utf8ToBytes(`touchmark/wrapped-key/1 ${publicKey}`));
   const salt = Uint8Array.from(utf8ToBytes(credential));
   const derivation = { name: "HKDF", hash: "SHA-256", salt, info };
   const key = await crypto.subtle.deriveKey(derivation, material, CIPHER, false, ["encrypt", "decrypt"]);

@@ -18,9 +18,10 @@ const DIGEST_BYTES = 32;
 const LONG_BINARY_BYTES = 128;
 
 /** Sample values for fields whose type alone would give a poor example. */
-const SAMPLES: Readonly<Record<string, string>> = {
+const SAMPLES: Readonly<Record<string, Json>> = {
   currency: "EUR",
   country: "DE",
+  countries: ["DE"],
   region: "EU",
   prefix: "9521234",
   gtin: "09521234000013",
@@ -28,9 +29,8 @@ const SAMPLES: Readonly<Record<string, string>> = {
 
 /** An example command-line value for a field, shown in help text. */
 function sampleValue(field: string, shape: Shape): string {
-  if (SAMPLES[field] !== undefined) return SAMPLES[field];
   if (shape.kind === "optional") return sampleValue(field, shape.of);
-  const json = sampleJson(shape);
+  const json = SAMPLES[field] ?? sampleJson(shape);
   return Array.isArray(json) && shape.kind === "list" && isScalar(shape.of)
     ? json.join(",")
     : jsonToText(json);

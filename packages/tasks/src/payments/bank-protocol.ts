@@ -20,7 +20,12 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { compact, HOLDER_NAME_MAX, parseCreditorReference, withCheckDigits } from "@touchmark/standards/bank";
+import {
+  compact,
+  HOLDER_NAME_MAX,
+  parseCreditorReference,
+  withCheckDigits,
+} from "@touchmark/standards/bank-identifiers";
 import { chainDigest, choice, currencyCode, publicKey } from "@touchmark/state";
 
 /** Crockford's Base32, which has no letters that look like digits. */

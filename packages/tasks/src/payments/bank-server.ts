@@ -10,7 +10,7 @@ import {
   toJson,
   type ValueOf,
 } from "@touchmark/core";
-import { epcQrPayload, inGroups } from "@touchmark/standards/bank";
+import { epcQrPayload, inGroups } from "@touchmark/standards/bank-identifiers";
 import { currencies, participants } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import { callServer, serverOf } from "../records/servers.ts";

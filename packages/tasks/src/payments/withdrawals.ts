@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { bytesToHex, DIGEST_BYTES, type Id, idToText, toDigest } from "@touchmark/core";
-import { HOLDER_NAME_MAX, inGroups, parseHolderName, parseIban } from "@touchmark/standards/bank";
+import { HOLDER_NAME_MAX, inGroups, parseHolderName, parseIban } from "@touchmark/standards/bank-identifiers";
 import { holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";

@@ -61,10 +61,11 @@ function recoverWithBoth(ledger: Ledger): void {
 }
 
 test.each(["VERIFIED", "ADMITTED"] as const)(
-  "I-7 a %s account gets the new key 7 days after the confirmation",
+  "I-7 an account that is %s gets the new key 7 days after the confirmation",
   (status) => {
     const ledger = fundedLedger({ Mia: 1_000 }, { registry });
-    plantAccount(ledger, ledger.id("Mia"), { status });
+    const customer = { roles: [], name: undefined, memberSince: undefined };
+    plantAccount(ledger, ledger.id("Mia"), { status, ...(status === "ADMITTED" && customer) });
     sendOk(ledger, "Reg", recover(ledger));
     ledger.wait(2n * DELAY);
     const due = later(ledger, DELAY + SECOND);

@@ -18,12 +18,13 @@ test.each(SEEDS)("I-1 to I-12 the identity invariants hold under random operatio
 
 /** These need an accredited auditor or a machine as the sender. The walk over all modules covers them. */
 const NOT_COVERED = ["machine.calibrate", "machine.reportCondition"];
-/** staff.test.ts and the stories cover these. */
-const STAFF_AND_EMAILS = /^(?:delegation\.invite|approval\.|notification\.)/;
+/** The walk over all modules and the stories cover these. */
+const COVERED_ELSEWHERE =
+  /^(?:delegation\.invite|approval\.|notification\.|participant\.(?:admit|setMessageKey|setServer))/;
 
 afterAll(() => {
   const operations = Object.keys(identityModule.operations).filter(
-    (name) => !NOT_COVERED.includes(name) && !STAFF_AND_EMAILS.test(name),
+    (name) => !NOT_COVERED.includes(name) && !COVERED_ELSEWHERE.test(name),
   );
   const expected = [...operations.map((name) => `${name} ok`), ...identityModule.timers.map((it) => it.name)];
   expect(expected.filter((it) => !counts.has(it))).toEqual([]);

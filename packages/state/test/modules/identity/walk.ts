@@ -157,6 +157,7 @@ export class Walk {
       () => [anyone, this.delegationOp(anyone)],
       () => this.objection(),
       () => this.response() ?? [anyone, this.machineOp(anyone)],
+      () => this.response() ?? [anyone, this.sessionOp(anyone)],
       () => this.selfRegistration(),
       () => [registrar, this.credentialOp()],
     ];
@@ -229,7 +230,7 @@ export class Walk {
     return [by ?? this.nameOf(id), { kind: "participant.object", to }];
   }
 
-  /** Responds to something pending: a machine offer, a delegation or a suspended machine. */
+  /** Responds to something pending: a machine offer, a delegation, a suspended machine or a new session. */
   private response(): readonly [by: string, op: Op] | undefined {
     const { view, store } = this.ledger;
     for (const machine of this.machines.filter(() => this.chance(30))) {
@@ -245,7 +246,11 @@ export class Walk {
       if (!accepted) return [this.nameOf(to), { kind: "delegation.accept", from, delegation: id }];
       if (this.chance(30)) return [this.nameOf(from), { kind: "delegation.revoke", from, to }];
     }
-    return undefined;
+    const session = this.sessions.at(-1);
+    const grantor = session && view.get(sessions, session)?.grantor;
+    return session && grantor && this.chance(20)
+      ? [this.nameOf(grantor), { kind: "session.revoke", session }]
+      : undefined;
   }
 
   private registrarOp(): Op {

@@ -37,7 +37,7 @@ import { followLicence, followPartLicence } from "./modules/licences.ts";
 import { expireLotOffer, lotEffect } from "./modules/lots.ts";
 import { MeterModel } from "./modules/meters.ts";
 import { followJobAbort, followOrder } from "./modules/orders.ts";
-import { type Effect, expireHold, paymentEffect } from "./modules/payments.ts";
+import { type Effect, expireHold, type OpOf, paymentEffect } from "./modules/payments.ts";
 import { expireProgramme, programmeEffect } from "./modules/programmes.ts";
 import { proposalEffect } from "./modules/proposals.ts";
 import { endRecallFund, recallEffect } from "./modules/recalls.ts";
@@ -158,6 +158,8 @@ const MODELLED_EVENTS = /^(?:pay|currency|lot|programme|reward|fund)\.(?!gtin)/;
 export class Oracle {
   private model: Model;
   private readonly identities = new IdentityModel();
+  /** The delegations of staff, which have no spending limits in the sense of L-8. */
+  private readonly staffScopes = new Set<string>();
   private readonly bills = new BillModel();
   private readonly meters = new MeterModel();
   private readonly parameters = new ParameterModel();
@@ -332,6 +334,8 @@ export class Oracle {
     const isAsExpected =
       expected === admissionRefusal ||
       (admissionRefusal === "QUOTA" && expected === undefined && this.admission.mayExceedQuota());
+    // I-21: the oracle does not model the limits of staff. A transaction above one has no effect.
+    if (admissionRefusal === "APPROVAL_NEEDED" && expected === undefined) return this.admission.failed();
     if (!isAsExpected)
       this.report(`${cause}: got ${admissionRefusal ?? "admission"}, expected ${expected ?? "admission"}`);
     if (admissionRefusal !== undefined) return;
@@ -340,7 +344,8 @@ export class Oracle {
       if (/^(?:participant.registered|standard.published)$/.test(it.kind)) this.noteEvents([it], time);
     const before = this.model.copy();
     const acting = actsFor ?? owner;
-    const scope = this.identities.scopeOf(show(sender), actsFor);
+    const granted = this.identities.scopeOf(show(sender), actsFor);
+    const scope = granted !== undefined && this.staffScopes.has(granted) ? undefined : granted;
     const isSuspended =
       acting !== undefined &&
       this.identities.isSuspended(acting) &&
@@ -378,6 +383,16 @@ export class Oracle {
     this.noteEvents(events, time);
   }
 
+  private delegate(ctx: OracleContext, op: OpOf<"delegation.offer" | "delegation.invite">): Effect {
+    const [scope, isStaff] = [`${ctx.acting} ${show(op.to)}`, op.kind === "delegation.invite"];
+    const recordLimits = setLimits(ctx, scope, isStaff ? [] : op.limits);
+    return () => {
+      recordLimits();
+      if (isStaff) this.staffScopes.add(scope);
+      else this.staffScopes.delete(scope);
+    };
+  }
+
   private effectOf(ctx: OracleContext, op: Op): Effect | "other" {
     if (op.kind === "proposal.open") {
       const effect = proposalEffect(ctx, op.action, this.state);
@@ -385,8 +400,7 @@ export class Oracle {
     }
     if (op.kind === "participant.close") return () => void ctx.model.closed.add(ctx.acting ?? "");
     if (op.kind === "session.grant") return setLimits(ctx, ctx.newId("sess"), op.limits);
-    if (op.kind === "delegation.offer") return setLimits(ctx, `${ctx.acting} ${show(op.to)}`, op.limits);
-    if (op.kind === "delegation.invite") return setLimits(ctx, `${ctx.acting} ${show(op.to)}`, []);
+    if (op.kind === "delegation.offer" || op.kind === "delegation.invite") return this.delegate(ctx, op);
     for (const effect of [
       paymentEffect(ctx, op),
       rewardEffect(ctx, op, this.state),
