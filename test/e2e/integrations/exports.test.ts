@@ -72,6 +72,10 @@ const NOT_RUN = [
   "unit inspect",
   "node admin api-key list",
   "chain clocks",
+  "integrations bank review",
+  "pay withdrawals",
+  "shop made",
+  "shop quote",
   "chain peers",
 ];
 
@@ -101,6 +105,7 @@ async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (r
     "trade rfq match": [[rfq]],
     "trade rfq show": [[rfq], [rfq, "--table", "documents"]],
     search: [[], ["--makers"]],
+    "shop review list": [["mia"]],
     "service history": [[unit]],
     "service show-plan": [["Guide roller"]],
   };

@@ -1,4 +1,3 @@
-import { timeToText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { spentBy } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
@@ -25,7 +24,7 @@ const listStaffCommand = command("participant staff list", {
       limit: await limitText(client, staff),
       used: staff.limit && (await client.money(spentBy(staff, client.now()), staff.limit.currency)),
       status: accepted ? "ACTIVE" : "INVITED",
-      expires: timeToText(until),
+      expires: cli.out.time(until),
     }),
   );
   cli.out.list(
@@ -48,7 +47,7 @@ const listApprovalsCommand = command("participant approval list", {
     requester: await participantName(client, record.requester),
     request: (await describeApproval(client, record)).title,
     cost: record.cost && (await client.money(record.cost.amount, record.cost.currency)),
-    expires: timeToText(record.until),
+    expires: cli.out.time(record.until),
   }));
   cli.out.list(
     ["id", "requester", "request", "cost", "expires"],

@@ -31,16 +31,20 @@ const listCommand = command("pay withdrawals", {
   examples: ["pay withdrawals --as mia"],
   flags: [CURRENCY],
   csv: true,
-}).onRead(async ({ client, out, session }, flags: Flags) => {
+}).onRead(async (cli, flags: Flags) => {
+  const { client, out, session } = cli;
   const { code } = await client.currency(flags.currency);
   const { withdrawals } = await readBankActivity(client, code, await client.signer());
   const rows = withdrawals.map(async ({ hold, amount, requestedAt, status }) => ({
     requested: out.time(requestedAt),
-    amount: await client.money(amount, code),
+    amount: await cli.amount(amount, code),
+    currency: code,
     status: session.isJson ? status : WITHDRAWAL_TEXTS[status],
     hold: idToText("hold", hold),
   }));
-  out.list(["requested", "amount", "status", "hold"], await Promise.all(rows), "No withdrawals.");
+  out.list(["requested", "amount", "status", "hold"], await Promise.all(rows), "No withdrawals.", {
+    csvColumns: ["currency"],
+  });
 });
 
 export const addBankCommands = commands(addCommand, listCommand);
