@@ -73,6 +73,7 @@ const NOT_RUN = [
   "node admin api-key list",
   "chain clocks",
   "integrations bank review",
+  "participant application list",
   "pay withdrawals",
   "shop made",
   "shop quote",

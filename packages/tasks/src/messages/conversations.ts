@@ -1,25 +1,11 @@
 /** Conversations between two participants, about an order, an RFQ, an application or an enquiry. */
-import { envelope, type MessageHeader, type Topic } from "@touchmark/api";
+import type { MessageHeader, Topic } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
-import {
-  assert,
-  bytesToHex,
-  decode,
-  encode,
-  equalBytes,
-  type Id,
-  isRejection,
-  type Nanos,
-} from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { orders, participants, rfqs } from "@touchmark/state";
-import { field } from "../fields/field.ts";
-import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../runtime/task.ts";
-import { MESSAGE_TEXT_BYTES_MAX } from "./content.ts";
-import { isAuthorConfirmed, type Message, MessageVerifier, sealMessage } from "./envelopes.ts";
-import { ensureMessageKey } from "./keys.ts";
-import { readHeaders, readMessages, storeEnvelope } from "./mailbox.ts";
+import { isAuthorConfirmed, type Message, MessageVerifier } from "./envelopes.ts";
+import { readHeaders, readMessages } from "./mailbox.ts";
 import { matchesOrder } from "./order-details.ts";
 
 const SUBJECT_KINDS = ["order", "rfq", "application", "enquiry"] as const;
@@ -146,44 +132,3 @@ export function chosenSubject({ order, rfq, isApplication = false }: SubjectChoi
   if (order !== undefined) return { kind: "order", id: order };
   return rfq === undefined ? { kind: isApplication ? "application" : "enquiry" } : { kind: "rfq", id: rfq };
 }
-
-const SUBJECT = "Subject";
-
-export const sendMessage = task({
-  name: "message.send",
-  title: "Send a message",
-  summary: "Send a signed and encrypted message",
-  details:
-    "Without an order, an RFQ or an application, the message is an enquiry to a maker, or a reply to one.",
-  examples: ['"Can you print in PETG?" --to mia --as cy', '"Is grey fine?" --order "Wheel hub" --as mia'],
-  input: {
-    text: field
-      .text("Message", "Plain text", { isLong: true, bytesMax: MESSAGE_TEXT_BYTES_MAX })
-      .positional(),
-    to: field.participant("To", "Default: the other party of the order, or the RFQ's buyer").optional(),
-    order: field.record(orders).optional().under(SUBJECT),
-    rfq: field.record(rfqs, { label: "RFQ" }).optional().under(SUBJECT),
-    isApplication: field
-      .flag("Application", "The message is about an application to a registrar")
-      .flag("application")
-      .under(SUBJECT),
-  },
-  async execute(client, input, run) {
-    const topic = chosenSubject(input);
-    const to = input.to ?? (await defaultRecipient(client, topic));
-    if (to === undefined) throw new InputError("the message has no recipient", "Say who it is to.");
-    await ensureMessageKey(client, run);
-    // An interrupted run resends the same envelope, which a node stores only once.
-    const saved = await run.remember("envelope", async () =>
-      encode(envelope, await sealMessage(client, { topic, to, body: { kind: "text", text: input.text } })),
-    );
-    const sealed = decode(envelope, saved);
-    assert(!isRejection(sealed), "a saved envelope decodes");
-    await storeEnvelope(client, sealed).catch((error: unknown) => {
-      // A node refuses an old envelope, so the next attempt must make a new one.
-      throw error instanceof Error ? run.endWith(error) : error;
-    });
-    return { to };
-  },
-  report: async ({ client, result }) => `Sent the message to ${await participantName(client, result.to)}.`,
-});

@@ -10,10 +10,11 @@ export {
   findKeyring,
   messageSecretOf,
   requireMessageKey,
-  setUpMessages,
   unlockMessageSecret,
 } from "./keys.ts";
 export { listEnvelopes, postMessage, readMessages } from "./mailbox.ts";
 export * from "./order-details.ts";
 export { canSaveSecrets, listSecrets, loadSecret, saveSecret } from "./secrets.ts";
+export * from "./send.ts";
+export * from "./set-up.ts";
 export * from "./staff.ts";

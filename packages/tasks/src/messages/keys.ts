@@ -20,7 +20,7 @@ import {
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 /** Bounds the reads for a participant that has replaced its key very often. */
 const EARLIER_KEYS_MAX = 64;
@@ -204,16 +204,8 @@ export async function ensureMessageKey(client: TaskClient, run: Run): Promise<vo
   else if (await run.isSigned(REGISTRATION_STEP)) client.reportResumed();
 }
 
-export const setUpMessages = task({
-  name: "message.set-up",
-  title: "Set up messages",
-  summary: "Register the keys with which others encrypt messages to you",
-  details: "The keys derive from your participant key. Signing in to the web app also registers them.",
-  examples: ["--as dana"],
-  input: {},
-  async execute(client, _, run) {
-    if ((await findKeyring(client)) === undefined) await register(client, run, await keyHolder(client));
-    else await ensureMessageKey(client, run);
-  },
-  report: "You can send and receive messages.",
-});
+/** Like `ensureMessageKey`, but it also replaces active keys that the client's key cannot derive. */
+export async function ensureUsableMessageKey(client: TaskClient, run: Run): Promise<void> {
+  if ((await findKeyring(client)) === undefined) await register(client, run, await keyHolder(client));
+  else await ensureMessageKey(client, run);
+}

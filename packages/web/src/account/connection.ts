@@ -111,7 +111,7 @@ export async function connect(
     trusted: chain.trusted,
     messageSecret: async () =>
       key.kind === "devnet"
-        ? (await import("@touchmark/tasks/messages")).messageSecretOf(client, key.signer)
+        ? (await import("@touchmark/tasks/overview")).messageSecretOf(client, key.signer)
         : signInOf(storedKey(key.file.publicKey), chain).messageSecret,
     store: runStore(ownerOn(chain.trusted.chainId, idToText("acct", holder.id))),
     key: {

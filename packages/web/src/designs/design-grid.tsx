@@ -2,7 +2,7 @@ import type { FoundDesign } from "@touchmark/api";
 import type { PageReader } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import { designPart, type Market } from "@touchmark/tasks/shop";
+import { designPart, type Market } from "@touchmark/tasks/overview";
 import { useRead } from "../account/reads.tsx";
 import { type Load, valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";

@@ -36,7 +36,7 @@ export function useIsUnread(): (conversation: ConversationSummary) => boolean {
 
 /** Undefined if messages are not set up. The code is loaded on demand, because every page shows the count. */
 async function readOverview(client: TaskClient): Promise<readonly ConversationSummary[] | undefined> {
-  const { findKeyring, listConversations } = await import("@touchmark/tasks/messages");
+  const { findKeyring, listConversations } = await import("@touchmark/tasks/overview");
   return (await findKeyring(client)) && (await listConversations(client));
 }
 

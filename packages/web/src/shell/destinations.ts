@@ -201,7 +201,7 @@ export async function readTraits(client: TaskClient, me: Me | undefined): Promis
   if (me === undefined) return [];
   const holds = async (entity: ListedEntity<unknown, unknown>) =>
     (await client.api.list(entity, { of: me.idText, limit: 1 })).items.length > 0;
-  const isOperator = async () => (await import("@touchmark/tasks/governance")).isVoter(client);
+  const isOperator = async () => (await import("@touchmark/tasks/overview")).isVoter(client);
   const checks: readonly (readonly [Trait, Promise<boolean> | boolean])[] = [
     ...HELD_RECORDS.map(([trait, entity]) => [trait, holds(entity)] as const),
     ["staff", !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],

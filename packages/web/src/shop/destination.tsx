@@ -1,6 +1,7 @@
 /** Where the visitor wants orders delivered. It is guessed and kept in this browser, and no request carries it. */
 import { signal } from "@preact/signals";
-import { findTown, type Town, townsOf } from "@touchmark/tasks/shop";
+import { findTown, townsOf } from "@touchmark/tasks/overview";
+import type { Town } from "@touchmark/tasks/shop";
 import { useMemo } from "preact/hooks";
 import { countryOptions } from "../identity/countries.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

@@ -2,13 +2,8 @@
 import type { InputError } from "@touchmark/client";
 import { equalBytes } from "@touchmark/core";
 import { ORDER_UNITS_MAX } from "@touchmark/state";
-import {
-  type MakerQuote,
-  Market,
-  type MarketPart,
-  type MaterialOption,
-  noQuoteError,
-} from "@touchmark/tasks/shop";
+import { Market, noQuoteError } from "@touchmark/tasks/overview";
+import type { MakerQuote, MarketPart, MaterialOption } from "@touchmark/tasks/shop";
 import { useState } from "preact/hooks";
 import type { Checkout } from "../account/database.ts";
 import { useRead } from "../account/reads.tsx";

@@ -385,9 +385,9 @@ export class Oracle {
 
   private delegate(ctx: OracleContext, op: OpOf<"delegation.offer" | "delegation.invite">): Effect {
     const [scope, isStaff] = [`${ctx.acting} ${show(op.to)}`, op.kind === "delegation.invite"];
-    const recordLimits = setLimits(ctx, scope, isStaff ? [] : op.limits);
+    const recordLimits = setLimits(ctx, scope, op.kind === "delegation.offer" ? op.limits : []);
     return () => {
-      recordLimits();
+      recordLimits?.();
       if (isStaff) this.staffScopes.add(scope);
       else this.staffScopes.delete(scope);
     };

@@ -1,0 +1,13 @@
+import { task } from "../runtime/task.ts";
+import { ensureUsableMessageKey } from "./keys.ts";
+
+export const setUpMessages = task({
+  name: "message.set-up",
+  title: "Set up messages",
+  summary: "Register the keys with which others encrypt messages to you",
+  details: "The keys derive from your participant key. Signing in to the web app also registers them.",
+  examples: ["--as dana"],
+  input: {},
+  execute: (client, _, run) => ensureUsableMessageKey(client, run),
+  report: "You can send and receive messages.",
+});
