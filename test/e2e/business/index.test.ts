@@ -6,6 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { PostgresServer } from "../../support/postgres.ts";
+import { submitAfterStart } from "../../support/submit.ts";
 
 const EVENTUALLY = { timeout: 240_000, interval: 100 };
 const PASSWORD = "correct-horse";
@@ -37,7 +38,7 @@ test("a node finalises transactions while its PostgreSQL server is down, and reb
   });
   const until = Nanos.of(BigInt(Date.now()) * 1_000_000n + 3_600n * SECOND);
   const attest = op("currency.attest", { currency: "EUR", amount: Amount.of(1), until, digest: ZERO_DIGEST });
-  const { status } = await api.submit(builder.build(attest), { wait: "final" });
+  const { status } = await submitAfterStart(api, builder.build(attest), { wait: "final" });
   const [whileDown, metrics] = [await found(), await network.metricsOf(0)];
   server.start();
   expect([status, whileDown]).toEqual(["ok", "INDEX_UNAVAILABLE"]);

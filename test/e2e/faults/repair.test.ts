@@ -5,6 +5,7 @@ import { Amount, bytesToHex, DAY, must, Nanos, toDigest } from "@touchmark/core"
 import { expect, onTestFinished, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { claimPorts } from "../../support/ports.ts";
+import { submitAfterStart } from "../../support/submit.ts";
 
 /** Submits a transaction with a recognisable digest, and returns its txid once it is final. */
 async function attest(network: TestNetwork, node: number, digest: Uint8Array): Promise<string> {
@@ -12,7 +13,9 @@ async function attest(network: TestNetwork, node: number, digest: Uint8Array): P
   const fields = { currency: "EUR", amount: Amount.of(1), until, digest: toDigest(digest) };
   const builder = new TransactionBuilder({ chainId: network.genesis.chainId, signer: network.attestor });
   const api = new Api({ url: network.urlOf(node) });
-  const { status, txid } = await api.submit(builder.build(op("currency.attest", fields)), { wait: "final" });
+  const { status, txid } = await submitAfterStart(api, builder.build(op("currency.attest", fields)), {
+    wait: "final",
+  });
   expect(status).toBe("ok");
   return bytesToHex(txid);
 }

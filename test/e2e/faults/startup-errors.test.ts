@@ -8,6 +8,7 @@ import { ledgerSecretToText } from "@touchmark/state";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { claimPorts } from "../../support/ports.ts";
+import { submitAfterStart } from "../../support/submit.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 
@@ -93,17 +94,17 @@ test("P-7 a node restarts after a transaction expired without being included in 
     return builder.build(op("currency.attest", { currency: "EUR", amount: Amount.of(1), until, digest }));
   };
   // S-2: the node stores the transaction, but it expires too soon to be shared.
-  await expect(api.submit(attest(SECOND), { wait: "received" })).rejects.toMatchObject({
+  await expect(submitAfterStart(api, attest(SECOND), { wait: "received" })).rejects.toMatchObject({
     code: "OUTSIDE_WINDOW",
   });
   await new Promise((resolve) => setTimeout(resolve, Number(SECOND / 1_000_000n)));
   // Later blocks release the transaction, but its body stays in the WAL.
   for (let i = 0; i < 3; i++)
-    expect((await api.submit(attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
+    expect((await submitAfterStart(api, attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
   await network.kill(0);
   network.start(0);
   await network.healthy(0);
-  expect((await api.submit(attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
+  expect((await submitAfterStart(api, attest(60n * SECOND), { wait: "final" })).status).toBe("ok");
 });
 
 test("a node stops when the command that started it is killed", async () => {

@@ -6,7 +6,7 @@ import { participants } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { activeSessions, approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
 import type { Page } from "playwright-core";
-import { expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
 import { alterResponses, goTo, openBrowser, openTab, recordRequests, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText, upload } from "./support/controls.ts";
@@ -21,6 +21,7 @@ import { confirmEmailAddress } from "./support/passkey.ts";
 
 const { url, actors, servers } = await webDevnet();
 await servers.start();
+afterAll(() => servers.stop());
 const registrar = await clientOf("registrar");
 
 const SUBMISSION = /\/v1\/transactions(?:\?|$)/;

@@ -1,7 +1,7 @@
 import { parseKeyFile } from "@touchmark/client/keys";
 import { webUrl } from "@touchmark/devnet";
 import type { Page } from "playwright-core";
-import { expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { goTo, openBrowser, recordRequests } from "./support/browser.ts";
 import { button, fill, press, savedText } from "./support/controls.ts";
 import { uniqueName, webDevnet } from "./support/devnet.ts";
@@ -10,6 +10,7 @@ import { addAuthenticator, becomeNewDevice, confirmEmailAddress } from "./suppor
 
 const { actors, servers } = await webDevnet();
 await servers.start();
+afterAll(() => servers.stop());
 
 /** Runs in the page. Records each PRF output in hex and in base64. */
 const RECORD_PRF = `{
