@@ -17,6 +17,8 @@ import { MakerReviews } from "../reviews/maker-reviews.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, useSearchQuery } from "../ui/search-query.tsx";
 import { EmptyCard, Loaded, SignInNotice } from "../ui/states.tsx";
@@ -78,9 +80,14 @@ function Sections({ id, record }: ParticipantView) {
           ["Country", regionName(record.country)],
           ["Member since", record.memberSince ? <Time value={record.memberSince} /> : undefined],
           ["Verified by", record.registrar && <ParticipantLink id={record.registrar} />],
-          ["Id", <CopyableId kind="acct" id={id} />],
         ]}
-      />
+      >
+        <Disclosure summary="Details">
+          <div class="disclosed">
+            <Details items={[["Id", <CopyableId kind="acct" id={id} />]]} />
+          </div>
+        </Disclosure>
+      </Card>
       {roles.includes("maker") && <MakerReviews maker={id} />}
       {roles.includes("maker") && me?.idText !== idToText("acct", id) && (
         <Conversation subject={{ kind: "enquiry" }} peer={id} title="Ask this maker" />
