@@ -151,8 +151,8 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     const [to, honest, lying] = [await mia.me(), await place(story), await place(story)];
     const elsewhere = { kind: "address", address: { ...ELSEWHERE, phone: undefined }, salt: SALT } as const;
     const topic = (id: Id<"ordr">, isFull = true) => ({ kind: "address", id, isFull }) as const;
-    const byStranger = postMessage(ben, { topic: topic(honest.id), to, body: elsewhere });
-    await expect(byStranger).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
+    const byThirdParty = postMessage(ben, { topic: topic(honest.id), to, body: elsewhere });
+    await expect(byThirdParty).rejects.toMatchObject({ code: "MESSAGE_DENIED" });
     await expect(messages.sendAddress(cy, honest.id, ELSEWHERE, SALT)).rejects.toThrow("another address");
 
     await messages.sendAddress(cy, honest.id, HOME, SALT);

@@ -97,7 +97,7 @@ test("MS-6 an author's quota depends on its status, and also limits the copies f
   expect(stored("Ben")).toBe(1);
 });
 
-test("MS-6 the address messages of an order are small, and a faulty validator cannot add a stranger's", () => {
+test("MS-6 the address messages of an order are small, and a faulty validator cannot add a third party's", () => {
   const shop = new PurchaseFixture();
   const world = new MessageWorld(shop.ledger);
   const mailboxes = world.mailboxes();

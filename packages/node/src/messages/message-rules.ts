@@ -172,7 +172,7 @@ export function checkMessage(
     return "MESSAGE_SIGNATURE";
   const isEarlier = arrival === "copied" && header.sentAt < context.now;
   if (!isEarlier && !isCurrentTime(context, header.sentAt)) return "MESSAGE_TIME";
-  // An address counts against its order and not its author, so a stranger's copy would take the buyer's room.
+  // An address counts against its order and not its author, so a third party's copy would use up the buyer's quota.
   const needsPermission =
     arrival === "new" || (header.topic.kind === "address" && !equalBytes(header.author, header.from));
   const isAllowed =

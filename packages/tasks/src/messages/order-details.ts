@@ -130,7 +130,7 @@ export async function readAddress(client: TaskClient, order: Id<"ordr">): Promis
   const record = await client.require(orders, order);
   const envelopes = await listEnvelopes(client, { kinds: ["address"], id: order }, true);
   const messages = await openEnvelopes(client, envelopes, await client.me());
-  // The digest authenticates a match, whoever sent it. Only the buyer's own messages can be a mismatch.
+  // The digest authenticates a match from any sender. Only the buyer's own messages can be a mismatch.
   const matching = messages.flatMap(({ body }) =>
     (body.kind === "address" || body.kind === "destination") && matchesOrder(body, record) ? [body] : [],
   );

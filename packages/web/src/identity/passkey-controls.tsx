@@ -35,8 +35,7 @@ export function acceptsPasskeys({ origins }: RegistrarServer): boolean {
 export function HostNote() {
   return (
     <>
-      This site ({location.hostname}) handles your account's key in your browser, so you trust whoever runs
-      it.
+      This site ({location.hostname}) handles your account's key in your browser, so you trust its operator.
     </>
   );
 }

@@ -119,7 +119,7 @@ function InboxList() {
           <Card>
             {items.length === 0 ? (
               <Empty icon={CircleCheck} title="Nothing waits for you">
-                Orders and other things that need your attention appear here.
+                Orders and other items that need your attention appear here.
               </Empty>
             ) : (
               <>
