@@ -18,7 +18,7 @@ import {
   voteDigest,
 } from "@touchmark/consensus";
 import { Ballot, FinalBallot, type Outbox } from "@touchmark/consensus/internal";
-import { bytesToKey, type Digest, Epoch, equalBytes, Height, type Nanos } from "@touchmark/core";
+import { bytesToKey, type Digest, Epoch, equalBytes, Height, type Nanos, SECOND } from "@touchmark/core";
 import { createLeaderBatch, type LeaderChain } from "./chain.ts";
 import type { LeaderViews } from "./view-change.ts";
 
@@ -55,6 +55,8 @@ export class Round {
 export const EPOCH = Epoch.of(0);
 /** Keeps votes for the current height and the next one, because peers may already be there. */
 const HEIGHTS_RETAINED = 2;
+/** A block from a leader whose clock is further ahead would make every later transaction expire. */
+const LEADER_AHEAD_MAX = 10n * SECOND;
 
 export interface LeaderParts {
   readonly config: ReplicaConfig;
@@ -199,8 +201,10 @@ export class LeaderAgreement {
 
   private fetchAndValidate(round: Round, cut: Cut): boolean {
     if (!this.ensureAvailable(round, cut)) return false;
-    const batch = this.parts.chain.batchForCut(cut);
-    return batch !== undefined && this.parts.chain.isTimely(batch);
+    const { chain, views } = this.parts;
+    const isAhead = cut.horizon > this.now + LEADER_AHEAD_MAX && views.chosenAt(cut.height) === undefined;
+    const batch = chain.batchForCut(cut);
+    return !isAhead && batch !== undefined && chain.isTimely(batch);
   }
 
   private vote(kind: "prepare" | "commit", height: Height, digest: Digest): void {

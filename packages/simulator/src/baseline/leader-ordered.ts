@@ -26,7 +26,7 @@ import { LeaderViews } from "./view-change.ts";
  * reach it, one height at a time. Inputs, effects, messages and
  * certificates are the same as for `Replica`.
  *
- * It has no lanes, clock checks, epochs or pipelining, and it never frees transaction bodies.
+ * It has no lanes, clock confirmation, epochs or pipelining, and it never frees transaction bodies.
  */
 export class LeaderOrdered implements StateMachine<Input, Effect> {
   private readonly config: ReplicaConfig;
