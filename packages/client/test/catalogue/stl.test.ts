@@ -128,3 +128,22 @@ test.each([
   expect(measurements).toMatchObject({ isVolumeVerified });
   if (isVolumeVerified) expect(geometry?.volume).toBeCloseTo(12_000, -2);
 });
+
+test("inverted columns that the rays miss one at a time cannot hide together", async () => {
+  const block = (triangles: typeof BOX_TRIANGLES, side: number, at: number, z: number) =>
+    triangles.map((it) =>
+      it.map(([a = 0, b = 0, c = 0]) => [at + (a * side) / 10, at + (b * side) / 20, z + c]),
+    );
+  const base = block(BOX_TRIANGLES, 128, 0, 0);
+  const isHidden = async (columns: readonly (typeof base)[]) => {
+    const { geometry } = await read("box.stl", binaryStl([...base, ...columns.flat()]));
+    return (geometry?.volume ?? 0) < 128 * 128 * 30 - 7.4 * columns.length;
+  };
+  const missed = [];
+  for (let at = 0; at < 32; at++) {
+    const column = block(INVERTED, 0.5, at, 31);
+    if (await isHidden([column])) missed.push(column);
+  }
+  expect(missed.length).toBeGreaterThan(16);
+  expect(await isHidden(missed)).toBe(false);
+});

@@ -1,4 +1,4 @@
-import { type Mesh, type Point, TRIANGLE_COORDINATES } from "./mesh.ts";
+import { fractionsOf, type Mesh, type Point, TRIANGLE_COORDINATES } from "./mesh.ts";
 
 /** In radians for each length of the model. The directions are arbitrary, so that no symmetry hides a hole. */
 const WAVES: readonly Point[] = [
@@ -15,7 +15,10 @@ const WAVE_NUMBER = 6;
  */
 export function gapArea(mesh: Mesh, length: number): number {
   let largest = 0;
-  for (const [axis, [kx, ky, kz]] of WAVES.entries()) {
+  // With fixed waves, a few extra triangles could cancel any hole.
+  const shifts = fractionsOf(mesh, 3 * WAVES.length);
+  for (const [axis, wave] of WAVES.entries()) {
+    const [kx = 0, ky = 0, kz = 0] = wave.map((it, i) => it + (shifts[3 * axis + i] ?? 0));
     const phase = (at: number) =>
       (kx * (mesh[at] ?? 0) + ky * (mesh[at + 1] ?? 0) + kz * (mesh[at + 2] ?? 0)) / length;
     const along = (from: number, to: number) => {

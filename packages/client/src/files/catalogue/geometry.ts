@@ -155,6 +155,8 @@ function areaOf(a: Point, b: Point, c: Point): number {
 
 /** CAD programs write a shared vertex as 0 in one triangle, and as -0 or 3e-16 in the next. */
 const ROUNDING_NOISE = 1e-9;
+/** With a known key, an open surface could be given an edge sum of zero. */
+const [HASH_KEY = 1] = crypto.getRandomValues(new Int32Array(1));
 const FLOAT = new Float32Array(1);
 const FLOAT_BITS = new Int32Array(FLOAT.buffer);
 
@@ -171,7 +173,7 @@ function bitsOf(coordinate: number): number {
 }
 
 function hashPoint(point: Point): number {
-  return mix(mix(mix(bitsOf(point[0]) + 1) + bitsOf(point[1])) + bitsOf(point[2]));
+  return mix(mix(mix(bitsOf(point[0]) + HASH_KEY) + bitsOf(point[1])) + bitsOf(point[2]));
 }
 
 function hashEdge(from: number, to: number): number {

@@ -1,4 +1,5 @@
 /** A model's triangles in memory, for previews. */
+import { sha256 } from "@noble/hashes/sha2.js";
 
 export type Point = readonly [x: number, y: number, z: number];
 
@@ -19,6 +20,21 @@ export function withReversed(mesh: Mesh, ranges: readonly (readonly [from: numbe
       reversed.set(mesh.subarray(at, at + 3), at + 3);
     }
   return reversed;
+}
+
+/**
+ * Numbers between 0 and 1 that say where to sample a mesh. They come from its digest, so everyone gets the same
+ * measurements, but nobody can shape a model to avoid the samples.
+ */
+export function fractionsOf(mesh: Mesh, count: number): readonly number[] {
+  const fractions: number[] = [];
+  let digest = new Uint8Array(mesh.buffer, mesh.byteOffset, mesh.byteLength);
+  while (fractions.length < count) {
+    digest = sha256(digest);
+    // The irrational part keeps a sample off the round coordinates at which edges lie.
+    for (const it of new Uint16Array(digest.buffer)) fractions.push((it + Math.SQRT1_2) / 2 ** 16);
+  }
+  return fractions;
 }
 
 export class MeshBuilder {

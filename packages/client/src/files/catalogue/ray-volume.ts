@@ -1,13 +1,12 @@
 /** Estimates volumes with a grid of parallel rays, for meshes whose exact volume is undefined. */
-import { type Mesh, TRIANGLE_COORDINATES } from "./mesh.ts";
+import { fractionsOf, type Mesh, TRIANGLE_COORDINATES } from "./mesh.ts";
 
 const RAYS_PER_SIDE = 128;
+/** Two fractions place each ray within its cell. */
+const OFFSETS = 2 * RAYS_PER_SIDE ** 2;
 /** Many large overlapping triangles could otherwise take minutes, and exhaust the memory. */
 const RAY_TESTS_MAX = 20_000_000;
 const CROSSINGS_MAX = 2_000_000;
-/** Multiples of these irrational numbers spread the rays within their cells, so that few hit an edge exactly. */
-const SPREAD_U = 0.754_877_666_246_692_7;
-const SPREAD_V = 0.569_840_290_998_053_2;
 
 interface Crossing {
   readonly depth: number;
@@ -34,7 +33,7 @@ function gridOf(mesh: Mesh, axis: number) {
 }
 
 /** Undefined if it would exceed a limit. */
-function castRays(mesh: Mesh, axis: number): Rays | undefined {
+function castRays(mesh: Mesh, axis: number, offsets: Float64Array): Rays | undefined {
   const [u, v] = [gridOf(mesh, (axis + 1) % 3), gridOf(mesh, (axis + 2) % 3)];
   const crossings = Array.from({ length: RAYS_PER_SIDE ** 2 }, (): Crossing[] => []);
   let [tests, found] = [0, 0];
@@ -49,8 +48,8 @@ function castRays(mesh: Mesh, axis: number): Rays | undefined {
       for (let row = Math.floor(Math.min(av, bv, cv)); row < vEnd; row++) {
         if (++tests > RAY_TESTS_MAX || found > CROSSINGS_MAX) return undefined;
         const ray = column * RAYS_PER_SIDE + row;
-        const du = column + (((ray + 1) * SPREAD_U) % 1) - au;
-        const dv = row + (((ray + 1) * SPREAD_V) % 1) - av;
+        const du = column + (offsets[2 * ray] ?? 0) - au;
+        const dv = row + (offsets[2 * ray + 1] ?? 0) - av;
         const towardsB = (du * (cv - av) - dv * (cu - au)) / area;
         const towardsC = (dv * (bu - au) - du * (bv - av)) / area;
         if (towardsB < 0 || towardsC < 0 || towardsB + towardsC > 1) continue;
@@ -67,8 +66,9 @@ function castRays(mesh: Mesh, axis: number): Rays | undefined {
  * crossing, and so on. A ray through a hole has an odd count, so the direction with the fewest such rays counts.
  */
 export function estimateVolume(mesh: Mesh): number | undefined {
+  const offsets = fractionsOf(mesh, OFFSETS);
   const estimates = [0, 1, 2].flatMap((axis) => {
-    const rays = castRays(mesh, axis);
+    const rays = castRays(mesh, axis, offsets);
     if (rays === undefined) return [];
     let [length, leaks] = [0, 0];
     for (const ray of rays.crossings) {
@@ -85,7 +85,7 @@ export function estimateVolume(mesh: Mesh): number | undefined {
  * Undefined if the mesh is too dense.
  */
 export function invertedVolume(mesh: Mesh): number | undefined {
-  const rays = castRays(mesh, 2);
+  const rays = castRays(mesh, 2, fractionsOf(mesh, OFFSETS));
   if (rays === undefined) return undefined;
   let [outward, inward] = [0, 0];
   for (const ray of rays.crossings) {
