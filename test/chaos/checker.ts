@@ -124,15 +124,15 @@ function* checkAcknowledgements(history: History, ledgers: Ledgers): Findings {
     for (const acknowledgement of history.acknowledgements.filter((it) => it.chain === chain)) {
       const { txid, outcome, height } = acknowledgement;
       const [actual] = byTxid.get(txid) ?? [];
-      const told = `transaction ${txid} was acknowledged as ${outcome}${height ? ` at height ${height}` : ""}`;
+      const claim = `transaction ${txid} was acknowledged as ${outcome}${height ? ` at height ${height}` : ""}`;
       if (actual === undefined) {
         if (mustBeInBlock(history, acknowledgement))
-          yield { kind: "lost-write", message: `${told}, but is in no block` };
+          yield { kind: "lost-write", message: `${claim}, but is in no block` };
       } else if (outcome !== "received") {
         if (actual.status !== outcome || actual.height !== (height ?? actual.height))
           yield {
             kind: "false-outcome",
-            message: `${told}, but is ${actual.status} at height ${actual.height}`,
+            message: `${claim}, but is ${actual.status} at height ${actual.height}`,
           };
       }
     }

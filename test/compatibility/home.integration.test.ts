@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
@@ -46,7 +47,8 @@ test.each(recordedReleases())(
     const restored = ["--home", join(scratchDirectory(), "restored")];
     const [identity, backup] = [`${path("backup")}.identity`, `${path("backup")}.age`];
     execFileSync("age", ["-r", createIdentity(identity), "-o", backup, path("backup")]);
-    await touchmark("node", "restore", ...restored, "--backup", backup, "--identity", identity);
+    const digest = ["--sha256", hash("sha256", readFileSync(backup))];
+    await touchmark("node", "restore", ...restored, "--backup", backup, "--identity", identity, ...digest);
     expect(await touchmark("node", "verify", ...restored)).toContain("match their certificates");
 
     const verified = await touchmark("node", "verify", ...home, "--signatures");

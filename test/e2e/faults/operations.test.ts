@@ -40,20 +40,13 @@ test("a backup taken under load verifies, and its restored home follows the chai
   const recipient = recipientToText((await addEncryptionKey(identity)).publicKey);
   const backUp = () =>
     network.run("backup", "--home", home, "--to", backup, "--recipient", recipient, "--json");
-  expect(JSON.parse(await backUp().finally(() => load.stop())).height).toBeGreaterThan(0);
+  const { height, sha256 } = JSON.parse(await backUp().finally(() => load.stop()));
+  expect(height).toBeGreaterThan(0);
   await expect(backUp()).rejects.toThrow(
     `DESTINATION_EXISTS: The destination already exists: ${backup}. Choose a new path.`,
   );
-  await network.run(
-    "restore",
-    "--home",
-    restored,
-    "--backup",
-    backup,
-    "--identity",
-    identity,
-    "--insecure-plain-keys",
-  );
+  const decryption = ["--identity", identity, "--sha256", sha256];
+  await network.run("restore", "--home", restored, "--backup", backup, ...decryption, "--insecure-plain-keys");
   for (const it of [backup, join(restored, "config", "ledger.secret")])
     expect(statSync(it).mode & 0o777).toBe(0o600);
   const keysOf = (it: string) => readFileSync(join(it, "config", "validator_key.encryption.txt"), "utf8");

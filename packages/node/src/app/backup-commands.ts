@@ -37,6 +37,8 @@ interface RestoreFlags extends ReadFlags {
 }
 
 const PASS_PASSPHRASE = "Pass --passphrase-file or set TOUCHMARK_PASSPHRASE";
+const DIGEST_REQUIRED =
+  "--identity needs --sha256, because anyone who knows the public key can forge a backup. Pass the digest that `backup` printed. Take it from your log, not from the file or the backup store.";
 
 function addRecipient(text: string, earlier: readonly Uint8Array[] = []): readonly Uint8Array[] {
   const key = recipientFromText(text);
@@ -103,9 +105,10 @@ export function addBackupCommands(run: Run, program: Command): void {
   addWriter(run, program.command("backup").description(summary), false);
   withReadFlags(program.command("restore"))
     .description("create a home directory from a backup, with a new validator key")
-    .option("--sha256 <digest>", "require the digest that `backup` printed", parseSha256)
+    .option("--sha256 <digest>", "the digest that `backup` printed (required with --identity)", parseSha256)
     .option("--insecure-plain-keys", "store the keys unencrypted")
     .action(async (flags: RestoreFlags) => {
+      if (flags.identity !== undefined && flags.sha256 === undefined) run.usageError(DIGEST_REQUIRED);
       // With --insecure-plain-keys, a passphrase only opens the backup.
       const passphrase = flags.insecurePlainKeys ? undefined : run.newPassphrase(flags);
       const options = { backup: flags.backup, sha256: flags.sha256, home: run.home, passphrase };

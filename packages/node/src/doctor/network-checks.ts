@@ -110,9 +110,13 @@ function absentPeers({ overview, report }: RunningNode, subject: Subject): reado
   const { config, shell } = subject;
   const configured = "peers" in config ? config.peers : [];
   const validators = otherValidators(overview);
-  const isValidator = ownValidator(overview) !== undefined;
+  const own = ownValidator(overview);
+  const isValidator = own !== undefined;
+  // While a restored node joins, its operator's old key is still in the set, but has no node.
+  const ownName = own?.isInSet === false ? own.name : undefined;
+  const others = validators.filter((it) => ownName === undefined || it.name !== ownName);
   // A follower needs only the peers that its operator chose. Other validators may well refuse it.
-  const wanted = isValidator ? validators : configured;
+  const wanted = isValidator ? others : configured;
   const absent = report.absentPeers
     .filter((peer) => wanted.some((it) => equalBytes(it.key, peer.key)))
     .map((peer) => {

@@ -1,4 +1,5 @@
 import { execFileSync } from "node:child_process";
+import { hash } from "node:crypto";
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { newEncryptionKeyPair, recipientToText } from "@touchmark/client/files";
@@ -46,7 +47,7 @@ async function newRecipient() {
   return {
     identity,
     write: ["--recipient", recipientToText(publicKey)],
-    read: ["--identity", identity, PLAIN],
+    read: (backup: string) => ["--identity", identity, "--sha256", hash("sha256", readFileSync(backup)), PLAIN],
   };
 }
 
@@ -101,9 +102,12 @@ test("N-189 a backup restores the stored files and the block list, but no partia
   }
   writeFileSync(blockedFiles, "ab".repeat(32));
   const [backup, restored] = [join(temporaryDirectory(), "backup"), join(temporaryDirectory(), "restored")];
-  const { write, read } = await newRecipient();
+  const { identity, write, read } = await newRecipient();
   await run("backup", "--home", home, "--to", backup, ...write);
-  expect(await run("restore", "--home", restored, "--backup", backup, ...read)).toMatchObject({ code: 0 });
+  const restore = ["restore", "--home", restored, "--backup", backup];
+  // N-596: the file could come from anyone who knows the public key.
+  expect((await run(...restore, "--identity", identity, PLAIN)).err).toContain("--identity needs --sha256");
+  expect(await run(...restore, ...read(backup))).toMatchObject({ code: 0 });
   expect(readdirSync(homePaths(restored).files)).toEqual(["store"]);
   expect([...readFileSync(pathIn(restored))]).toEqual([...bytes]);
   expect(readFileSync(homePaths(restored).blockedFiles, "utf8")).toBe("ab".repeat(32));
@@ -123,7 +127,7 @@ test("N-591 N-592 age and tar open a backup, which has no validator key, and an 
   const exported = join(temporaryDirectory(), "export");
   await run("recover", "export", "--home", home, "--to", exported, ...write);
   expect([outside(exported), readLastBackup(home)]).toEqual([["backup.json"], undefined]);
-  const refused = await run("restore", "--home", `${home}-2`, "--backup", exported, ...read);
+  const refused = await run("restore", "--home", `${home}-2`, "--backup", exported, ...read(exported));
   expect(refused.err).toContain("it is an export");
 
   expect(await run("backup", "--home", home, "--to", directory)).toMatchObject({ code: 2 });
