@@ -155,6 +155,7 @@ export class BenchChain {
         root: commitment.root,
         update: (changes) => this.timed("tree", () => commitment.update(changes)),
         undo: () => commitment.undo(),
+        resalt: (keying, entries) => commitment.resalt(keying, entries),
       },
       recentList,
       ...(cacheSize === undefined ? {} : { cacheSize }),

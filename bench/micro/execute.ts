@@ -53,7 +53,12 @@ function sizesFor({ inputs }: Context): Sizes {
 }
 
 /** The tree has its own benchmark. */
-const noTree: Commitment = { root: ZERO_DIGEST, update: () => ZERO_DIGEST, undo: () => undefined };
+const noTree: Commitment = {
+  root: ZERO_DIGEST,
+  update: () => ZERO_DIGEST,
+  undo: () => undefined,
+  resalt: () => undefined,
+};
 
 function executeLap(prng: Prng, accounts: readonly Account[], count: number): (tally: Tally) => void {
   const store = new MemoryStore();

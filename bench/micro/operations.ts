@@ -45,7 +45,12 @@ function timedModule(module: Module, times: Times): Module {
   return { ...module, operations: Object.fromEntries(operations) };
 }
 
-const noTree: Commitment = { root: ZERO_DIGEST, update: () => ZERO_DIGEST, undo: () => undefined };
+const noTree: Commitment = {
+  root: ZERO_DIGEST,
+  update: () => ZERO_DIGEST,
+  undo: () => undefined,
+  resalt: () => undefined,
+};
 const native = {
   hasher: nativeHasher,
   verifier: nativeVerifier,

@@ -39,6 +39,7 @@ const FORWARDED = [
   "node rollback",
   "node backup",
   "node restore",
+  "node secret",
   "node snapshot",
   "node debug",
   "node audit order",

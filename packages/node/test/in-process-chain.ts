@@ -93,8 +93,8 @@ export class InProcessChain {
   static async start(plan: ChainPlan, onFinished: OnFinished): Promise<InProcessChain> {
     const path = join(plan.directory, "chain");
     const genesis = readGenesis(plan.genesisFile);
-    const secret = readSecretFile(plan.secretFile, genesis);
-    const executor = await openExecutor({ path, genesis: genesis.bytes, secret }, onFinished);
+    const secrets = readSecretFile(plan.secretFile, genesis);
+    const executor = await openExecutor({ path, genesis: genesis.bytes, ...secrets }, onFinished);
     const reader = await ChainReader.open(path);
     onFinished(() => reader.close());
     const chain = new InProcessChain(plan, executor, reader);

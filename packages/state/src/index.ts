@@ -37,6 +37,14 @@ export { recent } from "./engine/recent-transactions.ts";
 export { catchRefusal } from "./engine/refusal.ts";
 export { createRegistry, type Named, type Registry } from "./engine/registry.ts";
 export * from "./engine/salt.ts";
+export {
+  laterSecretDigest,
+  rotationAt,
+  type SecretHolder,
+  saltSourceAt,
+  secretRotations,
+  wasSecretUsed,
+} from "./engine/secret-rotation.ts";
 export { type Share, split } from "./engine/split.ts";
 export { requestedOperations } from "./engine/staff.ts";
 export { diffStores, headOf, type StateCode, type StateHead, StateStore } from "./engine/state-store.ts";

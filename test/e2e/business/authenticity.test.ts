@@ -15,7 +15,7 @@ import {
 import { ChipFile } from "@touchmark/client/native";
 import { type IdKind, idFromText, isRejection, must, toJson } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { registry } from "@touchmark/state";
+import { registry, SINGLETON_KEY, secretRotations } from "@touchmark/state";
 import { resolveParticipant, TaskClient } from "@touchmark/tasks";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
@@ -375,4 +375,22 @@ test("SE-4 one scan of the original reveals a clone that was proved with a highe
     code: EXIT.notGenuine,
     out: expect.stringMatching(/^SUSPECTED CLONE\n/),
   });
+});
+
+test("L-59 a digital thread verifies across a rotation of the ledger secret", async () => {
+  const threadOf = ({ api, light } = connect(url)) => readThread(api, light, parseId("unit", hinge(0).unit));
+  const before = await threadOf();
+  await devnet.stop();
+  expect(await user.run("node", "secret", "rotate", "--home", join(home, "node-0"))).toMatchObject({
+    code: EXIT.ok,
+  });
+  await devnet.start();
+  const rotations = async () => (await connect(url).light.read(secretRotations, SINGLETON_KEY)).value;
+  await vi.waitUntil(rotations, { timeout: 120_000, interval: 200 });
+  await prove(url, hinge(0));
+  const { items } = await threadOf();
+  expect([items.slice(0, before.items.length), items.length > before.items.length]).toEqual([
+    before.items,
+    true,
+  ]);
 });

@@ -9,7 +9,7 @@ import {
   keyHashOf,
   type LedgerSecret,
   leafDigest,
-  ledgerSecretFromText,
+  ledgerSecretsFromText,
   publicUnits,
   registry,
   storeKey,
@@ -201,7 +201,7 @@ test("L-32 guessing amounts against every digest from the crawl succeeds only wi
     amounts.filter((amount) => digestsOf(amount, secret).some((it) => digests.has(bytesToHex(it))));
 
   const secretText = world.file("genesis.secret").trim();
-  expect(guess(must(ledgerSecretFromText(secretText), "the secret"))).toEqual([PAYMENT, CYS_BALANCE]);
+  expect(guess(must(ledgerSecretsFromText(secretText)[0], "the secret"))).toEqual([PAYMENT, CYS_BALANCE]);
   expect(guess(ZERO_SECRET)).toEqual([]);
   expect([...(await crawl(OPERATOR))].filter((it) => it.includes(secretText))).toEqual([]);
 });

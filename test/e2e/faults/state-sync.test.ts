@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { op } from "@touchmark/client";
+import { LightClient, proveReceipt, trustGenesis } from "@touchmark/client/light";
 import { Amount, addNanos, Height, MINUTE, Nanos, toTxid } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { envelopeSchema, registry, signTransaction } from "@touchmark/state";
@@ -57,6 +58,41 @@ test("Y-1 an archive follower replays every block, and serves state sync to a fo
   await cluster.pay(0);
   await cluster.expectAtHead([bridge, last]);
   for (const node of [bridge, last]) await network.kill(node);
+});
+
+test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and old and new proofs verify", async () => {
+  const { network } = cluster;
+  const [running, late] = [await cluster.addNode([0]), await cluster.addNode([0])];
+  await cluster.startNodes([running]);
+  const [old, recent] = [cluster.payment(0, 1, 1), cluster.payment(0, 1, 2)];
+  await cluster.pay(running, old);
+  await network.run("secret", "rotate", "--home", network.homeOf(0));
+  await network.kill(0, "SIGTERM");
+  await cluster.startNodes([0], ...SERVES_FOLLOWERS);
+  await cluster.until("the rotation", async () => {
+    await cluster.pay(0);
+    return network.historyOf(running).includes("SECRET_OUTDATED");
+  });
+  expect(await network.exitCodeOf(running)).toBe(3);
+  const rotatedAt = await cluster.heightOf(0);
+  while ((await cluster.heightOf(0)) < rotatedAt + 2 * TEST_PARAMS.snapshotEvery) await cluster.pay(0);
+  cluster.spawn(late, {}, ...NOT_ARCHIVE);
+  await cluster.untilLogged(late, "touchmark node secret install");
+  await network.kill(late, "SIGTERM");
+  expect(network.historyOf(late)).not.toContain('"banned"');
+
+  const file = join(network.homeOf(0), "config", "ledger.secret");
+  for (const node of [running, late])
+    await network.run("secret", "install", file, "--home", network.homeOf(node));
+  await Promise.all([cluster.startNodes([running]), cluster.startNodes([late], ...NOT_ARCHIVE)]);
+  await cluster.pay(0, recent);
+  await cluster.expectAtHead([running, late]);
+  const api = cluster.api(running);
+  const light = new LightClient(api, trustGenesis(network.genesis.json));
+  for (const { txid } of [old, recent])
+    expect(await proveReceipt(api, light, txid)).toMatchObject({ kind: "ok" });
+  for (const node of [running, late]) await network.kill(node, "SIGTERM");
+  await network.run("verify", "--home", network.homeOf(running));
 });
 
 /** A `TransactionBuilder` would keep the later time for all following tests in this process. */

@@ -115,7 +115,12 @@ const validatorsCommand = command("chain validators", {
       hasRecoveryKey: Boolean(objectOf(record)["recovery"]),
     }),
   );
-  out.list(["key", "status", "isInSet", "hasRecoveryKey", "participant"], rows, "No validators.");
+  const rotation = rows.some((it: Row) => it["nextSecret"]) ? ["nextSecret"] : [];
+  out.list(
+    ["key", "status", "isInSet", "hasRecoveryKey", "participant", ...rotation],
+    rows,
+    "No validators.",
+  );
   out.unproven();
 });
 

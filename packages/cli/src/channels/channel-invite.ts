@@ -2,11 +2,12 @@
 
 import { join } from "node:path";
 import { bytesToHex, fromJson, isRejection, type Json } from "@touchmark/core";
-import { ledgerSecretFromText } from "@touchmark/state";
+import { ledgerSecretsFromText } from "@touchmark/state";
 import { peerList } from "@touchmark/tasks";
 import { type ChannelRequest, sealInvitation } from "@touchmark/tasks/channels";
 import { callAdmin } from "../session/admin-call.ts";
 import type { Session } from "../session/session.ts";
+import { SECRET_ROTATED } from "../setup/rotated-secret.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readText, writeJson } from "../terminal/files.ts";
 import { channelFileName } from "./channel-setup.ts";
@@ -19,8 +20,9 @@ async function invitationFor(session: Session, { channel, node }: ChannelRequest
   const peers = fromJson(peerList, (await callAdmin(session, { kind: "addresses" }, NODE_ADVICE))["items"]);
   if (isRejection(peers))
     throw usageError(`the node reported invalid peer addresses (${peers})`, NODE_ADVICE);
-  const secret = ledgerSecretFromText(await readText(session.io, path));
+  const [secret, ...later] = ledgerSecretsFromText(await readText(session.io, path));
   if (secret === undefined) throw usageError(`${path} is corrupt`, "Ask another member to run this command.");
+  if (later.length > 0) session.out.note(SECRET_ROTATED);
   const { genesis } = session.channels.get(channel);
   return await sealInvitation(genesis, { secret, peers }, node === undefined ? [] : [node.encryptionKey]);
 }

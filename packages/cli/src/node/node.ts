@@ -23,6 +23,7 @@ const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   rollback: "Roll a stopped node's chain back to an earlier height",
   backup: "Write an encrypted backup of a node, without its validator key",
   restore: "Create a node's home directory from a backup",
+  secret: "Rotate the ledger secret",
   snapshot: "Export or import a state snapshot",
   debug: "Collect or compare diagnostic dumps",
 };

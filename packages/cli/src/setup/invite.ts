@@ -1,4 +1,5 @@
 import { bytesToHex, fromJson, idToText, isRejection } from "@touchmark/core";
+import { SINGLETON_KEY, secretRotations } from "@touchmark/state";
 import { peerList } from "@touchmark/tasks";
 import {
   admitOperator,
@@ -13,6 +14,7 @@ import { readJson, writeJson } from "../terminal/files.ts";
 import { collect } from "../terminal/flags.ts";
 import { OperatorDirectory } from "./operator-directory.ts";
 import { fileStemOf } from "./request.ts";
+import { SECRET_ROTATED } from "./rotated-secret.ts";
 
 interface InviteFlags {
   readonly peer?: readonly string[];
@@ -66,6 +68,7 @@ async function invite(cli: Invocation, file: string, flags: InviteFlags): Promis
   const invitation = await sealNetworkFile({ genesis: network.genesisJson, peers, secret }, [request]);
   const saved = `${fileStemOf(name)}.invitation.json`;
   writeJson(saved, invitation.json);
+  if ((await client.get(secretRotations, SINGLETON_KEY)) !== undefined) session.out.note(SECRET_ROTATED);
   cli.done({
     message: `${name} is admitted, and must start its node within a day. Send it the invitation, and confirm the fingerprint by phone.`,
     fields: { invitation: saved, fingerprint: invitation.fingerprint },

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { assert, equalBytes, Height, must } from "@touchmark/core";
 import {
   type AppliedBlock,
+  type Chain,
   diffStores,
   Engine,
   headOf,
@@ -14,10 +15,12 @@ import {
   SINGLETON_KEY,
   Snapshot,
   StateStore,
+  viewOf,
   type Write,
 } from "@touchmark/state";
 import { rollbackWrites } from "../execution/block-records.ts";
 import type { ChainGenesis } from "../execution/chain-genesis.ts";
+import { requireSaltSource } from "../execution/secret-at-height.ts";
 import { discardImport } from "../execution/state-import.ts";
 import { requireSupportedVersion } from "../execution/supported-version.ts";
 import {
@@ -41,8 +44,10 @@ export class Replay {
   readonly state: StateStore;
   readonly store: LevelStore;
   readonly engine: Engine;
+  private readonly chain: Chain;
 
   private constructor({ chain }: ChainGenesis, store: LevelStore, state: StateStore) {
+    this.chain = chain;
     this.store = store;
     this.state = state;
     requireSupportedVersion(store, state.head.height, store.path);
@@ -82,6 +87,7 @@ export class Replay {
   apply({ transactions, ...block }: BlockRecord, bodies: readonly Uint8Array[]): AppliedBlock {
     assert(bodies.length === transactions.length, "every transaction must have a body");
     requireSupportedVersion(this.store, block.height, this.store.path);
+    requireSaltSource(this.chain, viewOf(this.store), block.height);
     const applied = this.engine.applyBlock({
       ...block,
       transactions: transactions.map((it, i) => ({ ...it, body: must(bodies[i], "a transaction body") })),

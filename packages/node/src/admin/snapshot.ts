@@ -44,7 +44,7 @@ import {
   MemoryStore,
   numberOfKey,
   recent,
-  type SaltSource,
+  type SecretHolder,
   SnapshotImport,
   type StateHead,
   type Store,
@@ -201,7 +201,7 @@ async function nextChunk(
 
 /** T-12: Imports a state into an empty store. Throws if a chunk does not match the state root. */
 export async function importChunks(
-  chain: SaltSource,
+  chain: SecretHolder,
   store: Store,
   chunks: StateChunks,
   { at, onChunk = () => undefined }: { readonly at: string; readonly onChunk?: (bytes: Uint8Array) => void },
@@ -212,7 +212,10 @@ export async function importChunks(
     const chunk = await nextChunk(chunks, { chunk: importer.nextChunk, lists: importer.nextLists(1) }, at);
     const result =
       chunk.kind === "list" ? importer.acceptList(chunk.of, chunk.bytes) : importer.acceptChunk(chunk.bytes);
-    if (isRejection<ImportCode>(result)) throw invalidSnapshot(at, `${result}`);
+    if (isRejection<ImportCode>(result))
+      throw result.code === "CHUNK_SECRET"
+        ? new NodeError("SECRET_OUTDATED", { at })
+        : invalidSnapshot(at, `${result}`);
     onChunk(chunk.bytes);
   }
 }

@@ -23,10 +23,12 @@ import {
   type Receipt,
   registry,
   type SaltSource,
+  type SecretHolder,
   summarise,
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import type { ChainReader } from "../execution/chain-reader.ts";
+import { requireSaltSource } from "../execution/secret-at-height.ts";
 import { isCustom, withPortableCode } from "./custom-kinds.ts";
 
 /** A page ends at these sizes, unless its first block or receipt alone is larger. */
@@ -39,12 +41,12 @@ type EventsPage = {
 
 export class BlockProver {
   private readonly chain: ChainReader;
-  private readonly salts: SaltSource;
+  private readonly salts: SecretHolder;
   /** The proof of the ledger head. Blocks above its height cannot be proven. */
   private readonly head: ProofResponse;
 
   constructor(
-    { chain, salts }: { readonly chain: ChainReader; readonly salts: SaltSource },
+    { chain, salts }: { readonly chain: ChainReader; readonly salts: SecretHolder },
     head: ProofResponse,
   ) {
     this.chain = chain;
@@ -59,7 +61,7 @@ export class BlockProver {
     const index = found.receiptIndex;
     const digests = this.digestsAt(found.height);
     return {
-      receipt: withPortableCode(summarise(this.salts, registry, found.receipt)),
+      receipt: withPortableCode(summarise(this.saltsAt(found.height), registry, found.receipt)),
       index,
       receiptCount: digests.length / DIGEST_BYTES,
       siblings: listSiblings(this.salts.hasher, digests, index, index + 1),
@@ -100,7 +102,8 @@ export class BlockProver {
       const receiptCount = digests.length / DIGEST_BYTES;
       if (first > 0 && first >= receiptCount)
         throw new Problem("PARAMETER_INVALID", `Invalid receipt. The block has ${receiptCount} receipts.`);
-      const included = this.addReceipts(page, this.chain.receipts(header.height, first), viewer);
+      const receipts = this.chain.receipts(header.height, first);
+      const included = addReceipts(page, receipts, this.saltsAt(header.height), viewer);
       if (included === 0 && receiptCount > 0) break;
       const siblings = listSiblings(this.salts.hasher, digests, first, first + included);
       page.blocks.push({ header, receiptCount, included, siblings });
@@ -109,28 +112,8 @@ export class BlockProver {
     return { ...page, anchor: this.anchorOf(page.blocks.at(-1)?.header) };
   }
 
-  /** Adds receipts while the page has room for them, and returns their number. */
-  private addReceipts({ receipts, events }: EventsPage, source: Iterable<Receipt>, viewer: Viewer): number {
-    const before = receipts.length;
-    for (const receipt of source) {
-      const isFull = receipts.length === PAGE_MAX || events.length + receipt.events.length > PAGE_EVENTS;
-      if (isFull && receipts.length > 0) break;
-      const { events: digests, ...outcome } = withPortableCode(summarise(this.salts, registry, receipt));
-      receipts.push({ ...outcome, eventCount: digests.length });
-      for (const [i, event] of receipt.events.entries()) {
-        const proven: ProvenEvent = viewer.canSeeEvent(event)
-          ? this.disclose(outcome.cause, event)
-          : { kind: "withheld", digest: must(digests[i], "the digest of an event") };
-        events.push(proven);
-      }
-    }
-    return receipts.length - before;
-  }
-
-  private disclose(cause: Digest, event: Named): ProvenEvent {
-    const bytes = encode(registry.eventSchema, event);
-    const salt = eventSalt(this.salts, cause, bytes);
-    return isCustom(event) ? { kind: "custom", salt, bytes } : { kind: "disclosed", salt, event };
+  private saltsAt(height: Height): SaltSource {
+    return requireSaltSource(this.salts, this.chain.view, height);
   }
 
   private *headersFrom(from: number, limit = PAGE_MAX): Iterable<LedgerHeader> {
@@ -155,6 +138,35 @@ export class BlockProver {
   private digestsAt(height: Height): Uint8Array {
     return stored(this.chain.receiptDigests(height), height);
   }
+}
+
+/** Adds receipts while the page has room for them, and returns their number. */
+function addReceipts(
+  { receipts, events }: EventsPage,
+  source: Iterable<Receipt>,
+  salts: SaltSource,
+  viewer: Viewer,
+): number {
+  const before = receipts.length;
+  for (const receipt of source) {
+    const isFull = receipts.length === PAGE_MAX || events.length + receipt.events.length > PAGE_EVENTS;
+    if (isFull && receipts.length > 0) break;
+    const { events: digests, ...outcome } = withPortableCode(summarise(salts, registry, receipt));
+    receipts.push({ ...outcome, eventCount: digests.length });
+    for (const [i, event] of receipt.events.entries()) {
+      const proven: ProvenEvent = viewer.canSeeEvent(event)
+        ? disclose(salts, outcome.cause, event)
+        : { kind: "withheld", digest: must(digests[i], "the digest of an event") };
+      events.push(proven);
+    }
+  }
+  return receipts.length - before;
+}
+
+function disclose(salts: SaltSource, cause: Digest, event: Named): ProvenEvent {
+  const bytes = encode(registry.eventSchema, event);
+  const salt = eventSalt(salts, cause, bytes);
+  return isCustom(event) ? { kind: "custom", salt, bytes } : { kind: "disclosed", salt, event };
 }
 
 function stored<T>(record: T | undefined, height: number): T {

@@ -1,7 +1,7 @@
 import { busy, getLedgerVersions, getStatus } from "@touchmark/api";
 import type { EncryptionKeyPair } from "@touchmark/client/files";
 import type { Duration, Hasher, Height } from "@touchmark/core";
-import type { SaltSource } from "@touchmark/state";
+import type { SecretHolder } from "@touchmark/state";
 import type { FastifyReply, FastifyRequest, HookHandlerDoneFunction } from "fastify";
 import { ASK_FOR_TOKEN, wallClock } from "../access/authenticator.ts";
 import { type AccessMode, UNLISTED_ORIGIN } from "../access/caller.ts";
@@ -41,7 +41,7 @@ export interface ApiSettings extends HttpSettings, RateSettings {
   /** H-1: set if the chain is a channel. */
   readonly anchorTimeout?: Duration | undefined;
   /** L-31: needed to derive salts. No response may contain the secret. */
-  readonly ledger: Omit<SaltSource, "hasher">;
+  readonly ledger: Omit<SecretHolder, "hasher">;
   /** N-191: The keys with which this node acts as a custodian. */
   readonly encryptionKeys?: readonly EncryptionKeyPair[];
   readonly files: FileSettings;

@@ -6,7 +6,7 @@ import { bytesToKey, type Hasher, type Height, isRejection, Nanos, type Txid, to
 import {
   decodeTransaction,
   type ReceiptStatus,
-  type SaltSource,
+  type SecretHolder,
   type Transaction,
   validUntilOf,
 } from "@touchmark/state";
@@ -36,7 +36,7 @@ export interface ServiceOptions {
   readonly files: FileService;
   readonly messages: MessageService;
   readonly hasher: Hasher;
-  readonly salts: SaltSource;
+  readonly salts: SecretHolder;
   readonly limits: ApiLimits;
   readonly encryptionKeys: readonly EncryptionKeyPair[];
 }
@@ -67,7 +67,7 @@ export class Service {
   readonly messages: MessageService;
   readonly downloadSlots: DownloadSlots;
   readonly limits: ApiLimits;
-  readonly salts: SaltSource;
+  readonly salts: SecretHolder;
   readonly shares: ShareRelay;
   private readonly hasher: Hasher;
   private readonly expired = new Set<string>();

@@ -156,13 +156,13 @@ export class TouchmarkNode {
       const holder = resources.add(await openKeyHolder(home.validatorKey));
       const { publicKey: key } = holder.signer;
       if (!isValidatorKey(key)) throw new NodeError("CONFIG_INVALID", { at: home.paths.validatorKey });
-      const { paths, config, genesis, secret } = home;
+      const { paths, config, genesis, secrets } = home;
       const { retainedHeights } = paramsOf(home, options);
       const executor = resources.add(
         await ExecutorThread.start({
           path: paths.chain,
           genesis: genesis.bytes,
-          secret,
+          ...secrets,
           sync: config["storage.sync"],
           freeBytesMin: thresholdsOf(config).reserve.bytes,
           keepsHistory: config["storage.history"],
@@ -410,6 +410,13 @@ export class TouchmarkNode {
       listener: {
         progress: (fraction) => metrics.stateFetchProgress(fraction),
         rejected: (from, code) => {
+          // N-599: one peer's claim cannot stop this node, and may be true.
+          if (code === "CHUNK_SECRET") {
+            const { message } = new NodeError("SECRET_OUTDATED", {
+              at: `snapshot of peer ${bytesToHex(from)}`,
+            });
+            return log.error("cannot use a peer's snapshot", { code: "SECRET_OUTDATED", error: message });
+          }
           log.warn("a peer sent an invalid snapshot chunk", { from: bytesToHex(from), code });
           peerManager.fault(from, "CHUNK");
         },
@@ -482,7 +489,7 @@ export class TouchmarkNode {
     apiKeys: ApiKeyStore,
     replayHeight: Height,
   ): Promise<ApiThread> {
-    const { paths, config, genesis, secret, tls, encryptionKeys } = sources.home;
+    const { paths, config, genesis, secrets, tls, encryptionKeys } = sources.home;
     const { loop, mempool, follower, submit } = sources.protocol;
     return ApiThread.start({
       path: paths.chain,
@@ -501,7 +508,7 @@ export class TouchmarkNode {
       access: config["api.access"],
       anchorTimeout: genesis.channel?.anchorTimeout,
       apiKeys: apiKeys.digests,
-      ledger: { chainId: genesis.chainId, secret },
+      ledger: { chainId: genesis.chainId, ...secrets },
       encryptionKeys,
       files: fileSettingsOf({ paths, config, genesis }, process.env),
       messages: messageSettingsOf({ paths, config }),

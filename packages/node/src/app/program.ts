@@ -33,6 +33,7 @@ import { logWriter } from "../telemetry/standard-output.ts";
 import { addBackupCommands, addTransferCommands } from "./backup-commands.ts";
 import { addDoctorCommands } from "./doctor-commands.ts";
 import type { NodeOptions } from "./node.ts";
+import { addSecretCommands } from "./secret-commands.ts";
 import { addSignerCommands } from "./signer-commands.ts";
 import { Supervisor } from "./supervisor.ts";
 
@@ -60,7 +61,7 @@ const BASE_SNAPSHOT = [
 /** N-597: These commands use no home, create one, or only read it. Root may run them as itself. */
 const SAFE_AS_ROOT = ["init", "hsm", "diff", "new-key", "doctor"];
 /** These commands do not read the chain in the home directory, so they do not need its custom modules. */
-const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "signer", "restore", "set"];
+const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "signer", "restore", "set", "secret"];
 
 type GlobalFlags = { readonly home?: string; readonly json?: true; readonly passphraseFile?: string };
 
@@ -461,6 +462,7 @@ export async function runNode(
   addChainCommands(run);
   addRepairCommand(run);
   addBackupCommands(run, run.program);
+  addSecretCommands(run, run.program);
   addSnapshotCommands(run);
   addDebugCommands(run);
   addDoctorCommands(run);

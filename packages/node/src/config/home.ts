@@ -40,19 +40,20 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
-import {
-  type GenesisBody,
-  genesisSchema,
-  initialStateOf,
-  type LedgerSecret,
-  ZERO_SECRET,
-} from "@touchmark/state";
+import { type GenesisBody, genesisSchema, initialStateOf } from "@touchmark/state";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import type { ValidatorKeySource } from "../signer/key-holder.ts";
 import { signerPublicKey } from "../signer/remote-signer.ts";
 import { CONNECTION_KEY_FILE, signerEndpointOf } from "../signer/signer-endpoint.ts";
 import { type Config, type ConfigOverrides, type ConfigSources, readConfig, renderConfig } from "./config.ts";
-import { readSecretFile, requireOwnerOnly, requireSecretForMembers, writeSecretFile } from "./secret-file.ts";
+import {
+  type LedgerSecrets,
+  NO_SECRETS,
+  readSecretFile,
+  requireOwnerOnly,
+  requireSecretForMembers,
+  writeSecretFile,
+} from "./secret-file.ts";
 import type { Settings } from "./settings.ts";
 import { checkTransport, readTlsFiles, type TlsFiles } from "./tls.ts";
 
@@ -165,7 +166,7 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
   const genesis = readGenesis(genesisFile);
   if (secretFile === undefined && genesis.secretDigest !== undefined)
     throw new NodeError("SECRET_REQUIRED", { at: genesisFile });
-  const secret = secretFile === undefined ? ZERO_SECRET : readSecretFile(secretFile, genesis);
+  const secrets = secretFile === undefined ? NO_SECRETS : readSecretFile(secretFile, genesis);
   const tempPath = `${options.home}.new-${process.pid}`;
   const paths = homePaths(tempPath);
   try {
@@ -174,10 +175,10 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
     writeFileSync(paths.config, renderConfig(options));
     // Validate the generated configuration by reading it back.
     const config = readConfig({ path: paths.config, flags: {}, env: {} });
-    requireSecretForMembers(config, secret, genesisFile);
+    requireSecretForMembers(config, secrets, genesisFile);
     requireMembersMode(config, genesis, genesisFile);
     copyFileSync(genesisFile, paths.genesis);
-    writeSecretFile(paths.secret, secret);
+    writeSecretFile(paths.secret, secrets);
     await generateKeyFile(paths.nodeKey, undefined);
     const key = bytesToHex(await installValidatorKey(options, config, paths.validatorKey));
     await installEncryptionKeys(options, paths.encryptionKeys);
@@ -301,7 +302,7 @@ export interface OpenedHome {
   readonly paths: HomePaths;
   readonly config: Config;
   readonly genesis: GenesisFile;
-  readonly secret: LedgerSecret;
+  readonly secrets: LedgerSecrets;
   readonly validatorKey: ValidatorKeySource;
   readonly nodeKey: SecretKey;
   /** N-191: Oldest first. */
@@ -323,9 +324,9 @@ export async function openHome(
   const paths = homePaths(home);
   const config = readConfig({ path: paths.config, flags, env });
   const genesis = readGenesis(paths.genesis);
-  const secret = readSecretFile(paths.secret, genesis);
+  const secrets = readSecretFile(paths.secret, genesis);
   requireOwnerOnly(paths.secret);
-  requireSecretForMembers(config, secret, paths.genesis);
+  requireSecretForMembers(config, secrets, paths.genesis);
   requireMembersMode(config, genesis, paths.config);
   checkTransport(config);
   const tls = readTlsFiles(home, config);
@@ -336,5 +337,5 @@ export async function openHome(
   const validatorKey =
     (await signerEndpointOf(home, config)) ?? (await openSigner(paths.validatorKey, passphrase));
   const encryptionKeys = await decrypting;
-  return { paths, config, genesis, secret, nodeKey, encryptionKeys, validatorKey, tls };
+  return { paths, config, genesis, secrets, nodeKey, encryptionKeys, validatorKey, tls };
 }

@@ -7,16 +7,18 @@ import {
   admissionChanges,
   type BlockInput,
   Engine,
-  type LedgerSecret,
   registry,
   verifyProof,
+  viewOf,
 } from "@touchmark/state";
+import type { LedgerSecrets } from "../config/secret-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { SharedVerifier } from "../verify/shared-checks.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import { type ChainGenesis, readChainGenesis } from "./chain-genesis.ts";
 import { type ChainStorage, ChainStore, type ChainStoreOptions } from "./chain-store.ts";
 import { Pruner, type PruningOptions } from "./pruner.ts";
+import { requireSaltSource } from "./secret-at-height.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
 import { isSupportedAt, requireSupportedVersion } from "./supported-version.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
@@ -24,10 +26,8 @@ import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 /** The random seed of the engine's in-memory hash tables consists of 32-bit words. */
 const SECRET_WORD_RANGE = 2 ** 32;
 
-export interface ExecutorOptions extends ChainStoreOptions, PruningOptions {
+export interface ExecutorOptions extends ChainStoreOptions, PruningOptions, Partial<LedgerSecrets> {
   readonly genesis: Uint8Array;
-  /** L-30: a public chain needs none. */
-  readonly secret?: LedgerSecret;
   /** N-551: the free space that snapshots for peers must leave. */
   readonly freeBytesMin?: number;
 }
@@ -94,7 +94,7 @@ export class BlockExecutor {
   }
 
   static async open(options: ExecutorOptions, storage?: ChainStorage): Promise<BlockExecutor> {
-    const start = readChainGenesis(options.genesis, options.secret);
+    const start = readChainGenesis(options.genesis, options);
     const executor = new BlockExecutor(start, await ChainStore.open(options, start, storage), options);
     const { store, snapshots } = executor;
     try {
@@ -128,7 +128,7 @@ export class BlockExecutor {
       `the block at height ${height} does not extend the previous block`,
     );
     // N-371: this is where an outdated node stops.
-    requireSupportedVersion(this.store.state.store, height, this.store.path);
+    this.requireExecutable(height);
     const applied = this.engine.applyBlock(inputOf(block, bodies));
     const changes = admissionChanges(this.store.state.store, applied.writes);
     const outcome = outcomeOf(block, applied);
@@ -152,7 +152,7 @@ export class BlockExecutor {
   adopt({ height, stateRoot }: FinalityCertificate): BlockResult | undefined {
     this.engine.discardSpeculation();
     // The local state may already show that a download would be useless.
-    if (height > this.store.height) requireSupportedVersion(this.store.state.store, height, this.store.path);
+    if (height > this.store.height) this.requireExecutable(height);
     if (height > this.store.height || !this.store.hasOutcome(height)) return undefined;
     const outcome = this.store.outcome(height);
     this.requireMatch(outcome.stateRoot, stateRoot, `height ${height} is final with a different state root`);
@@ -172,6 +172,12 @@ export class BlockExecutor {
         detail: "an entry does not match the state root",
       });
     return { height: head.height, stateRoot: head.root, value, proof };
+  }
+
+  private requireExecutable(height: Height): void {
+    const { state, path } = this.store;
+    requireSupportedVersion(state.store, height, path);
+    requireSaltSource(this.start.chain, viewOf(state.store), height);
   }
 
   private latestBlockHash(): Digest {

@@ -8,7 +8,6 @@ import {
   type CustomModuleEntry,
   initialStateOf,
   isSecretOf,
-  type LedgerSecret,
   MemoryStore,
   readAll,
   registry,
@@ -16,6 +15,7 @@ import {
   type Write,
   ZERO_SECRET,
 } from "@touchmark/state";
+import type { LedgerSecrets } from "../config/secret-file.ts";
 import { NodeError } from "../runtime/errors.ts";
 
 /** The initial state of a chain, for both execution and consensus. */
@@ -32,7 +32,10 @@ export function toValidatorKeys(keys: readonly Uint8Array[]): readonly Validator
 }
 
 /** L-20, L-30: decodes and validates a genesis, and checks the ledger secret against it. */
-export function readChainGenesis(bytes: Uint8Array, secret: LedgerSecret = ZERO_SECRET): ChainGenesis {
+export function readChainGenesis(
+  bytes: Uint8Array,
+  { secret = ZERO_SECRET, laterSecrets = [] }: Partial<LedgerSecrets> = {},
+): ChainGenesis {
   const ports = { hasher: nativeHasher, verifier: nativeVerifier, isRegistrableKey: nativeIsRegistrableKey };
   const start = initialStateOf(ports, bytes);
   if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });
@@ -42,7 +45,7 @@ export function readChainGenesis(bytes: Uint8Array, secret: LedgerSecret = ZERO_
   const isLoaded = (entry: CustomModuleEntry) =>
     loadedModules().some((it) => equalBytes(it.digest, entry.digest));
   assert(start.channel?.modules.every(isLoaded) ?? true, "the custom modules of the genesis must be loaded");
-  const chain = { ...ports, chainId, secret, certificates: certificateVerifier(ports) };
+  const chain = { ...ports, chainId, secret, laterSecrets, certificates: certificateVerifier(ports) };
   const store = new MemoryStore();
   const { root } = StateStore.create(chain, store, writes).head;
   const [first] = readAll(store, registry.timerSpace);

@@ -11,7 +11,7 @@ import { compareBytes, Height } from "@touchmark/core";
 import {
   copySnapshot,
   type PinnedReader,
-  type SaltSource,
+  type SecretHolder,
   Snapshot,
   type SnapshotStore,
 } from "@touchmark/state";
@@ -37,7 +37,7 @@ interface Copy {
 }
 
 export class SnapshotServer {
-  private readonly chain: SaltSource;
+  private readonly chain: SecretHolder;
   private readonly source: SnapshotStore;
   private readonly directory: string;
   private readonly freeBytesMin: number;
@@ -46,7 +46,7 @@ export class SnapshotServer {
   private preparing: Height | undefined;
   private isOpen = true;
 
-  constructor(chain: SaltSource, source: SnapshotStore, directory: string, freeBytesMin = 0) {
+  constructor(chain: SecretHolder, source: SnapshotStore, directory: string, freeBytesMin = 0) {
     this.freeBytesMin = freeBytesMin;
     this.chain = chain;
     this.source = source;

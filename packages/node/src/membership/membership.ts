@@ -8,7 +8,7 @@ import type { ValidatorVersion } from "@touchmark/api";
 import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import { assert, equalBytes, type Hasher, hexToBytes, must, type Signer } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { SINGLETON_KEY, validatorSet } from "@touchmark/state";
+import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
 import { splitList } from "../config/config.ts";
 import type { OpenedHome } from "../config/home.ts";
@@ -138,7 +138,17 @@ export class Membership {
     const encryptionKey = home.encryptionKeys.at(-1)?.publicKey;
     const recoveryKey =
       home.config["recovery.key"] === "" ? undefined : hexToBytes(home.config["recovery.key"]);
-    this.duties = new ValidatorDuties({ ...signing, encryptionKey, recoveryKey, isCaughtUp, submit, log });
+    const newestSecret = home.secrets.laterSecrets.at(-1);
+    const secretDigest = newestSecret && laterSecretDigest(signing, newestSecret);
+    this.duties = new ValidatorDuties({
+      ...signing,
+      encryptionKey,
+      recoveryKey,
+      secretDigest,
+      isCaughtUp,
+      submit,
+      log,
+    });
   }
 
   /** Publishes this node's addresses to its peers. Call once the transport is listening. */

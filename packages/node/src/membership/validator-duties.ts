@@ -2,6 +2,7 @@ import { endorsementDigest, type MessageOf, type PeerKey } from "@touchmark/cons
 import {
   addNanos,
   bytesToKey,
+  type Digest,
   Duration,
   encode,
   equalBytes,
@@ -24,6 +25,7 @@ import {
   TRANSACTION_BYTES_MAX,
   validatorSet,
   validators,
+  wasSecretUsed,
 } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
 import { trySign } from "../signer/key-holder.ts";
@@ -56,6 +58,8 @@ export interface ValidatorDutiesOptions {
   readonly encryptionKey?: Uint8Array | undefined;
   /** K-1: the configured public recovery key. */
   readonly recoveryKey?: Uint8Array | undefined;
+  /** L-59: the digest of the newest ledger secret in the node's home, unless that is the secret of the genesis. */
+  readonly secretDigest?: Digest | undefined;
   readonly clock: Clock;
   /** Whether this node has reached the height that its peers report. */
   isCaughtUp(): boolean;
@@ -65,7 +69,8 @@ export interface ValidatorDutiesOptions {
 
 /**
  * The transactions that a node submits on its own with its validator key: the declaration that it is ready to
- * validate (E-2), its encryption key (N-191), its recovery key (K-1), and evidence of equivocation (S-5).
+ * validate (E-2), its encryption key (N-191), its recovery key (K-1), a new ledger secret (L-59), and evidence of
+ * equivocation (S-5).
  */
 export class ValidatorDuties {
   private readonly options: ValidatorDutiesOptions;
@@ -74,6 +79,7 @@ export class ValidatorDuties {
   private nextReadyAt = 0n;
   private nextKeyAt = 0n;
   private nextRecoveryKeyAt = 0n;
+  private nextSecretAt = 0n;
 
   constructor(options: ValidatorDutiesOptions) {
     this.options = options;
@@ -110,6 +116,7 @@ export class ValidatorDuties {
     // An operator has one active validator, so two of its nodes never replace each other's key.
     if (record.status === "ACTIVE") this.registerEncryptionKey(record.participant, now);
     if (record.recovery === undefined) this.registerRecoveryKey(record.formerRecoveryKey, now);
+    this.announceSecret(record.nextSecret, now);
     for (const [name, pending] of this.pendingEvidence) this.submitEvidence(name, pending, now);
   }
 
@@ -129,6 +136,14 @@ export class ValidatorDuties {
     if (endorsement === undefined) return;
     const op = { kind: "validator.setRecoveryKey", recoveryKey, endorsement } as const;
     this.submitOperation("submitted this validator's recovery key", op);
+  }
+
+  private announceSecret(announced: Digest | undefined, now: Nanos): void {
+    const { view, secretDigest: digest } = this.options;
+    if (digest === undefined || now < this.nextSecretAt || wasSecretUsed(view, digest)) return;
+    if (announced !== undefined && equalBytes(announced, digest)) return;
+    this.nextSecretAt = now + RESUBMIT_AFTER;
+    this.submitOperation("announced a new ledger secret", { kind: "validator.setNextSecret", digest });
   }
 
   private submitEvidence(name: string, pending: PendingEvidence, now: Nanos): void {

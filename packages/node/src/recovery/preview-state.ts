@@ -1,8 +1,17 @@
 /** K-5: executes blocks in memory, on top of the stored state, because the manifest may omit them. */
 import type { Block } from "@touchmark/consensus";
 import { bytesToKey, type Height } from "@touchmark/core";
-import { Engine, MemoryStore, type Reader, registry, type StoredEntry, type Write } from "@touchmark/state";
+import {
+  Engine,
+  MemoryStore,
+  type Reader,
+  registry,
+  type StoredEntry,
+  viewOf,
+  type Write,
+} from "@touchmark/state";
 import { type BlockExecutor, inputOf, outcomeOf } from "../execution/block-executor.ts";
+import { requireSaltSource } from "../execution/secret-at-height.ts";
 import { requireSupportedVersion } from "../execution/supported-version.ts";
 import type { OutcomeRecord } from "../execution/tables.ts";
 
@@ -31,6 +40,7 @@ export class PreviewState implements Reader {
   execute(block: Block, bodies: readonly Uint8Array[]): OutcomeRecord {
     const { start, store, verifier } = this.executor;
     requireSupportedVersion(this, block.height, store.path);
+    requireSaltSource(start.chain, viewOf(this), block.height);
     this.engine ??= new Engine({
       registry,
       chain: { ...start.chain, verifier },

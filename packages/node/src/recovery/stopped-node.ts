@@ -92,7 +92,8 @@ export class StoppedNode {
     if (!existsSync(paths.wal) && existsSync(`${paths.wal}.old`)) renameSync(`${paths.wal}.old`, paths.wal);
     const wal = await readWal(paths.wal, chain);
     const genesis = readGenesis(paths.genesis).bytes;
-    const options = { path: paths.chain, genesis, secret: chain.secret, sync: true, keepsHistory };
+    const { secret, laterSecrets = [] } = chain;
+    const options = { path: paths.chain, genesis, secret, laterSecrets, sync: true, keepsHistory };
     return new StoppedNode(paths, await BlockExecutor.open(options), wal, params);
   }
 

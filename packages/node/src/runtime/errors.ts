@@ -25,6 +25,8 @@ const SETUP_ERRORS = {
     "Ledger secret not found. Get the secret file from a backup or from another node's operator, and save it at that path with mode 0600.",
   SECRET_WRONG:
     "Wrong ledger secret. Replace the file with config/ledger.secret from a backup or from another node of this chain.",
+  SECRET_OUTDATED:
+    "The ledger secret was rotated, and this node lacks the new one. Get config/ledger.secret from another node's operator in an encrypted message, add it with `touchmark node secret install`, and restart the node.",
   SECRET_PERMISSIONS: "Other users can access the ledger secret. Run `chmod 600` on the file.",
   SECRET_UNEXPECTED:
     "A ledger secret was given, but the genesis is for a public chain. Check that the genesis file is the right one. If it is, leave out the secret.",

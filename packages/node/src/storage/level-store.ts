@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { assert, concatBytes, isRejection, must, utf8ToBytes } from "@touchmark/core";
 import {
   type PinnedReader,
-  type SaltSource,
+  type SecretHolder,
   type SnapshotStore,
   StateStore,
   type StoredEntry,
@@ -232,6 +232,7 @@ export class LevelStore implements SnapshotStore {
 const CODES = {
   STATE_NONE: "STORE_EMPTY",
   STATE_UNFINISHED: "STORE_IMPORT_INCOMPLETE",
+  STATE_SECRET: "SECRET_OUTDATED",
   STATE_DAMAGED: "STORE_CORRUPT",
 } as const satisfies Readonly<Record<string, NodeErrorCode>>;
 
@@ -239,7 +240,7 @@ const CODES = {
  * L-23: opens the stored state and checks its integrity. A caller that has a finality certificate for the
  * height should also compare the root with it.
  */
-export function openState(chain: SaltSource, store: SnapshotStore & { readonly path: string }): StateStore {
+export function openState(chain: SecretHolder, store: SnapshotStore & { readonly path: string }): StateStore {
   const state = StateStore.open(chain, store);
   if (!isRejection(state)) return state;
   throw new NodeError(CODES[state.code], { at: store.path, detail: state.toString() });

@@ -147,7 +147,7 @@ export class ChainBuilder {
   private transactionCount = 0;
 
   constructor(genesis: Uint8Array, secret?: LedgerSecret) {
-    this.start = readChainGenesis(genesis, secret);
+    this.start = readChainGenesis(genesis, secret && { secret });
     const { digest, time } = this.start.genesis;
     this.last = { height: Height.of(0), blockHash: digest, timersUntil: time };
     const store = new MemoryStore();

@@ -42,6 +42,7 @@ import {
   chainDigestOfParts,
   type EventDefinition,
   type Operation,
+  type SaltSource,
   type TimerDefinition,
   type TimerName,
   type Via,
@@ -64,6 +65,7 @@ type Handler = Pick<Operation, "name" | "codes">;
 
 export class RunContext implements Context {
   readonly chain: Chain;
+  salts: SaltSource;
   height: Height = Height.of(0);
   epoch: Epoch = Epoch.of(0);
   blockHash: Digest = toDigest(new Uint8Array(DIGEST_BYTES));
@@ -100,6 +102,7 @@ export class RunContext implements Context {
     this.overlay = overlay;
     this.registry = registry;
     this.chain = chain;
+    this.salts = chain;
     this.parameters = new ParameterCache(overlay);
   }
 
@@ -367,6 +370,7 @@ export class RunContext implements Context {
   /**
    * L-10: the id depends only on the due time and the fields, so `cancelTimer` can compute it again.
    * L-32: ids are public and the fields are easy to guess, so the digest also covers the ledger secret.
+   * That is always the secret of the genesis, because a timer outlasts a rotation.
    */
   private timerKey(value: Named, due: Nanos): TimerKey {
     const bytes = encode(this.registry.timerSchema, value);

@@ -59,13 +59,13 @@ export function appendToThread(
 
 /** Appends an event that the running transaction or timer emitted. */
 export function extendThread(
-  { chain, height, now: time, cause }: Context,
+  { chain, salts, height, now: time, cause }: Context,
   thread: Thread,
   { name: kind, schema }: EventDefinition,
   fields: object,
 ): Thread {
   const digest = withEncoded(schema, { kind, ...fields }, (bytes) =>
-    eventDigest(chain, eventSalt(chain, cause, bytes), bytes),
+    eventDigest(chain, eventSalt(salts, cause, bytes), bytes),
   );
   return appendToThread(chain, thread, { kind, height, time, cause, digest });
 }

@@ -31,16 +31,18 @@ import { DEFAULT_CACHE_SIZE, Overlay } from "../store/overlay.ts";
 import { type Reader, readAll, type Write } from "../store/store.ts";
 import { UndoLog } from "../store/undo-log.ts";
 import { acceptsSender } from "./admission.ts";
+import { allEntries } from "./all-entries.ts";
 import { RunContext } from "./context.ts";
 import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
 import { BlockRing } from "./limits/block-ring.ts";
-import type { Chain } from "./module.ts";
+import type { Chain, SaltSource } from "./module.ts";
 import { encodeReceipts, type Receipt, receiptSchema } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
 import { RecentTransactions, recent } from "./recent-transactions.ts";
 import type { Registry } from "./registry.ts";
 import { costOfEvents, Runner } from "./runner.ts";
+import { rotateSecretIfAgreed, rotationAt, saltSourceAt } from "./secret-rotation.ts";
 import { TimerRunner } from "./timers/timer-runner.ts";
 import { decodeTransaction, type Envelope, envelopeSchema, type Transaction } from "./transaction.ts";
 import {
@@ -179,10 +181,12 @@ export class Engine {
 
   /** Executes the next block. The writes of the previous block must already be in the store. */
   applyBlock(block: BlockInput): AppliedBlock {
-    const { commitment } = this.options;
+    const { commitment, reader } = this.options;
     const speculation = this.keepSpeculationOf(block);
     if (speculation === undefined) {
       const output = this.run(block, false);
+      const { execution } = this;
+      if (execution.startsSecret(block.height)) commitment.resalt(execution.salts, allEntries(reader));
       return { ...output, stateRoot: commitment.update(output.writes) };
     }
     if (!speculation.isInCommitment) commitment.update(speculation.applied.writes);
@@ -193,12 +197,14 @@ export class Engine {
 
   /**
    * N-397: executes a candidate for the next block and returns its state root, or undefined if execution
-   * throws. `applyBlock` reuses the result for the same block, and discards it for any other. Until then, do not
+   * throws or the block starts a new ledger secret. `applyBlock` reuses the result for the same block, and discards it for any other. Until then, do not
    * use the `admission` of an earlier result, and call `hideSpeculation` before reading the commitment.
    */
   speculate(block: BlockInput): Digest | undefined {
     const repeated = this.keepSpeculationOf(block);
     if (repeated !== undefined) return repeated.applied.stateRoot;
+    // L-59: the commitment could not return to the old salts.
+    if (this.execution.startsSecret(block.height)) return undefined;
     let output: BlockOutput;
     try {
       output = this.run(block, true);
@@ -316,6 +322,15 @@ class Execution {
     return this.ring.height;
   }
 
+  /** Has the ledger secret of the last block that was started. */
+  get salts(): SaltSource {
+    return this.context.salts;
+  }
+
+  startsSecret(height: Height): boolean {
+    return rotationAt(this.overlay, height)?.from === height;
+  }
+
   applyBlock(block: BlockInput, validatesOutput: boolean): BlockOutput {
     const { height, epoch } = block;
     assert(
@@ -326,6 +341,7 @@ class Execution {
     this.timersLeft = this.options.blockTimersMax ?? BLOCK_TIMERS_MAX;
     this.readsLeft = TIMER_READS_MAX;
     this.overlay.evict();
+    this.context.salts = must(saltSourceAt(this.options.chain, this.overlay, height), "the ledger secret");
     advanceEpoch(this.overlay, epoch);
     // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
     if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
@@ -402,13 +418,14 @@ class Execution {
     const { chain, registry } = this.options;
     const { overlay, receipts } = this;
     const encodedReceipts = this.encodeOutput(() => encodeReceipts(this.receipt, receipts));
-    const digests = receiptDigests(chain, registry, receipts);
+    const digests = receiptDigests(this.salts, registry, receipts);
     const root = receiptsRoot(chain, digests);
     const list = this.recent.endBlock(height);
     if (list !== undefined) overlay.put(recent, height, list.digest);
     const expiredRecent = this.recent.expire(clock);
     for (const old of expiredRecent) overlay.remove(recent, old);
     assignJoinerSlots(overlay, clock);
+    rotateSecretIfAgreed(overlay, height);
     this.ring.add(height, { hash: blockHash, time: clock, receiptsRoot: root });
     const txids = txidsDigest(
       chain,

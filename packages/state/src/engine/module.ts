@@ -37,8 +37,10 @@ const NO_EPOCH = Epoch.of(0);
 /** The chain id, the ledger secret and the cryptographic functions, which are the same on every node. */
 export interface Chain {
   readonly chainId: string;
-  /** L-30: `ZERO_SECRET` on a public chain. */
+  /** L-30: the secret of the genesis, which is `ZERO_SECRET` on a public chain. */
   readonly secret: LedgerSecret;
+  /** L-59: the other secrets that this node holds. The state says which one is in force. */
+  readonly laterSecrets?: readonly LedgerSecret[];
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
   /** W-26: whether a public key is well-formed and safe. Checked once, when the key is registered. */
@@ -47,6 +49,7 @@ export interface Chain {
 }
 
 export type ChainHasher = Pick<Chain, "chainId" | "hasher">;
+export type SaltSource = Pick<Chain, "chainId" | "hasher" | "secret">;
 
 /** W-9: a digest bound to the chain and to a purpose. Ledger digests do not depend on the epoch. */
 export function chainDigest({ chainId, hasher }: ChainHasher, type: string, bytes: Uint8Array): Digest {
@@ -86,6 +89,8 @@ export const DEFAULT_VIA: readonly Via[] = ["key", "session", "delegation"];
 /** The state access and execution details available to `run`. */
 export interface Context {
   readonly chain: Chain;
+  /** L-59: has the ledger secret of this block. */
+  readonly salts: SaltSource;
   readonly height: Height;
   readonly epoch: Epoch;
   /** The hash of the block that is being executed. Its leader can influence it. */

@@ -17,10 +17,10 @@ import {
 } from "@touchmark/core";
 import { listRoot } from "../merkle/list-tree.ts";
 import { choice } from "../records/fields.ts";
-import { type ChainHasher, chainDigest, chainDigestOfParts } from "./module.ts";
+import { type ChainHasher, chainDigest, chainDigestOfParts, type SaltSource } from "./module.ts";
 import { codeSchema, EVENTS_MAX, type Receipt, refusalSchema } from "./receipt.ts";
 import type { Registry } from "./registry.ts";
-import { eventDigest, eventSalt, type SaltSource, saltedDigest, saltOf } from "./salt.ts";
+import { eventDigest, eventSalt, saltedDigest, saltOf } from "./salt.ts";
 
 export const RECEIPT_OUTCOME_FIELDS = {
   kind: choice(["transaction", "timer"]),

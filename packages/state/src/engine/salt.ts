@@ -4,9 +4,7 @@
  * salt, and can then check the digest without the secret.
  */
 import type { Digest } from "@touchmark/core";
-import { type Chain, type ChainHasher, chainDigestOfParts } from "./module.ts";
-
-export type SaltSource = Pick<Chain, "chainId" | "hasher" | "secret">;
+import { type ChainHasher, chainDigestOfParts, type SaltSource } from "./module.ts";
 
 /** The domain of the salt, for each kind of content. */
 const SALT_TYPES = { event: "event-salt", refusal: "refusal-salt" } as const;

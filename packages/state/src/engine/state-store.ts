@@ -22,14 +22,14 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { stateRootSchema, toStateRoot } from "../merkle/digest.ts";
-import { EntryHasher, type TreeKeying } from "../merkle/entry-hasher.ts";
-import { StateTree } from "../merkle/tree.ts";
+import type { TreeKeying } from "../merkle/entry-hasher.ts";
 import { KEYSPACE_NUMBERS } from "../records/all.ts";
 import { TreeCommitment } from "../store/commitment.ts";
-import { type Reader, readAll, type SnapshotStore, type StoredEntry, type Write } from "../store/store.ts";
+import { type Reader, readAll, type SnapshotStore, viewOf, type Write } from "../store/store.ts";
+import { allEntries } from "./all-entries.ts";
 import type { AppliedBlock } from "./engine.ts";
 import { recent, recentListDigest } from "./recent-transactions.ts";
-import type { SaltSource } from "./salt.ts";
+import { type SecretHolder, saltSourceAt } from "./secret-rotation.ts";
 
 /** Identifies a state by its height and the root that a finality certificate confirms. */
 export const stateHead = tuple({ height: Height.schema, root: stateRootSchema });
@@ -70,16 +70,13 @@ export function headWrite(head: StateHead): Write {
   return { key: HEAD_KEY, value: encode(stateHead, head) };
 }
 
-/** Every state entry, in ascending key order. */
-export function* allEntries(reader: Reader): Iterable<StoredEntry> {
-  for (const number of KEYSPACE_NUMBERS) yield* reader.entries(number);
-}
-
 export type StateCode =
   /** The store is empty. Initialise it from genesis or from a snapshot. */
   | "STATE_NONE"
   /** A snapshot import is in progress. */
   | "STATE_UNFINISHED"
+  /** L-59: the state is salted with a secret that this node lacks. */
+  | "STATE_SECRET"
   /** The entries do not match the stored root, or a recent-transaction list does not match its digest. */
   | "STATE_DAMAGED";
 
@@ -108,19 +105,22 @@ export class StateStore {
    * L-23: opens an existing store. A disk can lose writes silently, so this rebuilds the Merkle tree from all
    * entries and compares its root with the stored one.
    */
-  static open(chain: SaltSource, store: SnapshotStore): Result<StateStore, StateCode> {
+  static open(chain: SecretHolder, store: SnapshotStore): Result<StateStore, StateCode> {
     const head = headOf(store);
     if (readImportProgress(store) !== undefined) return reject("STATE_UNFINISHED");
     if (head === undefined) return isEmpty(store) ? reject("STATE_NONE") : reject("STATE_DAMAGED");
-    const tree = StateTree.fromLeaves(chain.hasher, new EntryHasher(chain).changesOf(allEntries(store)));
     const { height } = head;
-    if (!equalBytes(tree.root, head.root)) return reject("STATE_DAMAGED", { height });
+    const salts = saltSourceAt(chain, viewOf(store), height);
+    if (salts === undefined) return reject("STATE_SECRET", { height });
+    const commitment = new TreeCommitment(salts);
+    commitment.resalt(salts, allEntries(store));
+    if (!equalBytes(commitment.root, head.root)) return reject("STATE_DAMAGED", { height });
     for (const [listHeight, digest] of readAll(store, recent)) {
       const list = store.get(listKey(listHeight));
       const isValid = list !== undefined && equalBytes(recentListDigest(chain, list), digest);
       if (!isValid) return reject("STATE_DAMAGED", { height, list: listHeight });
     }
-    return new StateStore(store, new TreeCommitment(chain, tree), head);
+    return new StateStore(store, commitment, head);
   }
 
   /** The height and root of the last block written. */

@@ -16,6 +16,7 @@ import {
   addNanos,
   assert,
   compareBytes,
+  digestSchema,
   Epoch,
   Height,
   integer,
@@ -59,6 +60,8 @@ const validatorRecord = tuple({
   recovery: trailing(endorsedKey),
   /** K-1: the recovery key of the key that this one replaces. The node endorses it, unless it has another. */
   formerRecoveryKey: trailing(publicKey),
+  /** L-59: the digest of the next ledger secret, which this validator's node holds. */
+  nextSecret: trailing(digestSchema),
 });
 type ValidatorRecord = ValueOf<typeof validatorRecord>;
 export const validators = keyspace(
@@ -255,7 +258,8 @@ export function recoverValidators(state: StateWriter, changes: readonly KeyChang
     assert(state.get(keys, next.key) === undefined, "K-2: a new validator key must be unused");
     state.put(keys, next.key, { kind: "validator", id: record.participant });
     const recovery = record.recovery && { ...record.recovery, endorsement: next.endorsement };
-    state.put(validators, next.key, { ...record, recovery });
+    // L-59: the node may have lost the secret with its disk.
+    state.put(validators, next.key, { ...record, recovery, nextSecret: undefined });
   }
 }
 

@@ -17,12 +17,16 @@ export function toLedgerSecret(bytes: Uint8Array): LedgerSecret {
 /** Takes the place of the secret on a public chain, where anyone can compute every salt. */
 export const ZERO_SECRET: LedgerSecret = toLedgerSecret(new Uint8Array(LEDGER_SECRET_BYTES));
 
-/** N-145: the contents of a secret file. */
+/** N-145: one line of a secret file. */
 export function ledgerSecretToText(secret: LedgerSecret): string {
   return `${bytesToHex(secret)}\n`;
 }
 
-export function ledgerSecretFromText(text: string): LedgerSecret | undefined {
-  const bytes = hexToBytes(text.trim());
-  return bytes !== undefined && isLedgerSecret(bytes) ? bytes : undefined;
+/** The secrets in a secret file, starting with that of the genesis. Empty if any line is invalid. */
+export function ledgerSecretsFromText(text: string): readonly LedgerSecret[] {
+  const lines = text
+    .trim()
+    .split(/\s+/)
+    .map((it) => hexToBytes(it) ?? new Uint8Array());
+  return lines.every(isLedgerSecret) ? lines : [];
 }

@@ -7,6 +7,7 @@ import { allowanceUsage, budgetUsage, stateUsage, storageLimits } from "../engin
 import type { Module, Operation } from "../engine/module.ts";
 import { recent } from "../engine/recent-transactions.ts";
 import { createRegistry, type Registry, updateRegistry } from "../engine/registry.ts";
+import { secretRotations } from "../engine/secret-rotation.ts";
 import { pauses } from "../engine/timers/outages.ts";
 import { parkedTimers, parking } from "../engine/timers/parked-timers.ts";
 import { recoveryCount, validatorSet, validators } from "../engine/validators.ts";
@@ -102,6 +103,7 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     validators,
     validatorSet,
     recoveryCount,
+    secretRotations,
     ledgerHead,
     allowanceUsage,
     budgetUsage,

@@ -22,6 +22,7 @@ export const ENGINE_KEYSPACES = {
   parkedTimers: 691,
   parking: 692,
   recoveryCount: 742,
+  secretRotations: 743,
   allowanceUsage: 792,
 } as const;
 

@@ -1,4 +1,16 @@
-import { assert, binary, type Digest, type Hasher, list, must, tuple, type ValueOf } from "@touchmark/core";
+import {
+  assert,
+  binary,
+  DIGEST_BYTES,
+  type Digest,
+  digestSchema,
+  type Hasher,
+  list,
+  must,
+  trailing,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { CHUNK_LEAVES_MAX, type ChunkProof, chunkProof, prefixStart, toPrefix } from "../merkle/chunk.ts";
 import {
   bitAt,
@@ -29,10 +41,12 @@ assert(snapshotEntry.maxBytes <= SNAPSHOT_LIMITS.bytes, "every state entry must 
 export const snapshotChunk = tuple({
   proof: chunkProof,
   leaves: list(snapshotEntry, 0, SNAPSHOT_LIMITS.leaves),
+  /** L-59: the digest of the secret that salts the leaves, unless it is that of the genesis. */
+  secret: trailing(digestSchema),
 });
 export type SnapshotChunk = ValueOf<typeof snapshotChunk>;
 
-const FRAMING_BYTES = 16;
+const FRAMING_BYTES = 18 + DIGEST_BYTES;
 /** Longer input is rejected without being decoded. */
 export const SNAPSHOT_CHUNK_BYTES_MAX: number = SNAPSHOT_LIMITS.bytes + chunkProof.maxBytes + FRAMING_BYTES;
 

@@ -9,6 +9,8 @@ import {
   compareBytes,
   concatBytes,
   DIGEST_BYTES,
+  type Digest,
+  digestSchema,
   encode,
   equalBytes,
   type Hasher,
@@ -17,21 +19,24 @@ import {
   must,
   type Result,
   reject,
+  trailing,
   tuple,
 } from "@touchmark/core";
+import { allEntries } from "../engine/all-entries.ts";
 import type { ChainHasher } from "../engine/module.ts";
 import { recent, recentListDigest } from "../engine/recent-transactions.ts";
-import type { SaltSource } from "../engine/salt.ts";
-import { allEntries, headOf, listKey, type StateHead, stateHead } from "../engine/state-store.ts";
+import { rotationAt, type SecretHolder, saltSourceOf } from "../engine/secret-rotation.ts";
+import { headOf, listKey, type StateHead, stateHead } from "../engine/state-store.ts";
 import { chunkProof } from "../merkle/chunk.ts";
 import { keyHashOf } from "../merkle/digest.ts";
-import { EntryHasher, type TreeKeying } from "../merkle/entry-hasher.ts";
+import { EntryHasher } from "../merkle/entry-hasher.ts";
 import { decodeStored } from "../store/keyspace.ts";
 import {
   type PinnedReader,
   readAll,
   type SnapshotStore,
   type StoredEntry,
+  viewOf,
   type Write,
 } from "../store/store.ts";
 import { Chunker, type ChunkLimits, SNAPSHOT_LIMITS, snapshotChunk, snapshotEntry } from "./chunker.ts";
@@ -40,7 +45,11 @@ import { Chunker, type ChunkLimits, SNAPSHOT_LIMITS, snapshotChunk, snapshotEntr
 const [ENTRIES, CHUNKS, LISTS, HEAD] = [1, 2, 3, 4];
 const NUMBER_BYTES = 2;
 
-const chunkRecord = tuple({ proof: chunkProof, leaves: integer(0, SNAPSHOT_LIMITS.leaves) });
+const chunkRecord = tuple({
+  proof: chunkProof,
+  leaves: integer(0, SNAPSHOT_LIMITS.leaves),
+  secret: trailing(digestSchema),
+});
 
 function keyIn(number: number, rest: Uint8Array): Uint8Array {
   return concatBytes(Uint8Array.of(0, number), rest);
@@ -72,7 +81,7 @@ const ENTRIES_PER_STEP = 512;
  * releases the view. The caller can abandon the copy at any step.
  */
 export function* copySnapshot(
-  chain: SaltSource,
+  chain: SecretHolder,
   from: PinnedReader,
   into: SnapshotStore,
   { limits = SNAPSHOT_LIMITS, entriesPerStep = ENTRIES_PER_STEP }: CopyOptions = {},
@@ -80,8 +89,9 @@ export function* copySnapshot(
   try {
     const head = headOf(from);
     if (head === undefined) return reject("SNAPSHOT_NONE");
+    const secret = rotationAt(viewOf(from), head.height)?.digest;
     yield* copyEntries(chain.hasher, from, into, entriesPerStep);
-    const { root, chunks } = yield* planChunks(chain, into, { limits, entriesPerStep });
+    const { root, chunks } = yield* planChunks(chain, secret, into, { limits, entriesPerStep });
     if (!equalBytes(root, head.root)) return reject("SNAPSHOT_DAMAGED", { height: head.height });
     into.write(chunks);
     const badListHeight = yield* copyLists(chain, from, into);
@@ -117,12 +127,13 @@ function* batchesOf<T>(items: Iterable<T>, size: number): Generator<readonly T[]
 }
 
 function* planChunks(
-  chain: TreeKeying,
+  chain: SecretHolder,
+  secret: Digest | undefined,
   copy: SnapshotStore,
   { limits, entriesPerStep }: Required<CopyOptions>,
 ) {
   const chunker = new Chunker(chain.hasher, limits);
-  const hasher = new EntryHasher(chain);
+  const hasher = new EntryHasher(must(saltSourceOf(chain, secret), "the ledger secret"));
   for (const batch of batchesOf(copy.entries(ENTRIES), entriesPerStep)) {
     const leaves = hasher.leavesOf(
       batch.map((it) => decodeStored(snapshotEntry, it.value, "a snapshot entry")),
@@ -133,7 +144,7 @@ function* planChunks(
   const { root, chunks } = chunker.end();
   const writes: Write[] = [];
   for (const { start, proof, leaves } of chunks)
-    writes.push({ key: keyIn(CHUNKS, start), value: encode(chunkRecord, { proof, leaves }) });
+    writes.push({ key: keyIn(CHUNKS, start), value: encode(chunkRecord, { proof, leaves, secret }) });
   return { root, chunks: writes };
 }
 
@@ -180,7 +191,7 @@ export class Snapshot {
     const start = this.chunkStartFor(keyHash);
     const record = this.store.get(keyIn(CHUNKS, start));
     if (record === undefined) return undefined;
-    const { proof, leaves: count } = decodeStored(chunkRecord, record, "a chunk record");
+    const { proof, leaves: count, secret } = decodeStored(chunkRecord, record, "a chunk record");
     const leaves: { readonly key: Uint8Array; readonly value: Uint8Array }[] = [];
     if (count > 0) {
       for (const { value } of this.store.entries(ENTRIES, keyIn(ENTRIES, start))) {
@@ -188,7 +199,7 @@ export class Snapshot {
         if (leaves.length === count) break;
       }
     }
-    return encode(snapshotChunk, { proof, leaves });
+    return encode(snapshotChunk, { proof, leaves, secret });
   }
 
   /** The start of the chunk that contains this key hash. There are few chunks, so their starts are cached. */

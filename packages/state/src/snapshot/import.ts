@@ -20,7 +20,7 @@ import {
   reject,
 } from "@touchmark/core";
 import { recent, recentList, recentListDigest } from "../engine/recent-transactions.ts";
-import type { SaltSource } from "../engine/salt.ts";
+import { type SecretHolder, saltSourceOf } from "../engine/secret-rotation.ts";
 import {
   headWrite,
   IMPORT_KEY,
@@ -47,6 +47,8 @@ export type ImportCode =
   | "CHUNK_MALFORMED"
   /** The chunk matches the root, but has a keyspace that this binary does not know. */
   | "CHUNK_KEYSPACE"
+  /** L-59: the chunk names a ledger secret that this node lacks. Its sender may be honest. */
+  | "CHUNK_SECRET"
   /** The state has no list at this height, or the list has already been imported. */
   | "LIST_NOT_NEEDED"
   | "LIST_TOO_LONG"
@@ -55,8 +57,7 @@ export type ImportCode =
 const knownNumbers = derived(() => new Set(KEYSPACE_NUMBERS));
 
 export class SnapshotImport {
-  private readonly chain: SaltSource;
-  private readonly entries: EntryHasher;
+  private readonly chain: SecretHolder;
   private readonly store: Store;
   private readonly head: StateHead;
   private readonly sequence: ChunkSequence;
@@ -64,9 +65,8 @@ export class SnapshotImport {
   private lists: Map<Height, Digest> = new Map();
   private isDone = false;
 
-  private constructor(chain: SaltSource, store: Store, head: StateHead, next: Uint8Array | undefined) {
+  private constructor(chain: SecretHolder, store: Store, head: StateHead, next: Uint8Array | undefined) {
     this.chain = chain;
-    this.entries = new EntryHasher(chain);
     this.store = store;
     this.head = head;
     this.sequence = ChunkSequence.from(chain.hasher, head.root, next);
@@ -74,7 +74,7 @@ export class SnapshotImport {
   }
 
   /** Starts an import in an empty store, or resumes the store's unfinished import of the same state. */
-  static begin(chain: SaltSource, store: Store, head: StateHead): Result<SnapshotImport, ImportCode> {
+  static begin(chain: SecretHolder, store: Store, head: StateHead): Result<SnapshotImport, ImportCode> {
     const progress = readImportProgress(store);
     if (progress !== undefined) {
       const isSame = progress.head.height === head.height && equalBytes(progress.head.root, head.root);
@@ -129,14 +129,16 @@ export class SnapshotImport {
   }
 
   /** T-9: verifies the chunk and advances the sequence. Returns the rejection, if any. */
-  private verify({ proof, leaves }: SnapshotChunk) {
+  private verify({ proof, leaves, secret }: SnapshotChunk) {
+    const salts = saltSourceOf(this.chain, secret);
+    if (salts === undefined) return reject("CHUNK_SECRET");
     const unknown = leaves.find(({ key }) => !knownNumbers().has(numberOfKey(key)));
     // The proof comes first, so that a forged entry cannot pass for a newer ledger version (N-372).
     const sequence =
       unknown === undefined
         ? this.sequence
         : ChunkSequence.from(this.chain.hasher, this.head.root, this.sequence.next);
-    const result = sequence.accept({ proof, leaves: this.entries.leavesOf(leaves) });
+    const result = sequence.accept({ proof, leaves: new EntryHasher(salts).leavesOf(leaves) });
     if (isRejection<ChunkCode>(result)) return result;
     return unknown && reject("CHUNK_KEYSPACE", { key: bytesToHex(unknown.key) });
   }

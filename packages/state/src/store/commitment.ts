@@ -4,7 +4,7 @@ import { keyHashOf } from "../merkle/digest.ts";
 import { EntryHasher, entrySalt, type TreeKeying } from "../merkle/entry-hasher.ts";
 import type { StateProof } from "../merkle/proof.ts";
 import { StateTree } from "../merkle/tree.ts";
-import type { Write } from "./store.ts";
+import type { StoredEntry, Write } from "./store.ts";
 
 /** Computes the state root. The engine passes it each block's writes in key order. */
 export interface Commitment {
@@ -13,13 +13,15 @@ export interface Commitment {
   update(writes: readonly Write[]): Digest;
   /** T-6: reverses the last update. */
   undo(): void;
+  /** L-59: salts all `entries`, which are the current ones, with another secret. This cannot be undone. */
+  resalt(keying: TreeKeying, entries: Iterable<StoredEntry>): void;
 }
 
 /** Computes the state root with the Merkle tree, which holds the hashes of keys and values. */
 export class TreeCommitment implements Commitment {
-  readonly tree: StateTree;
-  private readonly keying: TreeKeying;
-  private readonly entries: EntryHasher;
+  tree: StateTree;
+  private keying: TreeKeying;
+  private entries: EntryHasher;
   private readonly changes = new ChangeList();
 
   constructor(keying: TreeKeying, tree: StateTree = new StateTree(keying.hasher)) {
@@ -38,6 +40,13 @@ export class TreeCommitment implements Commitment {
 
   undo(): void {
     this.tree.undo();
+  }
+
+  resalt(keying: TreeKeying, entries: Iterable<StoredEntry>): void {
+    const hasher = new EntryHasher(keying);
+    this.tree = StateTree.fromLeaves(keying.hasher, hasher.changesOf(entries));
+    this.keying = keying;
+    this.entries = hasher;
   }
 
   /** T-14: proves the entry or its absence. `value` must be the key's current value. */

@@ -6,6 +6,7 @@ import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import {
   addValidatorAction,
   enact,
+  nextSecretOp,
   open,
   openedBy,
   proofOf,
@@ -298,6 +299,13 @@ const VALIDATORS = casesOf(setup, {
       [REG, "validator of Cert"].map((by) => code(it, by, recoveryKeyOp(it, by, keyOf("offline")))),
     KEY_INVALID: (it) => code(it, REG, recoveryKeyOp(it, REG, new Uint8Array(32))),
     POSSESSION_UNPROVEN: (it) => code(it, REG, recoveryKeyOp(it, "Cy", keyOf("offline"))),
+  },
+  "validator.setNextSecret": {
+    ok: (it) => code(it, REG, nextSecretOp(it, 0)),
+    DUPLICATE: (it) =>
+      ["Reg", "Reg2", "Cert", "Cert2", "Reg"].map((by) =>
+        code(it, `validator of ${by}`, nextSecretOp(it, 0)),
+      ),
   },
   "validator.rotate": {
     ok: (it) => rotate(it, "Reg", "newer"),

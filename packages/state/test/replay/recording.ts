@@ -25,7 +25,7 @@ import { TRANSACTION_BYTES_MAX } from "../../src/engine/transaction.ts";
 import { registry } from "../../src/modules/all.ts";
 import { TreeCommitment } from "../../src/store/commitment.ts";
 import { MemoryStore } from "../../src/store/store.ts";
-import { SECRET } from "../support/genesis.ts";
+import { LATER_SECRETS, SECRET } from "../support/genesis.ts";
 import { digestOf } from "../support/parties.ts";
 import { PORTS } from "../walk/ledger.ts";
 
@@ -90,7 +90,7 @@ export function readRecording(path: string): Recording {
 export function firstDivergence({ genesis, blockTimersMax, blocks }: Recording): number | undefined {
   const initial = initialStateOf(PORTS, genesis);
   if (isRejection(initial)) return 0;
-  const chain = { ...PORTS, chainId: initial.chainId, secret: SECRET };
+  const chain = { ...PORTS, chainId: initial.chainId, secret: SECRET, laterSecrets: LATER_SECRETS };
   const [store, commitment] = [new MemoryStore(), new TreeCommitment(chain)];
   store.write(initial.writes);
   commitment.update(initial.writes);

@@ -26,7 +26,7 @@ import { consentDigest } from "../../src/modules/identity/participants.ts";
 import { meterReadingDigest } from "../../src/modules/meters/reading-digest.ts";
 import { bidCommitment } from "../../src/modules/rfqs/module.ts";
 import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
-import { doubleVote, recoveryKeyOp, signedBatch } from "../modules/governance/support.ts";
+import { doubleVote, nextSecretOp, recoveryKeyOp, signedBatch } from "../modules/governance/support.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../support/parties.ts";
 import { ChannelFunctions } from "./channels.ts";
@@ -125,6 +125,8 @@ export class Names {
         return this.possession(first, second, more, fail);
       case "endorsement":
         return recoveryKeyOp(this.ledger, first, keyOf(second)).endorsement;
+      case "secret":
+        return nextSecretOp(this.ledger, Number(first)).digest;
       case "consent": {
         const [requester, consenting] = [first, second].map((it) => this.participant(it, fail));
         if (requester === undefined || consenting === undefined) return undefined;

@@ -44,6 +44,8 @@ export const VALIDATORS = ["Reg", "Reg2", "Cert", "Cert2"] as const;
 
 /** A ledger secret for tests. */
 export const SECRET = toLedgerSecret(new Uint8Array(32).fill(0x53));
+/** L-59: the secrets to which tests can rotate. */
+export const LATER_SECRETS = [0x54, 0x55, 0x56].map((it) => toLedgerSecret(new Uint8Array(32).fill(it)));
 
 /** L-54: tests skip days with one block. On a chain with this parameter, that is not an outage. */
 const NO_OUTAGES = {

@@ -27,7 +27,7 @@ import { keys } from "../../src/records/identity.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
 import { MemoryStore, viewOf, type Write } from "../../src/store/store.ts";
 import { referenceCertificates } from "./certificates.ts";
-import { genesisBytesOf, genesisName, SECRET } from "./genesis.ts";
+import { genesisBytesOf, genesisName, LATER_SECRETS, SECRET } from "./genesis.ts";
 import { digestOf, keyOf } from "./parties.ts";
 import { SumCommitment } from "./sum-commitment.ts";
 import { type Coverage, noteBlock } from "./transition-table.ts";
@@ -111,7 +111,7 @@ export class Ledger {
       certificates: referenceCertificates,
     };
     const { chainId, writes, time } = initialOf(ports, genesis);
-    this.chain = { ...ports, chainId, secret };
+    this.chain = { ...ports, chainId, secret, laterSecrets: LATER_SECRETS };
     this.registry = registry;
     this.limits = limits;
     this.preverifies = preverifies;

@@ -48,6 +48,9 @@ export class SumCommitment {
     for (const [name, digest] of this.replaced.splice(0)) this.replace(name, digest);
   }
 
+  /** The sum has no salts. */
+  resalt(): void {}
+
   private replace(name: string, after: bigint): bigint {
     const before = this.digests.get(name) ?? 0n;
     if (after === 0n) this.digests.delete(name);

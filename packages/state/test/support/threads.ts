@@ -38,7 +38,7 @@ function isSame(value: unknown, id: Uint8Array): boolean {
   return value instanceof Uint8Array && Buffer.compare(value, id) === 0;
 }
 
-function digest(type: string, chainId: string, fields: Uint8Array): Uint8Array {
+export function digest(type: string, chainId: string, fields: Uint8Array): Uint8Array {
   const texts = [`touchmark/v1/${type}`, chainId].flatMap((it) => [Buffer.of(it.length), Buffer.from(it)]);
   return createHash("sha256")
     .update(Buffer.concat([...texts, Buffer.alloc(8), fields]))

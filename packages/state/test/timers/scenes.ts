@@ -1,7 +1,7 @@
 /** Copies of the ledger from the story tests: one for each kind of timer in each status of its record. */
 import type { Epoch, Nanos } from "@touchmark/core";
+import { allEntries } from "../../src/engine/all-entries.ts";
 import type { Named, TimerKey } from "../../src/engine/registry.ts";
-import { allEntries } from "../../src/engine/state-store.ts";
 import { registry } from "../../src/modules/all.ts";
 import { ENTITIES } from "../../src/records/all.ts";
 import { readAll, type StoredEntry } from "../../src/store/store.ts";

@@ -1,4 +1,4 @@
-import { allEntries } from "../../src/engine/state-store.ts";
+import { allEntries } from "../../src/engine/all-entries.ts";
 import type { Ledger } from "../support/ledger.ts";
 import { violationsOf } from "../walk/invariants.ts";
 import { WalkStore } from "../walk/store.ts";

@@ -11,12 +11,13 @@ import {
   type ThreadChain,
   threadWith,
 } from "../support/threads.ts";
+import { secretAt } from "./secrets.ts";
 import type { WalkStore } from "./store.ts";
 
 /** U-1, J-2: recomputes the digital thread of every unit and job from the emitted events. */
 export class DigitalThreadChecker {
   private readonly registry: Registry;
-  private readonly chain: ThreadChain;
+  private chain: ThreadChain;
   private readonly threads = new Map<string, Thread>();
 
   constructor(registry: Registry, chain: ThreadChain) {
@@ -26,6 +27,8 @@ export class DigitalThreadChecker {
 
   /** Call once per block, in order. Reports stored digital threads that differ from the recomputed ones. */
   observe(block: Block, store: WalkStore): readonly string[] {
+    const { chainId } = this.chain;
+    this.chain = { chainId, secret: secretAt(chainId, store, block.height) };
     for (const entry of entriesOf([block])) {
       const { event } = entry;
       this.add(event["unit"], entry);

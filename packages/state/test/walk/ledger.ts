@@ -11,9 +11,10 @@ import { entrySalt } from "../../src/merkle/entry-hasher.ts";
 import { StateTree } from "../../src/merkle/tree.ts";
 import { TreeCommitment } from "../../src/store/commitment.ts";
 import { referenceCertificates } from "../support/certificates.ts";
-import { genesisBytesOf, genesisName, SECRET } from "../support/genesis.ts";
+import { genesisBytesOf, genesisName, LATER_SECRETS, SECRET } from "../support/genesis.ts";
 import { digestOf } from "../support/parties.ts";
 import type { Change } from "./lifecycles.ts";
+import { secretAt } from "./secrets.ts";
 import { WalkStore } from "./store.ts";
 
 export interface LedgerSettings {
@@ -66,7 +67,7 @@ export class WalkLedger {
   constructor(settings: LedgerSettings) {
     const { chainId, writes, time } = cachedInitialState(settings.genesis);
     this.settings = settings;
-    this.chain = { ...PORTS, chainId, secret: SECRET };
+    this.chain = { ...PORTS, chainId, secret: SECRET, laterSecrets: LATER_SECRETS };
     this.envelope = envelopeSchema(settings.registry);
     this.store.write(writes);
     this.commitment.update(writes);
@@ -130,10 +131,11 @@ export class WalkLedger {
   /** T-3: the state root, computed by building a new tree from all stored entries. */
   freshRoot(): StateRoot {
     const changes = new ChangeList();
+    const keying = { hasher: nativeHasher, secret: secretAt(this.chain.chainId, this.store, this.height) };
     for (const { key, value } of this.store.allEntries())
       changes.put(
         keyHashOf(nativeHasher, key),
-        valueHashOf(nativeHasher, entrySalt(this.chain, key, value), value),
+        valueHashOf(nativeHasher, entrySalt(keying, key, value), value),
       );
     return StateTree.fromLeaves(nativeHasher, changes).root;
   }

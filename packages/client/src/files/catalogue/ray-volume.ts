@@ -33,7 +33,7 @@ function gridOf(mesh: Mesh, axis: number) {
 }
 
 /** Undefined if it would exceed a limit. */
-function castRays(mesh: Mesh, axis: number, offsets: Float64Array): Rays | undefined {
+function castRays(mesh: Mesh, axis: number, offsets: readonly number[]): Rays | undefined {
   const [u, v] = [gridOf(mesh, (axis + 1) % 3), gridOf(mesh, (axis + 2) % 3)];
   const crossings = Array.from({ length: RAYS_PER_SIDE ** 2 }, (): Crossing[] => []);
   let [tests, found] = [0, 0];

@@ -71,7 +71,7 @@ async function rebuild(
   { snapshot, onProgress }: RepairOptions,
 ): Promise<RepairResult> {
   const genesis = readGenesis(paths.genesis);
-  const chain = { genesis: genesis.bytes, secret: readSecretFile(paths.secret, genesis) };
+  const chain = { genesis: genesis.bytes, ...readSecretFile(paths.secret, genesis) };
   // The damage may include the record that marks past values as kept, so the setting counts too.
   const keepsHistory =
     old.keepsHistory || readConfig({ path: paths.config, flags: {}, env: {} })["storage.history"];

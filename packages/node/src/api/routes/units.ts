@@ -11,7 +11,7 @@ export const UNIT_ROUTES: readonly Route[] = [
     // A cursor counts the events already returned, so the last one has index `index - 1`.
     const after = cursor && { height: cursor.height, index: Math.max(0, cursor.index - 1) };
     const found = await chain.thread(unit, after, query.limit + 1);
-    const items = found.slice(0, query.limit).map((it) => toThreadItem(salts, viewer, it));
+    const items = found.slice(0, query.limit).map((it) => toThreadItem(salts, chain.view, viewer, it));
     const next = found.length > query.limit ? items.at(-1)?.cursor : undefined;
     return { unit, items, next };
   }),

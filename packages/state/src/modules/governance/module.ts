@@ -6,6 +6,7 @@ import {
   depositEvidence,
   joiningEnds,
   rotateValidatorKey,
+  setNextSecret,
   setRecoveryKey,
   submitEvidence,
 } from "./validators.ts";
@@ -20,6 +21,7 @@ export const governanceModule = {
     "validator.ready": declareValidatorReady,
     "validator.rotate": rotateValidatorKey,
     "validator.setRecoveryKey": setRecoveryKey,
+    "validator.setNextSecret": setNextSecret,
     "evidence.deposit": depositEvidence,
     "evidence.submit": submitEvidence,
   },

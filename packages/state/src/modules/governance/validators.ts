@@ -11,6 +11,7 @@ import {
   binary,
   DAY,
   type Duration,
+  digestSchema,
   Epoch,
   equalBytes,
   Height,
@@ -25,6 +26,7 @@ import {
 import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, chainDigest, DEFAULT_VIA, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { SECRET_ROTATIONS_MAX, secretRotations, wasSecretUsed } from "../../engine/secret-rotation.ts";
 import {
   admitValidator,
   type Member,
@@ -39,6 +41,7 @@ import {
 import { choice } from "../../records/fields.ts";
 import { deposits } from "../../records/governance.ts";
 import { acct, hasRole, participants, publicKey } from "../../records/identity.ts";
+import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
 import { claimKey } from "../identity/key-registry.ts";
 import {
@@ -233,6 +236,34 @@ export const setRecoveryKey = operation({
       formerRecoveryKey: undefined,
     });
     ctx.emit(recoveryKeySet, { key, participant: record.participant, recoveryKey });
+  },
+});
+
+const nextSecretSet = event(
+  "validator.nextSecretSet",
+  1016,
+  { ...validatorFields, digest: digestSchema },
+  "public",
+);
+
+export const setNextSecret = operation({
+  name: "validator.setNextSecret",
+  number: 1013,
+  fields: { digest: digestSchema },
+  who: "A validator key",
+  description:
+    "Announce that this validator's node holds a new ledger secret. The secret changes after the block in which all validators, except suspended ones, have announced the same digest. A node sends the operation by itself.",
+  events: [nextSecretSet],
+  alwaysAllowed: true,
+  by: ["validator"],
+  run(ctx, { digest }) {
+    const { sender: key } = ctx;
+    const record = ctx.require(validators, key);
+    // L-59: a former operator knows the earlier secrets.
+    check(!wasSecretUsed(ctx, digest), "DUPLICATE");
+    check((ctx.get(secretRotations, SINGLETON_KEY)?.length ?? 0) < SECRET_ROTATIONS_MAX, "OVERFLOW");
+    ctx.put(validators, key, { ...record, nextSecret: digest });
+    ctx.emit(nextSecretSet, { key, participant: record.participant, digest });
   },
 });
 

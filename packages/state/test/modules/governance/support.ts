@@ -14,6 +14,7 @@ import {
   View,
 } from "@touchmark/core";
 import type { Receipt } from "../../../src/engine/receipt.ts";
+import { laterSecretDigest } from "../../../src/engine/secret-rotation.ts";
 import { readValidatorSet, validators } from "../../../src/engine/validators.ts";
 import {
   batchDigest,
@@ -24,7 +25,7 @@ import {
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type Action, type Proposal, proposals } from "../../../src/records/governance.ts";
 import { endorsementDigest } from "../../support/certificates.ts";
-import { genesisBodyOf } from "../../support/genesis.ts";
+import { genesisBodyOf, LATER_SECRETS } from "../../support/genesis.ts";
 import { codeOf, type Ledger } from "../../support/ledger.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 
@@ -176,4 +177,9 @@ export function doubleVote(
 export function recoveryKeyOp(ledger: Ledger, by: string, recoveryKey: Uint8Array) {
   const endorsement = signerOf(by).sign(endorsementDigest(ledger.chain.chainId, recoveryKey));
   return { kind: "validator.setRecoveryKey", recoveryKey, endorsement } as const;
+}
+
+export function nextSecretOp(ledger: Ledger, index: number) {
+  const digest = laterSecretDigest(ledger.chain, must(LATER_SECRETS[index], "a later secret"));
+  return { kind: "validator.setNextSecret", digest } as const;
 }

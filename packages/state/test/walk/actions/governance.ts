@@ -13,6 +13,8 @@ import {
   toTxid,
   View,
 } from "@touchmark/core";
+import { isSameId } from "../../../src/engine/checks.ts";
+import { laterSecretDigest, wasSecretUsed } from "../../../src/engine/secret-rotation.ts";
 import { readValidatorSet } from "../../../src/engine/validators.ts";
 import {
   batchDigest,
@@ -30,6 +32,7 @@ import {
 } from "../../../src/records/governance.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { endorsementDigest } from "../../support/certificates.ts";
+import { LATER_SECRETS } from "../../support/genesis.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawProposalAction, members } from "./proposal-actions.ts";
@@ -128,6 +131,15 @@ function setRecoveryKey(world: World): WalkAction {
   return { sender: key, op: { kind: "validator.setRecoveryKey", recoveryKey, endorsement } };
 }
 
+/** Most announcements agree, so that walks include rotations. */
+function setNextSecret(world: World): WalkAction {
+  const digests = LATER_SECRETS.map((it) => laterSecretDigest(world.chain, it));
+  const unused = digests.find((it) => !wasSecretUsed(world.store.view, it));
+  const digest = unused !== undefined && world.prng.chance(0.9) ? unused : world.pick(digests);
+  const { key } = members(world).find((it) => !isSameId(it.nextSecret, digest)) ?? world.pick(members(world));
+  return { sender: key, op: { kind: "validator.setNextSecret", digest } };
+}
+
 function signedBatch(world: World, lane: Uint8Array, seq: number, isInvalid: boolean): SignedBatch {
   const head = world.now;
   const timestamps = isInvalid ? [2n, 1n] : [1n, 2n];
@@ -210,6 +222,7 @@ export const governanceActions: ActionTable<keyof (typeof governanceModule)["ope
   "validator.ready": [5, declareReady],
   "validator.rotate": [1, rotateValidator],
   "validator.setRecoveryKey": [1, setRecoveryKey],
+  "validator.setNextSecret": [2, setNextSecret],
   "evidence.deposit": [1, depositEvidence],
   "evidence.submit": [0.7, submitEvidence],
 };

@@ -116,6 +116,7 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "validator.ready",
   "validator.rotate",
   "validator.setRecoveryKey",
+  "validator.setNextSecret",
   ...["anchor", "withdraw", "payOut", "receive", "acknowledge", "refund"].map((it) => `channel.${it}`),
   ...["close", "requestClose", "reportFork", "confirmClosure", "settle"].map((it) => `channel.${it}`),
 ]);
