@@ -8,6 +8,8 @@ import {
   type Named,
   OPS_MAX,
   type Operation,
+  STORAGE_LIMIT_MIB_MAX,
+  storageLimits,
 } from "@touchmark/state";
 import { idIn, quantity } from "../../../packages/state/test/modules/certification/world.ts";
 import { RecallFixture } from "../../../packages/state/test/modules/recalls/recall-fixture.ts";
@@ -76,6 +78,9 @@ export class RecallWorld {
     });
     this.fixture = new RecallFixture({ registry: createRegistry(modules) });
     const { fixture, prng } = this;
+    // L-55: the largest world is made in less than a day.
+    const limits = { dailyBudgetMiB: STORAGE_LIMIT_MIB_MAX, stateQuotaMiB: STORAGE_LIMIT_MIB_MAX };
+    fixture.ledger.plant(storageLimits, fixture.ledger.id("Mia"), limits);
     fixture.plantVersion({
       price: Amount.of(0),
       table: [{ version: fixture.version, amount: Amount.of(0) }],

@@ -381,9 +381,7 @@ test("L-59 a digital thread verifies across a rotation of the ledger secret", as
   const threadOf = ({ api, light } = connect(url)) => readThread(api, light, parseId("unit", hinge(0).unit));
   const before = await threadOf();
   await devnet.stop();
-  expect(await user.run("node", "secret", "rotate", "--home", join(home, "node-0"))).toMatchObject({
-    code: EXIT.ok,
-  });
+  await devnet.run(`node secret rotate --home ${join(home, "node-0")}`);
   await devnet.start();
   const rotations = async () => (await connect(url).light.read(secretRotations, SINGLETON_KEY)).value;
   await vi.waitUntil(rotations, { timeout: 120_000, interval: 200 });

@@ -368,7 +368,9 @@ export class TouchmarkNode {
       fault: (from, fault) => this.peerManager?.fault(from, fault),
       isCutOff: () => this.networkHeight === undefined,
       onBecameMember: () => this.restart("this node's key is now a validator key; restarting"),
+      // The mempool drops a transaction that is submitted before the replica runs.
       isCaughtUp: () =>
+        loop.isRunning &&
         this.finalHeights.latest >=
         (loop.peerHeights.networkHeight(loop.committees.current) ?? Number.POSITIVE_INFINITY),
       submit: (bytes) => void mempool.submit([bytes]),

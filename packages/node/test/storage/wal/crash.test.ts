@@ -66,13 +66,14 @@ async function explore(seed: number, restartShare: number, skipsSync?: Simulated
   return seen;
 }
 
-test("N-381, N-382, N-384, N-385 a crash at any write boundary, even in recovery, loses no acknowledged vote or body", async () => {
-  const seen = new Set<string>();
-  for (let seed = 0; seed < sampleSize({ quick: 1, full: 30 }); seed++)
-    for (const it of await explore(seed, sampleSize({ quick: 5, full: 100 }) / 100)) seen.add(it);
-  const files = ["rename", "remove"].flatMap((it) => [`${it} N.segment`, `${it} N.chunks`]);
-  expect([...seen]).toEqual(expect.arrayContaining([...files, "write N.segment", "torn tail"]));
-});
+test.each(Array.from({ length: sampleSize({ quick: 1, full: 30 }) }, (_, seed) => seed))(
+  "N-381, N-382, N-384, N-385 a crash at any write boundary, even in recovery, loses no acknowledged vote or body (seed %i)",
+  async (seed) => {
+    const seen = await explore(seed, sampleSize({ quick: 5, full: 300 }) / 100);
+    const files = ["rename", "remove"].flatMap((it) => [`${it} N.segment`, `${it} N.chunks`]);
+    expect([...seen]).toEqual(expect.arrayContaining([...files, "write N.segment", "torn tail"]));
+  },
+);
 
 const PLANTED: Readonly<Record<string, SimulatedDisk["skipsSync"]>> = {
   "a commit": (kind) => kind === "write-through",
