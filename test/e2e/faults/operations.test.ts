@@ -46,7 +46,15 @@ test("a backup taken under load verifies, and its restored home follows the chai
     `DESTINATION_EXISTS: The destination already exists: ${backup}. Choose a new path.`,
   );
   const decryption = ["--identity", identity, "--sha256", sha256];
-  await network.run("restore", "--home", restored, "--backup", backup, ...decryption, "--insecure-plain-keys");
+  await network.run(
+    "restore",
+    "--home",
+    restored,
+    "--backup",
+    backup,
+    ...decryption,
+    "--insecure-plain-keys",
+  );
   for (const it of [backup, join(restored, "config", "ledger.secret")])
     expect(statSync(it).mode & 0o777).toBe(0o600);
   const keysOf = (it: string) => readFileSync(join(it, "config", "validator_key.encryption.txt"), "utf8");

@@ -9,12 +9,12 @@ import {
 } from "@touchmark/tasks/governance";
 import { command, KEY_FLAG } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
+import { SECRET_ROTATED } from "../session/rotated-secret.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson, writeJson } from "../terminal/files.ts";
 import { collect } from "../terminal/flags.ts";
 import { OperatorDirectory } from "./operator-directory.ts";
 import { fileStemOf } from "./request.ts";
-import { SECRET_ROTATED } from "./rotated-secret.ts";
 
 interface InviteFlags {
   readonly peer?: readonly string[];

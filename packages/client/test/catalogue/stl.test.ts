@@ -139,7 +139,7 @@ test("inverted columns that the rays miss one at a time cannot hide together", a
     const { geometry } = await read("box.stl", binaryStl([...base, ...columns.flat()]));
     return (geometry?.volume ?? 0) < 128 * 128 * 30 - 7.4 * columns.length;
   };
-  const missed = [];
+  const missed: (typeof base)[] = [];
   for (let at = 0; at < 32; at++) {
     const column = block(INVERTED, 0.5, at, 31);
     if (await isHidden([column])) missed.push(column);

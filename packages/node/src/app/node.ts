@@ -372,7 +372,7 @@ export class TouchmarkNode {
       isCaughtUp: () =>
         loop.isRunning &&
         this.finalHeights.latest >=
-        (loop.peerHeights.networkHeight(loop.committees.current) ?? Number.POSITIVE_INFINITY),
+          (loop.peerHeights.networkHeight(loop.committees.current) ?? Number.POSITIVE_INFINITY),
       submit: (bytes) => void mempool.submit([bytes]),
       log: (message) => this.log.info(message),
     });

@@ -47,7 +47,13 @@ async function newRecipient() {
   return {
     identity,
     write: ["--recipient", recipientToText(publicKey)],
-    read: (backup: string) => ["--identity", identity, "--sha256", hash("sha256", readFileSync(backup)), PLAIN],
+    read: (backup: string) => [
+      "--identity",
+      identity,
+      "--sha256",
+      hash("sha256", readFileSync(backup)),
+      PLAIN,
+    ],
   };
 }
 

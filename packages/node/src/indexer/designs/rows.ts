@@ -19,9 +19,10 @@ export const DESIGN_ROWS: readonly RowRule[] = [
     parties: { offer: state.get(designOffers, id)?.to },
   })),
   rowRule("vers", designVersions, ({ design, seq, metaDigest, status }, { state, id, text }) => {
+    const related = [{ kind: "dsgn", id: design }] as const;
     // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
     if (status === "UNLISTED")
-      return { version: id, details: markRows(state, { kind: "version", id }, text) };
+      return { version: id, details: markRows(state, { kind: "version", id }, text), related };
     const contest = state.get(contests, id);
     const isAvailable = status === "LIVE" || contest?.wasLive === true;
     const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };
@@ -42,7 +43,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
           qty,
         })),
       },
-      related: [{ kind: "dsgn", id: design }],
+      related,
     };
   }),
   rowRule("kit", kits, ({ version }) => ({ version })),
