@@ -370,11 +370,16 @@ function initNode(
     const address = addresses[i] ?? peerAddressOf("127.0.0.1", portBase + PORT_STRIDE * i + 1);
     return i === index ? [] : ["--peer", `${key}@${address}`];
   });
+  const current = join(nodeHome({ directory }, 0), "config", "ledger.secret");
   const args = [
     "init",
     ...["--home", nodeHome({ directory }, index)],
     ...["--genesis", join(directory, "genesis.json")],
-    ...["--ledger-secret", join(directory, SECRET_FILE)],
+    // L-59: a follower can be added after a rotation.
+    ...[
+      "--ledger-secret",
+      index === FOLLOWER && existsSync(current) ? current : join(directory, SECRET_FILE),
+    ],
     ...["--validator-key", join(directory, "validators", `${index}.json`)],
     ...["--port-base", `${ownPortBase}`],
     ...["--api-access", access],

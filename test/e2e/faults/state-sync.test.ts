@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { op } from "@touchmark/client";
 import { LightClient, proveReceipt, trustGenesis } from "@touchmark/client/light";
@@ -66,7 +67,7 @@ test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and
   await cluster.startNodes([running]);
   const [old, recent] = [cluster.payment(0, 1, 1), cluster.payment(0, 1, 2)];
   await cluster.pay(running, old);
-  await network.run("secret", "rotate", "--home", network.homeOf(0));
+  const { digest } = JSON.parse(await network.run("secret", "rotate", "--json", "--home", network.homeOf(0)));
   await network.kill(0, "SIGTERM");
   await cluster.startNodes([0], ...SERVES_FOLLOWERS);
   await cluster.until("the rotation", async () => {
@@ -82,11 +83,15 @@ test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and
   expect(network.historyOf(late)).not.toContain('"banned"');
 
   const file = join(network.homeOf(0), "config", "ledger.secret");
-  for (const node of [running, late])
-    await network.run("secret", "install", file, "--home", network.homeOf(node));
+  await network.run("secret", "install", file, "--home", network.homeOf(running));
+  const pipe = ["secret", "install", "-", "--home", network.homeOf(late)];
+  // The writer is slow, like `age` when it asks for a passphrase.
+  execFileSync("sh", ["-c", '(sleep 2; cat "$0") | "$@"', file, process.execPath, network.main, ...pipe]);
   await Promise.all([cluster.startNodes([running]), cluster.startNodes([late], ...NOT_ARCHIVE)]);
   await cluster.pay(0, recent);
   await cluster.expectAtHead([running, late]);
+  const doctor = await network.run("doctor", "--verbose", "--home", network.homeOf(running)).catch(String);
+  expect(doctor).toContain(`The ledger secret ${digest} is in force`);
   const api = cluster.api(running);
   const light = new LightClient(api, trustGenesis(network.genesis.json));
   for (const { txid } of [old, recent])

@@ -205,6 +205,8 @@ const overviewValidator = tuple({
   status: text(1, 16),
   isInSet: boolean,
   hasRecoveryKey: boolean,
+  /** L-59: the digest of the ledger secret that it has announced. */
+  nextSecret: optional(digestSchema),
   /** Absent unless the caller may read /v1/clocks. */
   health: optional(validatorHealth),
 });
@@ -221,7 +223,13 @@ export const overviewResponse = tuple({
   consensus: optional(tuple({ view: View.schema, leader: publicKey })),
   /** The number of transactions that this node holds until they are in a block. */
   mempool: countSchema,
-  ledger: tuple({ active: ledgerVersion, scheduled: activations, supported: ledgerVersion }),
+  ledger: tuple({
+    active: ledgerVersion,
+    scheduled: activations,
+    supported: ledgerVersion,
+    /** L-59: the latest rotation of the ledger secret. */
+    secret: optional(tuple({ digest: digestSchema, from: Height.schema })),
+  }),
   /** The last five minutes. */
   activity: activityResponse,
   validators: list(overviewValidator, 0, MEMBERS_MAX),

@@ -5,6 +5,7 @@ import {
   participants,
   SINGLETON_KEY,
   SUPPORTED_VERSION,
+  secretRotations,
   validatorSet,
   validators,
 } from "@touchmark/state";
@@ -49,6 +50,7 @@ export async function overviewOf(service: Service, isOperator: boolean): Promise
       status: record.status,
       isInSet: set.current.some((it) => equalBytes(it, key)),
       hasRecoveryKey: record.recovery !== undefined,
+      nextSecret: record.nextSecret,
       health: isOperator ? members.find((it) => equalBytes(it.key, key))?.health : undefined,
     };
     return [item];
@@ -57,7 +59,11 @@ export async function overviewOf(service: Service, isOperator: boolean): Promise
     ...network,
     status: statusOf(service, status),
     networkHeight: status.networkHeight,
-    ledger: { ...chain.versions, supported: SUPPORTED_VERSION },
+    ledger: {
+      ...chain.versions,
+      supported: SUPPORTED_VERSION,
+      secret: view.get(secretRotations, SINGLETON_KEY)?.at(-1),
+    },
     activity: finality.activity.report("5m"),
     validators: items,
   };

@@ -1,4 +1,5 @@
 /** N-598: The commands that add ledger secrets to a home. The node announces the newest one when it next starts. */
+import { text } from "node:stream/consumers";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { bytesToHex } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
@@ -41,24 +42,22 @@ function rotate(run: Run): void {
     `Added a new ledger secret to ${file}. Its digest is ${digest}.`,
     `1. ${RESTART}`,
     "2. Send the file, encrypted, to the operator of every validator and follower. Each runs `touchmark node secret install`.",
-    "The secret changes when every validator has it. `touchmark chain validators` shows the progress.",
+    "The secret changes when every validator has it. `touchmark doctor` shows the progress.",
   ];
   run.print({ file, digest }, lines.join("\n"));
 }
 
-function install(run: Run, from: string): void {
+async function install(run: Run, from: string): Promise<void> {
   const { file, genesis, add, digestOf } = openSecretFile(run);
-  const [source, name] = from === "-" ? [0, "standard input"] : [from, from];
-  const { laterSecrets } = parseSecrets(readSecretText(source, name), genesis, name);
-  const newest = laterSecrets.at(-1);
-  if (newest === undefined)
-    run.usageError(
-      `${name} has only the first secret. Use the file of a node that ran \`touchmark node secret rotate\`.`,
-    );
-  const isChanged = add(laterSecrets);
-  const digest = digestOf(newest);
-  const outcome = isChanged ? RESTART : "Nothing was changed.";
-  run.print({ file, digest, isChanged }, `The newest secret in ${file} has the digest ${digest}. ${outcome}`);
+  const [name, content] =
+    from === "-" ? ["standard input", await text(process.stdin)] : [from, readSecretText(from)];
+  const newest = add(parseSecrets(content, genesis, name).laterSecrets).at(-1);
+  const digest = newest && digestOf(newest);
+  const outcome =
+    digest === undefined
+      ? `Nothing was changed, because ${file} already has every secret in ${name}.`
+      : `Added the ledger secret with the digest ${digest} to ${file}. ${RESTART}`;
+  run.print({ file, digest }, outcome);
 }
 
 export function addSecretCommands(run: Run, program: Command): void {

@@ -1,6 +1,6 @@
 /** N-145: The file that holds a chain's ledger secrets. N-149: No error message quotes its contents. */
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { concatBytes, equalBytes } from "@touchmark/core";
+import { equalBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
   type GenesisBody,
@@ -35,25 +35,33 @@ export function readSecretFile(path: string, genesis: SecretGenesis): LedgerSecr
     return NO_SECRETS;
   }
   if (!exists) throw new NodeError("SECRET_MISSING", { at: path });
-  return parseSecrets(readSecretText(path, path), genesis, path);
+  return parseSecrets(readSecretText(path), genesis, path);
 }
 
 export function parseSecrets(text: string, genesis: SecretGenesis, at: string): LedgerSecrets {
+  const wrong = (detail: string) => new NodeError("SECRET_WRONG", { at, detail });
   const [secret, ...laterSecrets] = ledgerSecretsFromText(text);
-  if (secret !== undefined && isSecretOf(nativeHasher, genesis, secret)) return { secret, laterSecrets };
-  const detail =
-    secret === undefined
-      ? "expected 64 hex digits on each line"
-      : "it does not match the digest in the genesis";
-  throw new NodeError("SECRET_WRONG", { at, detail });
+  if (secret === undefined) throw wrong("expected 64 hex digits on each line");
+  if (!isSecretOf(nativeHasher, genesis, secret)) throw wrong("it does not match the digest in the genesis");
+  // A former operator knows both.
+  if (includes(laterSecrets, secret) || includes(laterSecrets, ZERO_SECRET))
+    throw wrong("a later line repeats the first secret, or has only zeros");
+  return { secret, laterSecrets };
 }
 
-/** `source` is a path or a file descriptor. */
-export function readSecretText(source: string | number, at: string): string {
+function includes(secrets: readonly LedgerSecret[], secret: LedgerSecret): boolean {
+  return secrets.some((it) => equalBytes(it, secret));
+}
+
+export function readSecretText(path: string): string {
   try {
-    return readFileSync(source, "utf8");
+    return readFileSync(path, "utf8");
   } catch (cause) {
-    throw new NodeError("HOME_IO", { at, cause });
+    // N-149: the secret itself may have been passed instead of a path.
+    throw new NodeError("HOME_IO", {
+      at: ledgerSecretsFromText(path).length > 0 ? "the secret file" : path,
+      cause,
+    });
   }
 }
 
@@ -64,15 +72,18 @@ export function writeSecretFile(path: string, { secret, laterSecrets }: LedgerSe
 }
 
 /**
- * N-598: Puts `added` at the end of the file, and returns whether that changed it. No secret is removed, because
- * one that this node has announced can still come into force.
+ * N-598: Appends the secrets that the file lacks, and returns them. No secret is removed, because one that this
+ * node has announced can still come into force.
  */
-export function addSecrets(path: string, genesis: SecretGenesis, added: readonly LedgerSecret[]): boolean {
-  const { secret, laterSecrets: before } = readSecretFile(path, genesis);
-  const laterSecrets = [...before.filter((it) => !added.some((other) => equalBytes(it, other))), ...added];
-  if (equalBytes(concatBytes(...before), concatBytes(...laterSecrets))) return false;
-  writeSecretFile(path, { secret, laterSecrets });
-  return true;
+export function addSecrets(
+  path: string,
+  genesis: SecretGenesis,
+  offered: readonly LedgerSecret[],
+): readonly LedgerSecret[] {
+  const { secret, laterSecrets } = readSecretFile(path, genesis);
+  const added = offered.filter((it) => !includes(laterSecrets, it));
+  if (added.length > 0) writeSecretFile(path, { secret, laterSecrets: [...laterSecrets, ...added] });
+  return added;
 }
 
 export function requireOwnerOnly(path: string): void {

@@ -19,6 +19,7 @@ import {
   checkVersions,
 } from "./network-checks.ts";
 import { checkPorts } from "./port-check.ts";
+import { checkSecret } from "./secret-check.ts";
 import { checkSigner } from "./signer-check.ts";
 import { type Check, examine, type Sources, type Subject } from "./subject.ts";
 import { checkTls } from "./tls-check.ts";
@@ -33,6 +34,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   clock: checkClock,
   lag: checkLag,
   versions: checkVersions,
+  secret: checkSecret,
   disk: checkDisk,
   fsync: checkFsync,
   tls: checkTls,

@@ -113,3 +113,29 @@ test("N-148 members mode rejects a setting that admits unlisted followers", asyn
     failure(/^CONFIG_INVALID: .*p2p.allowed-followers/),
   );
 });
+
+test("N-598 rotate and install only append secrets, and refuse ones that a former operator knows", async () => {
+  const { secretFile, paths, init } = prepare({ secret: SECRET });
+  await init("--ledger-secret", secretFile);
+  const secret = (...args: readonly string[]) => run("secret", ...args, "--home", paths.home);
+  const [first, other] = [ledgerSecretToText(SECRET), ledgerSecretToText(newLedgerSecret())];
+  const install = (text: string) => {
+    writeFileSync(secretFile, text);
+    return secret("install", secretFile);
+  };
+  const { out } = await secret("rotate");
+  const rotated = readFileSync(paths.secret, "utf8");
+  expect([rotated.startsWith(first), out.includes(rotated.slice(first.length).trim())]).toEqual([
+    true,
+    false,
+  ]);
+  expect((await install(first + other)).out).toContain("Added the ledger secret");
+  expect((await install(rotated)).out).toContain("Nothing was changed");
+  for (const text of [other, first + first, first + "0".repeat(64), `${first}12`])
+    expect(await install(text)).toEqual(failure(/^SECRET_WRONG/));
+  expect((await secret("install", other.trim())).err).not.toContain(other.trim());
+  expect([readFileSync(paths.secret, "utf8"), statSync(paths.secret).mode & 0o777]).toEqual([
+    rotated + other,
+    0o600,
+  ]);
+});

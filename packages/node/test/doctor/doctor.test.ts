@@ -12,7 +12,15 @@ import { join } from "node:path";
 import type { Overview, OverviewValidator } from "@touchmark/api";
 import { buildGenesis } from "@touchmark/client";
 import { findNodeHome } from "@touchmark/client/native";
-import { Duration, Height, MILLISECOND, Nanos, SECOND, secretKeyFromSeed } from "@touchmark/core";
+import {
+  Duration,
+  Height,
+  MILLISECOND,
+  Nanos,
+  SECOND,
+  secretKeyFromSeed,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { listenOnAdminSocket } from "../../src/admin/admin-server.ts";
@@ -245,6 +253,14 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
   ["lag", "the network is far ahead", nodeWith([], { networkHeight: Height.of(500) }), ["NODE_BEHIND"]],
   ["lag", "the latest block is old", nodeWith([], { time: Nanos.of(600n * SECOND) }), ["CHAIN_STALLED"]],
   ["lag", "no height is known", nodeWith([], { networkHeight: undefined }), ["LAG_UNKNOWN"]],
+  [
+    "secret",
+    "this node lacks the secret in force",
+    nodeWith([], {
+      ledger: { active: 1, supported: 1, scheduled: [], secret: { digest: ZERO_DIGEST, from: Height.of(5) } },
+    }),
+    ["SECRET_OUTDATED"],
+  ],
   ["versions", "one validator claims a newer release", nodeWith([{ release: "99.0.0" }]), ["ok"]],
   [
     "versions",
@@ -255,7 +271,7 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
   [
     "versions",
     "an unsupported version is scheduled",
-    nodeWith([], { ledger: { active: 1, supported: 1, scheduled } }),
+    nodeWith([], { ledger: { active: 1, supported: 1, scheduled, secret: undefined } }),
     ["UPGRADE_REQUIRED", "PEER_UPGRADE_REQUIRED"],
   ],
 ])("the %s check when %s", async ([check, , node, expected]) => {

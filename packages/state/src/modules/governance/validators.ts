@@ -26,7 +26,12 @@ import {
 import { includesId, isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, chainDigest, DEFAULT_VIA, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { SECRET_ROTATIONS_MAX, secretRotations, wasSecretUsed } from "../../engine/secret-rotation.ts";
+import {
+  laterSecretDigest,
+  SECRET_ROTATIONS_MAX,
+  secretRotations,
+  wasSecretUsed,
+} from "../../engine/secret-rotation.ts";
 import {
   admitValidator,
   type Member,
@@ -38,6 +43,7 @@ import {
   suspendValidator,
   validators,
 } from "../../engine/validators.ts";
+import { ZERO_SECRET } from "../../merkle/ledger-secret.ts";
 import { choice } from "../../records/fields.ts";
 import { deposits } from "../../records/governance.ts";
 import { acct, hasRole, participants, publicKey } from "../../records/identity.ts";
@@ -257,10 +263,14 @@ export const setNextSecret = operation({
   alwaysAllowed: true,
   by: ["validator"],
   run(ctx, { digest }) {
-    const { sender: key } = ctx;
+    const { sender: key, chain } = ctx;
     const record = ctx.require(validators, key);
-    // L-59: a former operator knows the earlier secrets.
-    check(!wasSecretUsed(ctx, digest), "DUPLICATE");
+    check(!equalBytes(chain.secret, ZERO_SECRET), "WRONG_STATUS", { reason: "a public chain has no secret" });
+    // L-59: a former operator knows all of these.
+    const isKnown = [chain.secret, ZERO_SECRET].some((it) =>
+      equalBytes(laterSecretDigest(chain, it), digest),
+    );
+    check(!isKnown && !wasSecretUsed(ctx, digest), "DUPLICATE");
     check((ctx.get(secretRotations, SINGLETON_KEY)?.length ?? 0) < SECRET_ROTATIONS_MAX, "OVERFLOW");
     ctx.put(validators, key, { ...record, nextSecret: digest });
     ctx.emit(nextSecretSet, { key, participant: record.participant, digest });

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { secretRotations } from "../../../src/engine/secret-rotation.ts";
+import { laterSecretDigest, secretRotations } from "../../../src/engine/secret-rotation.ts";
+import { ZERO_SECRET } from "../../../src/merkle/ledger-secret.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
@@ -76,4 +77,13 @@ test("L-59 a key that a recovery installs must announce the secret again", () =>
   ledger.newEpoch();
   announce(ledger, 0, CERT);
   expect(rotationsOf(ledger)).toBeUndefined();
+});
+
+test("L-59 a chain cannot rotate to its first secret or to the zero secret, and a public chain cannot rotate", () => {
+  const [ledger, publicLedger] = [new Ledger(), new Ledger({ secret: ZERO_SECRET })];
+  const codes = [ledger.chain.secret, ZERO_SECRET].map((it) =>
+    code(ledger, REG, { kind: "validator.setNextSecret", digest: laterSecretDigest(ledger.chain, it) }),
+  );
+  expect(codes).toEqual(["DUPLICATE", "DUPLICATE"]);
+  expect(code(publicLedger, REG, nextSecretOp(publicLedger, 0))).toBe("WRONG_STATUS");
 });
