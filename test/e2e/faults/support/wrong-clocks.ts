@@ -1,16 +1,18 @@
 import { MILLISECOND } from "@touchmark/core";
-import { expect } from "vitest";
+import { expect, vi } from "vitest";
 import { withClockShift } from "./clock-shift.ts";
 import type { FaultCluster } from "./fault-cluster.ts";
 
 export const [MINUTE_MS, HOUR_MS, TEN_YEARS_MS] = [60_000, 3_600_000, 3_650 * 86_400_000];
 /** S-7: `clockAheadMax`. */
 const SKEW_MAX_MS = 1_000;
+const STATUS_WAIT = { timeout: 120_000, interval: 100 };
 
 /** Pays through a node, and checks that the chain's time is not in the future afterwards. */
 async function payOnTime(cluster: FaultCluster, node: number): Promise<void> {
   await cluster.pay(node);
-  const { horizon = 0n } = await cluster.api(node).status();
+  // N-20: the API is briefly unavailable when a node continues with a corrected clock.
+  const { horizon = 0n } = await vi.waitFor(() => cluster.api(node).status(), STATUS_WAIT);
   expect(Number(horizon / MILLISECOND)).toBeLessThan(Date.now() + SKEW_MAX_MS);
 }
 
