@@ -37,7 +37,14 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
     ledger: { active: 1, scheduled: [], supported: 1, secret: undefined },
     activity: { step: Duration.of(5n * SECOND), items: [interval, { ...interval, transactions: 1 }] },
     validators: names.map((name, at) => ({
-      ...{ key: keyOf(at), name, status: "ACTIVE", isInSet: true, hasRecoveryKey: true, nextSecret: undefined },
+      ...{
+        key: keyOf(at),
+        name,
+        status: "ACTIVE",
+        isInSet: true,
+        hasRecoveryKey: true,
+        nextSecret: undefined,
+      },
       health: { isConnected: at < 2, release, supported: 1, ping },
     })),
   };

@@ -27,6 +27,7 @@ import {
 } from "../../support/forged-state.ts";
 import { ORGANISATIONS, type TestChannel } from "../../support/linked-chains.ts";
 import { type MemoryChain, nameOfKey, signerNamed, signingSet } from "../../support/memory-chain.ts";
+import { ensure } from "./ensure.ts";
 import type { World } from "./world.ts";
 
 /** A participant of every chain. */
@@ -83,11 +84,12 @@ export class Attacker {
     const destination = source === main ? supply.chain : main;
     const change = lateChange(source, destination.require(channelAnchors, supply.id).validators);
     if (change.finality.signers.length === 0) return;
-    const [what, attempt] = random.chance(0.6)
-      ? ["late set change", anchorChangesOp([change], supply.id)]
-      : ["renumbered block", anchorBlockOp(withCertificate(source, change.finality), supply.id)];
-    if (this.world.send(destination, SENDER, attempt) === "ok")
-      this.world.coverage.add(`a ${what} is accepted`);
+    const isAccepted = (attempt: Op) => this.world.send(destination, SENDER, attempt) === "ok";
+    if (random.chance(0.6)) {
+      ensure(!isAccepted(anchorChangesOp([change], supply.id)), "a late set change was accepted");
+      this.world.coverage.add("a late set change is refused");
+    } else if (isAccepted(anchorBlockOp(withCertificate(source, change.finality), supply.id)))
+      this.world.coverage.add("a renumbered block is accepted");
   }
 
   /** Signs a state in which a withdrawal exists, or a deposit has or has not arrived. */

@@ -40,7 +40,7 @@ export const RARE_COVERAGE: Readonly<Record<Mode, readonly string[]>> = {
     "channel channel.payOut ok",
     "a clock is skewed",
     "a delayed transaction succeeds",
-    "a late set change is accepted",
+    "a late set change is refused",
     "a renumbered block is accepted",
     "a member returns",
     "a removed member is paid out",
