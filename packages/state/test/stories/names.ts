@@ -125,7 +125,7 @@ export class Names {
         return this.possession(first, second, more, fail);
       case "endorsement":
         return recoveryKeyOp(this.ledger, first, keyOf(second)).endorsement;
-      case "secret":
+      case "laterSecret":
         return nextSecretOp(this.ledger, Number(first)).digest;
       case "consent": {
         const [requester, consenting] = [first, second].map((it) => this.participant(it, fail));
