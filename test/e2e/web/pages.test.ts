@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
-import { expect, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { sampleSize } from "../../support/sample-size.ts";
 import { checkLayout, seriousViolations, VIEWS } from "./support/accessibility.ts";
 import { openTab, settled, visit } from "./support/browser.ts";
@@ -17,7 +17,9 @@ const SAMPLE: typeof PAGES = {
   mia: ["/workshop", "/workshop/jobs"],
 };
 
-const pathOf = await demoPaths((await webDevnet()).actors);
+const { actors, servers } = await webDevnet();
+const pathOf = await demoPaths(actors);
+afterAll(() => servers.stop());
 
 test("the list of pages has every route of the app", () => {
   const listed = [...Object.values(PAGES), CHANNEL_PAGES].flatMap((paths) =>
@@ -43,6 +45,8 @@ async function checkCsvDownloads(page: Page, name: string): Promise<void> {
 test.each(Object.entries(sampleSize({ quick: SAMPLE, full: PAGES })))(
   "the pages of %j have no error, no serious axe violation and no sideways scrolling, and their lists download as CSV",
   async (name, patterns) => {
+    // The registrar's page lists the applications on its server.
+    if (name === "registrar") await servers.start();
     const page = await visit("/unknown", name);
     for (const [at, pattern] of patterns.entries()) {
       await readPage(page, await pathOf(pattern));
