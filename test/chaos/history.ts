@@ -22,7 +22,7 @@ export interface Intent {
   readonly txids: string[];
 }
 
-/** What a client was told about a transaction. Every outcome but `received` came with a proof. */
+/** The outcome of a transaction that a client received. Every outcome but `received` came with a proof. */
 export interface Acknowledgement {
   readonly chain: ChainName;
   readonly txid: string;
