@@ -240,6 +240,22 @@ test("no altered, omitted or replayed response changes a verified digital thread
   expect(rejected).toBeGreaterThan(50);
 });
 
+test("L-59 a digital thread verifies across a rotation of the ledger secret", async () => {
+  const threadOf = ({ api, light } = connect(url)) => readThread(api, light, parseId("unit", hinge(0).unit));
+  const before = await threadOf();
+  await devnet.stop();
+  await devnet.run(`node secret rotate --home ${join(home, "node-0")}`);
+  await devnet.start();
+  const rotations = async () => (await connect(url).light.read(secretRotations, SINGLETON_KEY)).value;
+  await vi.waitUntil(rotations, { timeout: 120_000, interval: 200 });
+  expect((await prove(url, hinge(0))).code).toBe(EXIT.ok);
+  const { items } = await threadOf();
+  expect([items.slice(0, before.items.length), items.length > before.items.length]).toEqual([
+    before.items,
+    true,
+  ]);
+});
+
 test("no altered, omitted or replayed record changes a verified passport", async () => {
   const subject = { seal: parseId("seal", hinge(0).seal) };
   const honest = new Api({ url });
@@ -375,20 +391,4 @@ test("SE-4 one scan of the original reveals a clone that was proved with a highe
     code: EXIT.notGenuine,
     out: expect.stringMatching(/^SUSPECTED CLONE\n/),
   });
-});
-
-test("L-59 a digital thread verifies across a rotation of the ledger secret", async () => {
-  const threadOf = ({ api, light } = connect(url)) => readThread(api, light, parseId("unit", hinge(0).unit));
-  const before = await threadOf();
-  await devnet.stop();
-  await devnet.run(`node secret rotate --home ${join(home, "node-0")}`);
-  await devnet.start();
-  const rotations = async () => (await connect(url).light.read(secretRotations, SINGLETON_KEY)).value;
-  await vi.waitUntil(rotations, { timeout: 120_000, interval: 200 });
-  await prove(url, hinge(0));
-  const { items } = await threadOf();
-  expect([items.slice(0, before.items.length), items.length > before.items.length]).toEqual([
-    before.items,
-    true,
-  ]);
 });
