@@ -39,7 +39,6 @@ export { createRegistry, type Named, type Registry } from "./engine/registry.ts"
 export * from "./engine/salt.ts";
 export {
   laterSecretDigest,
-  rotationAt,
   type SecretHolder,
   saltSourceAt,
   secretRotations,

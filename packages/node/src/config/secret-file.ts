@@ -43,7 +43,7 @@ export function parseSecrets(text: string, genesis: SecretGenesis, at: string): 
   const [secret, ...laterSecrets] = ledgerSecretsFromText(text);
   if (secret === undefined) throw wrong("expected 64 hex digits on each line");
   if (!isSecretOf(nativeHasher, genesis, secret)) throw wrong("it does not match the digest in the genesis");
-  // A former operator knows both.
+  // A former operator knows the first secret, and anyone can guess the zero secret.
   if (includes(laterSecrets, secret) || includes(laterSecrets, ZERO_SECRET))
     throw wrong("a later line repeats the first secret, or has only zeros");
   return { secret, laterSecrets };

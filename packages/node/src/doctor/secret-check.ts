@@ -28,7 +28,7 @@ export const checkSecret = withNode(({ overview }, { paths }) => {
     const message = `The rotation to the ledger secret ${bytesToHex(next)} waits for ${late.join(", ")}.`;
     const advice = lacks(next)
       ? `This node lacks that secret. ${INSTALL}`
-      : "Each must install it and restart.";
+      : "Ask their operators to run `touchmark node secret install` and to restart their nodes.";
     findings.push(warning("SECRET_ROTATION_PENDING", message, fix(advice)));
   }
   const inForce =

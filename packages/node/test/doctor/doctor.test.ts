@@ -16,6 +16,7 @@ import {
   Duration,
   Height,
   MILLISECOND,
+  must,
   Nanos,
   SECOND,
   secretKeyFromSeed,
@@ -32,6 +33,7 @@ import { type Result, runChecks } from "../../src/doctor/doctor.ts";
 import { fix, ok, unknown, warning } from "../../src/doctor/finding.ts";
 import { Shell } from "../../src/doctor/shell.ts";
 import { examine, type RunningNode, type Subject } from "../../src/doctor/subject.ts";
+import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
 import { RELEASE } from "../../src/runtime/release.ts";
 import { issueCertificate } from "../api/http/certificate.ts";
 import { run } from "../config/run.ts";
@@ -278,4 +280,21 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
   const codes = await codesOf(check, node);
   // The host's own chrony may be unsynchronised.
   expect(codes.filter((it) => it !== "CLOCK_UNSYNCHRONISED")).toEqual(expected);
+});
+
+test("the peers check does not ask a restored node to connect to the key that it replaces", async () => {
+  const codesWith = (ownName: string) => {
+    const { overview, report, ...rest } = must(nodeWith([]).node, "a node");
+    const names = [ownName, "Acme", "Bolt", "Core"];
+    const validators = overview.validators.map((it, at) => ({ ...it, name: names[at], isInSet: at > 0 }));
+    const absentPeers = toValidatorKeys([signerOf(1).publicKey]).map((key) => ({
+      key,
+      addresses: [],
+      failure: undefined,
+    }));
+    return codesOf("peers", {
+      node: { ...rest, overview: { ...overview, validators }, report: { ...report, absentPeers } },
+    });
+  };
+  expect([await codesWith("Acme"), await codesWith("Echo")]).toEqual([["ok"], ["PEER_DISCONNECTED"]]);
 });

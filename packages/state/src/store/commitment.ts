@@ -24,10 +24,10 @@ export class TreeCommitment implements Commitment {
   private entries: EntryHasher;
   private readonly changes = new ChangeList();
 
-  constructor(keying: TreeKeying, tree: StateTree = new StateTree(keying.hasher)) {
+  constructor(keying: TreeKeying) {
     this.keying = keying;
     this.entries = new EntryHasher(keying);
-    this.tree = tree;
+    this.tree = new StateTree(keying.hasher);
   }
 
   get root(): Digest {
