@@ -1,5 +1,12 @@
 import type { BatchResponse } from "@touchmark/api";
-import { Api, ApiError, op, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
+import {
+  type Api,
+  ApiError,
+  op,
+  type SignedTransaction,
+  Submitter,
+  TransactionBuilder,
+} from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import {
   Amount,
@@ -14,14 +21,12 @@ import {
   toDigest,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { TestNetwork } from "../../test/support/network.ts";
-import { claimPorts } from "../../test/support/ports.ts";
+import { RAISED_BUDGET, TestNetwork } from "../../test/support/network.ts";
 import { drawSigner } from "../micro/signed.ts";
 import { FACTORY_PARTICIPANTS } from "./factory-participants.ts";
 
 /** The default number of validators. */
 export const NODES = 4;
-const PORTS_PER_NODE = 10;
 /** Enough accounts that none reaches its quota (L-9). */
 export const PARTIES = 64;
 const MINTED = 1_000_000;
@@ -75,21 +80,23 @@ export class Load {
   private machines: readonly Id<"mach">[] = [];
   private stopping: Promise<unknown> | undefined;
 
-  private constructor(network: TestNetwork, nodes: number) {
+  private constructor(network: TestNetwork) {
     this.network = network;
     const { chainId } = network.genesis;
     const validFor = Duration.of(240n * SECOND);
     this.builders = network.parties.map((signer) => new TransactionBuilder({ chainId, signer, validFor }));
-    this.apis = Array.from({ length: nodes }, (_, i) => new Api({ url: network.urlOf(i) }));
+    this.apis = network.apis;
   }
 
   static async start({ proxy, nodes = NODES }: { proxy?: NetworkProxy; nodes?: number } = {}): Promise<Load> {
-    const load = new Load(
-      new TestNetwork(nodes, PARTIES, await claimPorts(nodes * PORTS_PER_NODE), {
-        others: FACTORY_PARTICIPANTS,
-      }),
-      nodes,
-    );
+    const network = await TestNetwork.create({
+      validators: nodes,
+      parties: PARTIES,
+      others: FACTORY_PARTICIPANTS,
+      parameters: RAISED_BUDGET,
+      peerPortOffset: proxy?.port,
+    });
+    const load = new Load(network);
     try {
       await load.launch(proxy);
       return load;
@@ -102,10 +109,8 @@ export class Load {
   private async launch(proxy: NetworkProxy | undefined): Promise<void> {
     const { network } = this;
     for (const signal of INTERRUPTIONS) process.on(signal, this.interrupted);
-    await network.init(proxy?.port);
     await proxy?.open(network, this.apis.length);
-    for (let i = 0; i < this.apis.length; i++) network.start(i);
-    for (let i = 0; i < this.apis.length; i++) await network.healthy(i);
+    await network.startNodes(network.validators);
     await this.mint();
   }
 

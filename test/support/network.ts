@@ -1,39 +1,70 @@
+import { deepStrictEqual } from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { BlockResponse } from "@touchmark/api";
 import {
+  Api,
   type BuiltGenesis,
   buildGenesis,
   genesisParameter,
+  op,
   type PlannedParticipant,
+  type SignedTransaction,
+  Submitter,
+  TransactionBuilder,
 } from "@touchmark/client";
 import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { addEncryptionKey, encryptionKeyPathOf, readKeyFile, writeKeyFile } from "@touchmark/client/native";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import {
+  Amount,
   bytesToHex,
+  Duration,
+  Height,
+  HOUR,
   must,
   Nanos,
   SECOND,
   type SecretKey,
   type Signer,
   secretKeyFromSeed,
+  toDigest,
+  toId,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
 import { createHome, parsePeerFlag } from "@touchmark/node";
-import { ledgerSecretToText, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
+import { ledgerSecretToText, type Op, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
+import { claimPorts } from "./ports.ts";
 
 /** L-55: load tests and benchmarks send far more than the default budget allows. */
-const RAISED_BUDGET = { dailyBudgetMiB: `${STORAGE_LIMIT_MIB_MAX}` };
+export const RAISED_BUDGET = { dailyBudgetMiB: `${STORAGE_LIMIT_MIB_MAX}` };
 
 /** Node's compile cache, which shortens the start of each node process. */
 const COMPILE_CACHE = join(import.meta.dirname, "../../node_modules/.cache/compiled");
 /** Generous, so that the speed of the host never decides a test. */
-const HEALTHY_WITHIN_MS = 240_000;
+const TIMEOUT_MS = 240_000;
+export const NODES = 4;
+export const PARTIES = 4;
+/** Long enough that transactions do not expire on a slow host. The ledger allows at most 240 s. */
+const VALID_FOR = Duration.of(200n * SECOND);
+const POLL_INTERVAL_MS = 100;
+const MINTED = 100_000;
 
+/** The txids in hex of a block, given its first page. */
+async function txidsOf(api: Api, { height, transactions, next }: BlockResponse): Promise<readonly string[]> {
+  const rest = next === undefined ? [] : await txidsOf(api, await api.block(height, { from: next }));
+  return [...transactions.map((it) => bytesToHex(it.txid)), ...rest];
+}
+
+type Action = Extract<Op, { readonly kind: "proposal.open" }>["action"];
+
+const PORTS_PER_NODE = 10;
+/** The number of nodes that a test can add to the validators. */
+const ADDED_NODES_MAX = 16;
 const FIRST_REGISTRAR_SEED = 50;
 
 function keyOf(seed: number): SecretKey {
@@ -60,7 +91,11 @@ function addressAt(port: number): string {
   return `/ip4/127.0.0.1/tcp/${port}`;
 }
 
-interface GenesisOptions {
+export interface NetworkOptions extends Pick<StartOptions, "main">, Pick<PeerOptions, "peerPortOffset"> {
+  readonly validators?: number;
+  readonly parties?: number;
+  /** Flags for every start of a node. */
+  readonly flags?: readonly string[];
   /** L-39: a validator joins in seconds instead of minutes. */
   readonly hasFastPeriods?: boolean;
   readonly parameters?: Readonly<Record<string, string>>;
@@ -73,7 +108,7 @@ interface PeerOptions {
   /**
    * The port offset at which peers are reached. It differs from the default when a proxy sits between nodes.
    */
-  readonly peerPortOffset?: number;
+  readonly peerPortOffset?: number | undefined;
 }
 
 interface NodeProcess {
@@ -87,8 +122,12 @@ interface NodeProcess {
   history: string;
 }
 
-/** A network of validator processes, with their home directories in a temporary directory. */
+/**
+ * A network of validator processes with a minimal genesis, and its clients. The benchmarks use it too, so it does not
+ * import Vitest.
+ */
 export class TestNetwork {
+  private static readonly running: TestNetwork[] = [];
   readonly directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   readonly genesis: BuiltGenesis;
   readonly secret = newLedgerSecret();
@@ -100,19 +139,19 @@ export class TestNetwork {
   readonly attestor: Signer;
   /** The operator of each validator, plus one spare registrar. */
   readonly registrars: readonly Signer[];
-  /** Set this before `init` to test members mode. */
-  access: "public" | "members" = "public";
+  /** The indexes of the validators in the genesis, and their APIs. */
+  readonly validators: readonly number[];
+  readonly apis: readonly Api[];
+  private readonly options: NetworkOptions;
+  private readonly builders = new Map<Signer, TransactionBuilder>();
   private readonly nodes: NodeProcess[];
   /** The bundle itself starts faster than `scripts/touchmark-node.ts`, which first checks that it is current. */
   readonly main = join(currentBundles(), "touchmark-node.mjs");
   private readonly env = { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env };
 
-  constructor(
-    validators: number,
-    parties: number,
-    portBase: number,
-    { hasFastPeriods = false, parameters = {}, others = [] }: GenesisOptions = {},
-  ) {
+  private constructor(validators: number, portBase: number, options: NetworkOptions) {
+    const { parties = PARTIES, hasFastPeriods = false, parameters = {}, others = [] } = options;
+    this.options = options;
     const signers = Array.from({ length: parties }, (_, i) => nativeSigner(keyOf(100 + i)));
     this.parties = signers;
     const keys = Array.from({ length: validators }, (_, i) => keyOf(i + 1));
@@ -147,7 +186,6 @@ export class TestNetwork {
       currencies: [{ code: "EUR", decimals: 2, issuer, attestor }],
       fund,
       parameters: Object.entries({
-        ...RAISED_BUDGET,
         ...(hasFastPeriods && { fastPeriods: "1" }),
         ...parameters,
       }).map(([name, value]) => genesisParameter(name, value, hasFastPeriods)),
@@ -157,18 +195,29 @@ export class TestNetwork {
     this.nodes = keys.map((key, i) => ({
       home: join(this.directory, `node-${i}`),
       key,
-      portBase: portBase + 10 * i,
+      portBase: portBase + PORTS_PER_NODE * i,
       process: undefined,
       output: "",
       history: "",
     }));
+    this.validators = [...keys.keys()];
+    this.apis = this.validators.map((it) => this.api(it));
   }
 
-  async init(peerPortOffset = P2P_PORT_OFFSET): Promise<void> {
-    const all = [...this.nodes.keys()];
-    await Promise.all(
-      all.map((i) => this.initNode(i, { peers: all.filter((it) => it !== i), peerPortOffset })),
-    );
+  /** Initialises the validators' homes without starting them. */
+  static async create(options: NetworkOptions = {}): Promise<TestNetwork> {
+    const { validators = NODES, peerPortOffset } = options;
+    const portBase = await claimPorts(PORTS_PER_NODE * (validators + ADDED_NODES_MAX));
+    const network = new TestNetwork(validators, portBase, options);
+    TestNetwork.running.push(network);
+    for (const i of network.validators)
+      await network.initNode(i, { peers: network.validators.filter((it) => it !== i), peerPortOffset });
+    return network;
+  }
+
+  /** Stops every network that this process has created. */
+  static async stopAll(): Promise<void> {
+    for (const network of TestNetwork.running.splice(0)) await network.stop();
   }
 
   signerOf(i: number): Signer {
@@ -200,7 +249,7 @@ export class TestNetwork {
       passphrase: undefined,
       settings: {
         "port-base": `${node.portBase}`,
-        "api.access": this.access,
+        "api.access": "public",
         ...(peerPortOffset !== P2P_PORT_OFFSET && announce),
       },
       peers: peers.map((it) => parsePeerFlag(this.peerFlagOf(it, peerPortOffset))),
@@ -211,7 +260,7 @@ export class TestNetwork {
   add(peers: readonly number[], ...flags: readonly string[]): number {
     const i = this.addHome();
     const files = ["--genesis", this.genesisFile, "--ledger-secret", this.secretFile];
-    const settings = ["--port-base", `${this.portOf(i)}`, "--api-access", this.access];
+    const settings = ["--port-base", `${this.portOf(i)}`, "--api-access", "public"];
     const listed = peers.flatMap((it) => ["--peer", this.peerFlagOf(it)]);
     this.command(i, "init", ...files, ...settings, ...listed, "--insecure-plain-keys", ...flags);
     return i;
@@ -220,7 +269,7 @@ export class TestNetwork {
   /** Registers a home directory and assigns it ports. Create it with `initNode`, or start it with `--port-base`. */
   addHome(home = join(this.directory, `node-${this.nodes.length}`)): number {
     const i = this.nodes.length;
-    const portBase = this.portOf(0) + 10 * i;
+    const portBase = this.portOf(0) + PORTS_PER_NODE * i;
     this.nodes.push({ home, key: keyOf(i + 1), portBase, process: undefined, output: "", history: "" });
     return i;
   }
@@ -296,7 +345,7 @@ export class TestNetwork {
   /** Starts a node with extra environment variables or a wrapper command. */
   startWith(
     i: number,
-    { env = {}, wrapper = [], main = this.main }: StartOptions,
+    { env = {}, wrapper = [], main = this.options.main ?? this.main }: StartOptions,
     ...flags: readonly string[]
   ): void {
     const node = must(this.nodes[i], "node");
@@ -308,6 +357,7 @@ export class TestNetwork {
       "start",
       "--home",
       node.home,
+      ...(this.options.flags ?? []),
       ...flags,
     ];
     const child = spawn(program, args, { stdio: "pipe", env: { ...this.env, ...env } });
@@ -349,7 +399,7 @@ export class TestNetwork {
   }
 
   async healthy(i: number): Promise<void> {
-    const deadline = Date.now() + HEALTHY_WITHIN_MS;
+    const deadline = Date.now() + TIMEOUT_MS;
     for (;;) {
       const response = await fetch(`${this.urlOf(i)}/v1/status`).catch(() => undefined);
       // A channel's node serves its status only after sign-in.
@@ -382,5 +432,180 @@ export class TestNetwork {
     const codes = await Promise.all(this.nodes.map((_, i) => this.kill(i, "SIGTERM")));
     rmSync(this.directory, { recursive: true, force: true });
     return codes;
+  }
+
+  /** Initialises the home of a node that is not in the genesis, and returns its index. */
+  async addNode(peers: readonly number[]): Promise<number> {
+    const node = this.addHome();
+    await this.initNode(node, { peers });
+    return node;
+  }
+
+  async startNodes(nodes: readonly number[], ...flags: readonly string[]): Promise<void> {
+    for (const node of nodes) this.start(node, ...flags);
+    for (const node of nodes) await this.healthy(node);
+  }
+
+  api(node: number): Api {
+    return new Api({ url: this.urlOf(node) });
+  }
+
+  /** The node's original key in hex. */
+  keyOf(node: number): string {
+    return bytesToHex(this.signerOf(node).publicKey);
+  }
+
+  async heightOf(node: number): Promise<number> {
+    return (await this.api(node).status()).finalHeight;
+  }
+
+  /** The sum of the series whose name and labels match. */
+  async metric(node: number, series: RegExp): Promise<number> {
+    const lines = (await this.metricsOf(node)).split("\n");
+    const values = lines.filter((it) => !it.startsWith("#") && series.test(it));
+    return values.reduce((sum, it) => sum + Number(it.split(" ").at(-1)), 0);
+  }
+
+  /** Submits a payment to one node only, and waits until that node reports it as final. */
+  async pay(node: number, payment = this.payment(0, 1, 1)): Promise<void> {
+    deepStrictEqual(await this.submit(payment, node), "ok");
+  }
+
+  untilLogged(node: number, text: string): Promise<void> {
+    return this.until(`node ${node} to log "${text}"`, () => this.outputOf(node).includes(text));
+  }
+
+  /** Waits until the nodes have the current block of node 0, and checks that they have its state root. */
+  async expectAtHead(nodes: readonly number[]): Promise<void> {
+    const { finalHeight } = await this.api(0).status();
+    const { stateRoot } = await this.api(0).block(finalHeight);
+    for (const node of nodes) {
+      const isThere = async () => (await this.heightOf(node)) >= finalHeight;
+      await this.until(`node ${node} to reach height ${finalHeight}`, isThere);
+      deepStrictEqual((await this.api(node).block(finalHeight)).stateRoot, stateRoot);
+    }
+  }
+
+  /** Opens a proposal as the first registrar, and passes it with the votes of the given registrars. */
+  async enact(action: Action, voters: readonly number[]): Promise<void> {
+    const registrar = (i: number) => must(this.registrars[i], "a registrar");
+    const closesAt = Nanos.of(BigInt(Date.now()) * 1_000_000n + HOUR);
+    const opening = this.sign(registrar(0), op("proposal.open", { action, closesAt }));
+    deepStrictEqual(await this.submit(opening, 0), "ok");
+    const { events } = await this.api(0).transaction(opening.txid);
+    const id = events.find((it) => it.kind === "proposal.opened")?.["proposal"];
+    const proposal = toId("prop", must(id instanceof Uint8Array ? id : undefined, "the proposal id"));
+    const vote = op("proposal.vote", { proposal, approves: true });
+    for (const voter of voters) deepStrictEqual(await this.send(registrar(voter), vote, 0), "ok");
+  }
+
+  /** The account that operates the validator with this index. */
+  operatorOf(validator: number) {
+    return this.genesis.idOf(must(this.registrars[validator], "a registrar"));
+  }
+
+  private builderOf(signer: Signer): TransactionBuilder {
+    const cached = this.builders.get(signer);
+    const builder =
+      cached ?? new TransactionBuilder({ chainId: this.genesis.chainId, signer, validFor: VALID_FOR });
+    this.builders.set(signer, builder);
+    return builder;
+  }
+
+  party(i: number): Signer {
+    return must(this.parties[i], "party");
+  }
+
+  async submit(transaction: SignedTransaction, node: number): Promise<string> {
+    return await this.submitTo(this.api(node), transaction);
+  }
+
+  async submitTo(api: Api, transaction: SignedTransaction): Promise<string> {
+    const outcome = await new Submitter({ apis: [api] }).submit(transaction, { timeoutMs: TIMEOUT_MS });
+    return outcome.kind;
+  }
+
+  sign(signer: Signer, operation: Op): SignedTransaction {
+    return this.builderOf(signer).build(operation);
+  }
+
+  send(signer: Signer, operation: Op, node: number): Promise<string> {
+    return this.submit(this.sign(signer, operation), node);
+  }
+
+  /** Submits to the given node first and fails over to the others. */
+  async submitWithFailover(transaction: SignedTransaction, first: number): Promise<string> {
+    const apis = this.apis.map((_, i) => must(this.apis[(first + i) % this.apis.length], "api"));
+    const outcome = await new Submitter({ apis }).submit(transaction, { timeoutMs: TIMEOUT_MS });
+    return outcome.kind;
+  }
+
+  /** Gives every party a starting balance. */
+  async mint(): Promise<void> {
+    const until = Nanos.of(BigInt(Date.now()) * 1_000_000n + 3_600n * SECOND);
+    const digest = toDigest(new Uint8Array(32).fill(7));
+    const amount = Amount.of(MINTED * this.parties.length);
+    const attest = op("currency.attest", { currency: "EUR", amount, until, digest });
+    deepStrictEqual(await this.submit(this.builderOf(this.attestor).build(attest), 0), "ok");
+    const mints = this.parties.map((signer) =>
+      op("currency.mint", {
+        currency: "EUR",
+        to: this.genesis.idOf(signer),
+        amount: Amount.of(MINTED),
+      }),
+    );
+    deepStrictEqual(await this.submit(this.builderOf(this.party(0)).build(...mints), 0), "ok");
+  }
+
+  payment(from: number, to: number, amount: number): SignedTransaction {
+    const account = this.genesis.idOf(this.party(to));
+    const pay = op("pay.transfer", { to: account, currency: "EUR", amount: Amount.of(amount) });
+    return this.builderOf(this.party(from)).build(pay);
+  }
+
+  /** The free balance of each party, as reported by one node. */
+  balancesAt(node: number): Promise<readonly number[]> {
+    return this.balancesOf(must(this.apis[node], "api"));
+  }
+
+  private async balancesOf(api: Api): Promise<readonly number[]> {
+    const all = await Promise.all(this.parties.map((signer) => api.balances(this.genesis.idOf(signer))));
+    return all.map(({ items }) => items[0]?.balance.free ?? 0);
+  }
+
+  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+    const deadline = Date.now() + TIMEOUT_MS;
+    while (!(await Promise.resolve(condition()).catch(() => false))) {
+      if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+    }
+  }
+
+  /** Checks that all nodes agree on every final block and on all balances. Returns the chain's txids in hex. */
+  async expectOneChain(apis: readonly Api[] = this.apis): Promise<readonly string[]> {
+    const txids: string[] = [];
+    const finalHeights = async () =>
+      (await Promise.all(apis.map((it) => it.status()))).map((it) => it.finalHeight);
+    await this.until("equal heights", async () => new Set(await finalHeights()).size === 1);
+    const height = must((await finalHeights())[0], "height");
+    for (let h = 1; h <= height; h++) {
+      const blocks = await Promise.all(apis.map((it) => it.block(Height.of(h))));
+      const summaries = blocks.map(({ blockHash, stateRoot, transactions }) =>
+        [
+          bytesToHex(blockHash),
+          bytesToHex(stateRoot),
+          ...transactions.map((it) => bytesToHex(it.txid)),
+        ].join(),
+      );
+      deepStrictEqual(new Set(summaries).size, 1);
+      txids.push(...(await txidsOf(must(apis[0], "api"), must(blocks[0], "a block"))));
+    }
+    const balances = await Promise.all(apis.map((api) => this.balancesOf(api)));
+    for (const it of balances) deepStrictEqual(it, balances[0]);
+    deepStrictEqual(
+      balances[0]?.reduce((sum, it) => sum + it, 0),
+      MINTED * this.parties.length,
+    );
+    return txids;
   }
 }

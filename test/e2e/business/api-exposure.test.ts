@@ -11,7 +11,6 @@ import {
   TLS_RECORD_START,
 } from "../../../packages/node/test/api/http/raw-http.ts";
 import { TestNetwork } from "../../support/network.ts";
-import { claimPorts } from "../../support/ports.ts";
 
 const CLI = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 const [ATTACKER, CUSTOMER] = ["127.0.0.2", "127.0.0.3"];
@@ -28,8 +27,7 @@ const customerStatus = () =>
   statusOf(`${url()}/v1/status`, { localAddress: CUSTOMER, ca: readFileSync(files.ca) });
 
 beforeAll(async () => {
-  network = new TestNetwork(1, 1, await claimPorts());
-  await network.init();
+  network = await TestNetwork.create({ validators: 1, parties: 1 });
   files = issueCertificate(network.directory);
   network.start(0, "--api-host", "0.0.0.0", "--api-tls-cert", files.cert, "--api-tls-key", files.key);
   await vi.waitFor(customerStatus, EVENTUALLY);

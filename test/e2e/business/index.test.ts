@@ -14,9 +14,8 @@ const PASSWORD = "correct-horse";
 test("a node finalises transactions while its PostgreSQL server is down, and rebuilds its index on request", async () => {
   const server = new PostgresServer((await claimPorts()) + 1);
   onTestFinished(() => server.remove());
-  const network = new TestNetwork(1, 1, await claimPorts());
+  const network = await TestNetwork.create({ validators: 1, parties: 1 });
   onTestFinished(async () => void (await network.stop()));
-  await network.init();
   const url = server.createDatabase().replace("@", `:${PASSWORD}@`);
   network.startWith(0, { env: { TOUCHMARK_INDEX_URL: url } });
   await network.healthy(0);

@@ -1,8 +1,8 @@
 import { afterEach, expect, test } from "vitest";
-import { Cluster } from "../../support/cluster.ts";
+import { RAISED_BUDGET, TestNetwork } from "../../support/network.ts";
 import { AttackScenario } from "./support/attack-scenario.ts";
 import { OTHER_CHAIN_ID } from "./support/attacker.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { launchNetwork } from "./support/fault-network.ts";
 
 /** `consensus.test.ts` runs each attack once. */
 const ROUNDS = 10;
@@ -10,10 +10,12 @@ const MIB = 1_048_576;
 /** Allowed memory growth of the victim: the queues and windows of one peer, plus uncollected garbage. */
 const MEMORY_MAX = 400 * MIB;
 
-afterEach(() => Cluster.stopAll());
+afterEach(() => TestNetwork.stopAll());
 
 test("under repeated attacks by a compromised validator, payments are finalized and memory is bounded", async () => {
-  const scenario = await AttackScenario.start(await FaultCluster.launch({ validators: 4 }));
+  const scenario = await AttackScenario.start(
+    await launchNetwork({ validators: 4, parameters: RAISED_BUDGET }),
+  );
   const { attacker } = scenario;
   try {
     await scenario.pay(20);

@@ -1,15 +1,15 @@
 import { afterEach, test } from "vitest";
-import { Cluster } from "../../support/cluster.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { TestNetwork } from "../../support/network.ts";
+import { launchNetwork } from "./support/fault-network.ts";
 import { HOUR_MS, MINUTE_MS, paysWithout, survivesWrongClock, TEN_YEARS_MS } from "./support/wrong-clocks.ts";
 
-afterEach(() => Cluster.stopAll());
+afterEach(() => TestNetwork.stopAll());
 
 test("S-7 each validator in turn survives a clock that is off by a minute, an hour or ten years", async () => {
-  const cluster = await FaultCluster.launch({ validators: 4 });
+  const network = await launchNetwork({ validators: 4 });
   for (const ms of [MINUTE_MS, HOUR_MS, TEN_YEARS_MS].flatMap((it) => [it, -it])) {
-    for (const node of cluster.validators) await survivesWrongClock(cluster, node, ms);
+    for (const node of network.validators) await survivesWrongClock(network, node, ms);
   }
-  for (const node of [0, 1]) await paysWithout(cluster, node);
-  await cluster.expectOneChain();
+  for (const node of [0, 1]) await paysWithout(network, node);
+  await network.expectOneChain();
 });

@@ -4,10 +4,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { FeedClient } from "../../../packages/node/test/api/feed-client.ts";
-import { Cluster, NODES } from "../../support/cluster.ts";
+import { NODES, TestNetwork } from "../../support/network.ts";
 import { AttackScenario } from "./support/attack-scenario.ts";
 import { OTHER_CHAIN_ID } from "./support/attacker.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { launchNetwork } from "./support/fault-network.ts";
 import { floodUntilRejected, historyBytes } from "./support/flood.ts";
 import { expectNoLeaks } from "./support/steady-load.ts";
 
@@ -16,40 +16,40 @@ const NEW_VIEWS = /^touchmark_replica_events_total.*kind="newView"/;
 const PROPOSALS = /^touchmark_replica_events_total.*kind="proposed"/;
 
 /** The tests in this file share four validators. The last test stops one of them. */
-let cluster: FaultCluster;
+let network: TestNetwork;
 
 beforeAll(async () => {
-  cluster = await FaultCluster.launch({
+  network = await launchNetwork({
     validators: NODES,
     parameters: { dailyBudgetMiB: `${DAILY_BUDGET_MIB}` },
   });
 });
 
-afterAll(() => Cluster.stopAll());
+afterAll(() => TestNetwork.stopAll());
 
 function countsOf(series: RegExp): Promise<readonly number[]> {
-  return Promise.all(cluster.validators.map((node) => cluster.metric(node, series)));
+  return Promise.all(network.validators.map((node) => network.metric(node, series)));
 }
 
 /** Finds the leader by making a payment. Also returns another validator, and a check that the view has changed. */
 async function findLeader() {
   const [views, before] = [await countsOf(NEW_VIEWS), await countsOf(PROPOSALS)];
-  await cluster.pay(0);
+  await network.pay(0);
   const leader = (await countsOf(PROPOSALS)).findIndex((count, node) => count !== before[node]);
   const other = (leader + 1) % NODES;
-  const isReplaced = async () => (await cluster.metric(other, NEW_VIEWS)) !== views[other];
-  const expectReplaced = () => cluster.until("a new view", isReplaced);
+  const isReplaced = async () => (await network.metric(other, NEW_VIEWS)) !== views[other];
+  const expectReplaced = () => network.until("a new view", isReplaced);
   return { leader, other, expectReplaced };
 }
 
 test("O-1 concurrent payments are finalized in the order of the validators' receive timestamps", async () => {
-  const payments = Array.from({ length: 24 }, (_, i) => cluster.payment(0, 1, 1 + i));
-  await Promise.all(payments.map((it, i) => cluster.pay(i % NODES, it)));
-  const txids = await cluster.expectOneChain();
+  const payments = Array.from({ length: 24 }, (_, i) => network.payment(0, 1, 1 + i));
+  await Promise.all(payments.map((it, i) => network.pay(i % NODES, it)));
+  const txids = await network.expectOneChain();
   const positionOf = (txid: Uint8Array) => txids.indexOf(bytesToHex(txid));
   let previous = 0n;
   for (const { txid } of payments.toSorted((a, b) => positionOf(a.txid) - positionOf(b.txid))) {
-    const details = await Promise.all(cluster.apis.map((api) => api.transaction(txid)));
+    const details = await Promise.all(network.apis.map((api) => api.transaction(txid)));
     expect(new Set(details.map((it) => it.time)).size).toBe(1);
     const { time, timestamps } = must(details[0], "a response");
     const consensusTime = must(time, "the consensus timestamp");
@@ -61,83 +61,83 @@ test("O-1 concurrent payments are finalized in the order of the validators' rece
 });
 
 test("the event feed streams a payment when it is final, and resumes at the same cursor on another node", async () => {
-  const first = new FeedClient(cluster.network.urlOf(0), "0.0");
-  const [early, late] = [cluster.payment(1, 2, 1), cluster.payment(2, 3, 1)];
+  const first = new FeedClient(network.urlOf(0), "0.0");
+  const [early, late] = [network.payment(1, 2, 1), network.payment(2, 3, 1)];
   const has = (feed: FeedClient, txid: Uint8Array) =>
     feed.received.some(({ data }) => data["txid"] === bytesToHex(txid));
-  await Promise.all([first.read(() => has(first, early.txid)), cluster.pay(1, early)]);
-  await cluster.pay(1, late);
-  const second = new FeedClient(cluster.network.urlOf(1), first.lastId);
+  await Promise.all([first.read(() => has(first, early.txid)), network.pay(1, early)]);
+  await network.pay(1, late);
+  const second = new FeedClient(network.urlOf(1), first.lastId);
   await second.read(() => has(second, late.txid), { byHeader: true });
-  const whole = new FeedClient(cluster.network.urlOf(2), "0.0");
+  const whole = new FeedClient(network.urlOf(2), "0.0");
   await whole.read(() => has(whole, late.txid));
   expect([...first.received, ...second.received]).toEqual(whole.received);
 });
 
 test("the Prometheus metrics of each validator report its height, its peers and the ordered transactions", async () => {
-  const txids = await cluster.expectOneChain();
-  for (const node of cluster.validators) {
-    const height = await cluster.heightOf(node);
-    expect(await cluster.metric(node, /^touchmark_height\{stage="final"/)).toBeGreaterThanOrEqual(height);
-    expect(await cluster.metric(node, /^touchmark_transactions_total/)).toBe(txids.length);
-    await expect.poll(() => cluster.metric(node, /^touchmark_peers /), { timeout: 240_000 }).toBe(NODES - 1);
+  const txids = await network.expectOneChain();
+  for (const node of network.validators) {
+    const height = await network.heightOf(node);
+    expect(await network.metric(node, /^touchmark_height\{stage="final"/)).toBeGreaterThanOrEqual(height);
+    expect(await network.metric(node, /^touchmark_transactions_total/)).toBe(txids.length);
+    await expect.poll(() => network.metric(node, /^touchmark_peers /), { timeout: 240_000 }).toBe(NODES - 1);
   }
 });
 
 test("steady payments leak no memory or handles", () =>
-  expectNoLeaks(cluster, { payments: 40, clients: 10 }));
+  expectNoLeaks(network, { payments: 40, clients: 10 }));
 
 test("N-650 a flood of refused transactions at every validator stops at the budget, and others still pay", async () => {
-  const before = historyBytes(cluster, 1);
-  await Promise.all([floodUntilRejected(cluster, cluster.network.attestor), cluster.pay(1)]);
-  await cluster.pay(2);
-  await cluster.expectAtHead(cluster.validators);
+  const before = historyBytes(network, 1);
+  await Promise.all([floodUntilRejected(network, network.attestor), network.pay(1)]);
+  await network.pay(2);
+  await network.expectAtHead(network.validators);
   const hourlyShare = (DAILY_BUDGET_MIB * 2 ** 20) / 24;
-  expect(historyBytes(cluster, 1) - before).toBeGreaterThan(hourlyShare / 2);
-  expect(historyBytes(cluster, 1) - before).toBeLessThan(2 * hourlyShare);
+  expect(historyBytes(network, 1) - before).toBeGreaterThan(hourlyShare / 2);
+  expect(historyBytes(network, 1) - before).toBeLessThan(2 * hourlyShare);
 });
 
 test("V-2 a leader that censors a payment is replaced, and the payment is finalized", async () => {
   const { leader, other, expectReplaced } = await findLeader();
-  const payment = cluster.payment(0, 1, 1);
-  const file = join(cluster.network.homeOf(leader), "censor");
+  const payment = network.payment(0, 1, 1);
+  const file = join(network.homeOf(leader), "censor");
   writeFileSync(file, bytesToHex(payment.txid));
-  await cluster.pay(other, payment);
+  await network.pay(other, payment);
   await expectReplaced();
   rmSync(file);
-  await cluster.expectAtHead(cluster.validators);
+  await network.expectAtHead(network.validators);
 });
 
 test("P-5 a leader that stops responding is replaced, and catches up when it continues", async () => {
   const { leader, other, expectReplaced } = await findLeader();
-  cluster.network.signal(leader, "SIGSTOP");
-  await cluster.pay(other);
+  network.signal(leader, "SIGSTOP");
+  await network.pay(other);
   await expectReplaced();
-  cluster.network.signal(leader, "SIGCONT");
-  await cluster.expectOneChain();
+  network.signal(leader, "SIGCONT");
+  await network.expectOneChain();
 });
 
 test("S-3 payments that are received while half of the validators are down are finalized exactly once", async () => {
   const stopped = [2, 3];
-  await Promise.all(stopped.map((node) => cluster.network.kill(node)));
-  const payments = Array.from({ length: 40 }, () => cluster.payment(0, 1, 1));
+  await Promise.all(stopped.map((node) => network.kill(node)));
+  const payments = Array.from({ length: 40 }, () => network.payment(0, 1, 1));
   for (const [i, payment] of payments.entries()) {
-    await cluster.api(i % 2).submit(payment, { wait: "received" });
+    await network.api(i % 2).submit(payment, { wait: "received" });
     // Spreads the backlog over many batches.
     await pause(50);
   }
-  await cluster.startNodes(stopped);
+  await network.startNodes(stopped);
   const backlog = payments.map((it) => bytesToHex(it.txid));
   for (const { txid } of payments) {
-    const isFinal = async () => (await cluster.api(0).transaction(txid)).status === "ok";
-    await cluster.until(`the payment ${bytesToHex(txid)}`, isFinal);
+    const isFinal = async () => (await network.api(0).transaction(txid)).status === "ok";
+    await network.until(`the payment ${bytesToHex(txid)}`, isFinal);
   }
-  const txids = await cluster.expectOneChain();
+  const txids = await network.expectOneChain();
   expect(txids.filter((it) => backlog.includes(it)).sort()).toEqual(backlog.sort());
 });
 
 test("a compromised validator is banned for protocol violations, and honest payments are still finalized", async () => {
-  const scenario = await AttackScenario.start(cluster);
+  const scenario = await AttackScenario.start(network);
   onTestFinished(() => scenario.stop());
   const { attacker } = scenario;
   expect(await attacker.handshake(OTHER_CHAIN_ID)).toBe("WRONG_CHAIN");

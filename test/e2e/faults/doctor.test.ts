@@ -12,12 +12,12 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { issueCertificate } from "../../../packages/node/test/api/http/certificate.ts";
-import { Cluster } from "../../support/cluster.ts";
+import { TestNetwork } from "../../support/network.ts";
 import { withClockShift } from "./support/clock-shift.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { prepareNetwork } from "./support/fault-network.ts";
 import { HOUR_MS } from "./support/wrong-clocks.ts";
 
-afterEach(() => Cluster.stopAll());
+afterEach(() => TestNetwork.stopAll());
 
 const CLI = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 const PATIENTLY = { timeout: 240_000, interval: 500 };
@@ -39,12 +39,12 @@ interface Problem {
 
 /** An operator's shell, in which `touchmark` is the real command. */
 class Operator {
-  private readonly cluster: FaultCluster;
+  private readonly network: TestNetwork;
   private readonly bin: string;
 
-  constructor(cluster: FaultCluster) {
-    const { directory } = cluster.network;
-    this.cluster = cluster;
+  constructor(network: TestNetwork) {
+    const { directory } = network;
+    this.network = network;
     this.bin = join(directory, "bin");
     mkdirSync(this.bin);
     const script = `#!/bin/sh\nexec "${process.execPath}" "${CLI}" "$@"\n`;
@@ -54,7 +54,7 @@ class Operator {
   }
 
   run(script: string): Promise<{ readonly code: unknown; readonly out: string }> {
-    const cwd = this.cluster.network.directory;
+    const cwd = this.network.directory;
     const env = {
       ...process.env,
       ...LENIENT,
@@ -69,7 +69,7 @@ class Operator {
   }
 
   doctor(node: number, flags = "") {
-    return this.run(`touchmark doctor --home ${this.cluster.network.homeOf(node)} ${flags}`);
+    return this.run(`touchmark doctor --home ${this.network.homeOf(node)} ${flags}`);
   }
 
   /** Waits until the doctor names all of these problems. */
@@ -92,7 +92,7 @@ class Operator {
 }
 
 /** Mistakes in the home of a node that is not running. */
-async function plantInStoppedHome({ network }: FaultCluster, node: number): Promise<void> {
+async function plantInStoppedHome(network: TestNetwork, node: number): Promise<void> {
   const home = network.homeOf(node);
   const at = (name: string) => join(home, "config", name);
   chmodSync(at("validator_key.json"), 0o644);
@@ -111,10 +111,10 @@ async function plantInStoppedHome({ network }: FaultCluster, node: number): Prom
 }
 
 test("N-530 the doctor names each mistake in a stopped node's home, changes nothing, and its fixes work", async () => {
-  const cluster = await FaultCluster.prepare({ validators: 1 });
-  const operator = new Operator(cluster);
-  const home = cluster.network.homeOf(0);
-  await plantInStoppedHome(cluster, 0);
+  const network = await prepareNetwork({ validators: 1 });
+  const operator = new Operator(network);
+  const home = network.homeOf(0);
+  await plantInStoppedHome(network, 0);
   const listing = () => execFileSync("ls", ["-lRA", "--full-time", home], { encoding: "utf8" });
   const before = listing();
   const problems = await operator.expectProblems(0, [
@@ -136,9 +136,8 @@ test("N-530 the doctor names each mistake in a stopped node's home, changes noth
 });
 
 test("N-532 the doctor names each mistake in a running network, and is silent on a healthy node", async () => {
-  const cluster = await FaultCluster.prepare({ validators: 4 });
-  const { network } = cluster;
-  const operator = new Operator(cluster);
+  const network = await prepareNetwork({ validators: 4 });
+  const operator = new Operator(network);
   const [healthy, careless, early] = [0, 1, 2];
   const top = (args: string) => operator.run(`touchmark top ${args}`);
 
@@ -149,12 +148,12 @@ test("N-532 the doctor names each mistake in a running network, and is silent on
   }
   const unforwarded = `/ip4/127.0.0.1/tcp/${network.portOf(careless) + 9}`;
   const flags = ["--storage-sync", "false", "--files-replicate", "never", "--p2p-announce", unforwarded];
-  cluster.spawn(careless, {}, ...flags, "--files-min-free-mib", "100000000");
-  cluster.spawn(early, withClockShift(HOUR_MS));
-  await cluster.startNodes([healthy, 3], "--files-min-free-mib", "0");
+  network.start(careless, ...flags, "--files-min-free-mib", "100000000");
+  network.startWith(early, withClockShift(HOUR_MS));
+  await network.startNodes([healthy, 3], "--files-min-free-mib", "0");
   for (const node of [careless, early]) await network.healthy(node);
-  await cluster.untilLogged(early, '"started"');
-  await operator.run(`touchmark node admin ban ${cluster.keyOf(3)} --home ${network.homeOf(early)}`);
+  await network.untilLogged(early, '"started"');
+  await operator.run(`touchmark node admin ban ${network.keyOf(3)} --home ${network.homeOf(early)}`);
 
   const mistakes = ["PORT_UNREACHABLE", "SYNC_DISABLED", "REPLICATION_DISABLED", "DISK_LOW"];
   const [problems, banned, others] = await Promise.all([
@@ -172,7 +171,7 @@ test("N-532 the doctor names each mistake in a running network, and is silent on
   ]);
   network.signal(early, "SIGUSR2");
   await network.kill(healthy, "SIGTERM");
-  await cluster.startNodes([healthy], "--files-min-free-mib", "0");
+  await network.startNodes([healthy], "--files-min-free-mib", "0");
   await vi.waitFor(
     async () => expect(await operator.doctor(healthy)).toEqual({ code: 0, out: "" }),
     PATIENTLY,

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Prng } from "@touchmark/core";
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import { Cluster, NODES } from "../../support/cluster.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { NODES, RAISED_BUDGET, TestNetwork } from "../../support/network.ts";
+import { prepareNetwork } from "./support/fault-network.ts";
 import { expectNoLoss } from "./support/kills.ts";
 import type { Load } from "./support/load.ts";
 import { SmallDisk } from "./support/small-disk.ts";
@@ -11,17 +11,17 @@ const ROUNDS = 8;
 const REFILLS = 40;
 const REFILL_EVERY_MS = 50;
 
-afterEach(() => Cluster.stopAll());
+afterEach(() => TestNetwork.stopAll());
 
 test("N-553 validators whose disk fills at random moments, also while they start, lose nothing", async () => {
-  const cluster = await FaultCluster.prepare({ validators: NODES });
-  const { network, validators } = cluster;
-  const disk = await SmallDisk.mount(cluster);
+  const network = await prepareNetwork({ validators: NODES, parameters: RAISED_BUDGET });
+  const { validators } = network;
+  const disk = await SmallDisk.mount(network);
   onTestFinished(() => disk.unmount());
   const random = new Prng(ROUNDS);
   const start = (node: number): Promise<void> => {
     const flags = ["--storage-min-free-mib", "0", "--index-enabled", `${node === 0}`];
-    cluster.spawn(node, { wrapper: disk.wrapper }, ...flags);
+    network.startWith(node, { wrapper: disk.wrapper }, ...flags);
     return network.healthy(node);
   };
   const injectFaults = async (load: Load): Promise<void> => {
@@ -37,10 +37,10 @@ test("N-553 validators whose disk fills at random moments, also while they start
       if (round % 2 === 1) continue;
       for (const node of validators) await network.healthy(node);
       const before = load.final.length;
-      await cluster.until("a payment", () => load.final.length > before);
+      await network.until("a payment", () => load.final.length > before);
     }
   };
-  await expectNoLoss(cluster, { clients: 4, start, injectFaults });
+  await expectNoLoss(network, { clients: 4, start, injectFaults });
   for (const node of validators) expect(network.outputOf(node)).toContain("a write failed");
   for (const node of validators) await disk.verify(node);
 });

@@ -1,6 +1,6 @@
 import { afterEach, expect, onTestFinished, test } from "vitest";
-import { Cluster, NODES } from "../../support/cluster.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { NODES, TestNetwork } from "../../support/network.ts";
+import { prepareNetwork } from "./support/fault-network.ts";
 import { expectNoLoss } from "./support/kills.ts";
 import type { Load } from "./support/load.ts";
 import { SmallDisk } from "./support/small-disk.ts";
@@ -9,54 +9,53 @@ import { SmallDisk } from "./support/small-disk.ts";
 const CAREFUL = 3;
 const INDEXING = 1;
 
-afterEach(() => Cluster.stopAll());
+afterEach(() => TestNetwork.stopAll());
 
 test("N-552 N-553 N-554 N-555 validators on a full disk pause, report why, and resume without a loss", async () => {
-  const cluster = await FaultCluster.prepare({ validators: NODES });
-  const { network } = cluster;
-  const disk = await SmallDisk.mount(cluster);
+  const network = await prepareNetwork({ validators: NODES });
+  const disk = await SmallDisk.mount(network);
   onTestFinished(() => disk.unmount());
   const spawn = (node: number): void => {
     const flags = ["--storage-min-free-mib", node === CAREFUL ? "48" : "0"];
-    cluster.spawn(node, { wrapper: disk.wrapper }, ...flags, "--index-enabled", `${node === INDEXING}`);
+    network.startWith(node, { wrapper: disk.wrapper }, ...flags, "--index-enabled", `${node === INDEXING}`);
   };
   const untilPayment = (load: Load): Promise<void> => {
     const before = load.final.length;
-    return cluster.until("a payment", () => load.final.length > before);
+    return network.until("a payment", () => load.final.length > before);
   };
   const injectFaults = async (load: Load): Promise<void> => {
     disk.fill(40);
-    await cluster.until("an orderly pause", () => disk.isPaused(CAREFUL));
+    await network.until("an orderly pause", () => disk.isPaused(CAREFUL));
     expect(await disk.page(CAREFUL, "/health")).toMatch(
       /^200 paused: .* MiB free, and the node resumes at 80/,
     );
     expect(await disk.page(CAREFUL, "/metrics")).toMatch(/^touchmark_disk_paused 1$/m);
-    await cluster.until("the admin socket", async () => (await disk.adminStatus(CAREFUL)) !== undefined);
+    await network.until("the admin socket", async () => (await disk.adminStatus(CAREFUL)) !== undefined);
     const disks = expect.arrayContaining([expect.objectContaining({ name: "data", isEssential: true })]);
     expect(await disk.adminStatus(CAREFUL)).toEqual({ ok: true, paused: expect.any(String), disks });
     expect(await disk.adminStatus(INDEXING)).toMatchObject({ finalHeight: expect.any(Number), disks });
-    await cluster.untilLogged(INDEXING, "is nearly full");
+    await network.untilLogged(INDEXING, "is nearly full");
     await untilPayment(load);
 
     // A node that closes its databases frees some space, which the next round takes again.
-    await cluster.until("a failed write", () => {
+    await network.until("a failed write", () => {
       disk.fill();
-      return cluster.validators.some((it) => network.outputOf(it).includes("a write failed"));
+      return network.validators.some((it) => network.outputOf(it).includes("a write failed"));
     });
     expect(network.outputOf(CAREFUL)).not.toContain("resuming");
     await network.kill(CAREFUL);
     spawn(CAREFUL);
-    await cluster.until("a pause at startup", () => disk.isPaused(CAREFUL));
+    await network.until("a pause at startup", () => disk.isPaused(CAREFUL));
 
     disk.clear();
-    for (const node of cluster.validators) await network.healthy(node);
+    for (const node of network.validators) await network.healthy(node);
     await untilPayment(load);
   };
   const start = (node: number): Promise<void> => {
     spawn(node);
     return network.healthy(node);
   };
-  await expectNoLoss(cluster, { clients: 2, start, injectFaults });
+  await expectNoLoss(network, { clients: 2, start, injectFaults });
   expect(await disk.page(CAREFUL, "/metrics")).toMatch(/^touchmark_disk_paused 0$/m);
   await disk.verify(INDEXING);
 });

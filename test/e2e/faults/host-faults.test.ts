@@ -2,20 +2,20 @@ import { execFileSync } from "node:child_process";
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Cluster } from "../../support/cluster.ts";
+import { TestNetwork } from "../../support/network.ts";
 import { withClockShift } from "./support/clock-shift.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { launchNetwork } from "./support/fault-network.ts";
 
 const HOUR_MS = 3_600_000;
 
 /** The tests in this file share one validator, so no peer can restore a payment that it loses. */
-let cluster: FaultCluster;
+let network: TestNetwork;
 
 beforeAll(async () => {
-  cluster = await FaultCluster.launch({ validators: 1 });
+  network = await launchNetwork({ validators: 1 });
 });
 
-afterAll(() => Cluster.stopAll());
+afterAll(() => TestNetwork.stopAll());
 
 /** Stops a running process from writing beyond the first byte of any file. */
 function failWrites(pid: number): void {
@@ -27,50 +27,47 @@ const WITHOUT_ROOT_OVERRIDE =
   process.getuid?.() === 0 ? ["setpriv", "--bounding-set", "-dac_override,-dac_read_search"] : [];
 
 test("a failing disk stops the node with an error, and the node neither loses nor falsely acknowledges a payment", async () => {
-  const { network } = cluster;
-  const [before, after] = [cluster.payment(0, 1, 1), cluster.payment(0, 1, 2)];
-  await cluster.api(0).submit(before, { wait: "received" });
+  const [before, after] = [network.payment(0, 1, 1), network.payment(0, 1, 2)];
+  await network.api(0).submit(before, { wait: "received" });
   failWrites(network.pidOf(0));
-  await expect(cluster.api(0).submit(after, { wait: "received" })).rejects.toThrow();
+  await expect(network.api(0).submit(after, { wait: "received" })).rejects.toThrow();
   expect(await network.exitCodeOf(0)).toBe(4);
   expect(network.outputOf(0)).toMatch(/STORE_IO: Cannot read or write/);
-  await cluster.startNodes([0]);
-  const isFinal = async () => (await cluster.api(0).transaction(before.txid)).status === "ok";
-  await cluster.until("the acknowledged payment", isFinal);
-  await cluster.pay(0, after);
-  await cluster.expectOneChain();
+  await network.startNodes([0]);
+  const isFinal = async () => (await network.api(0).transaction(before.txid)).status === "ok";
+  await network.until("the acknowledged payment", isFinal);
+  await network.pay(0, after);
+  await network.expectOneChain();
 });
 
 test("an unwritable data directory is named in the error, and the node starts once it is writable", async () => {
-  const { network } = cluster;
   await network.kill(0, "SIGTERM");
   for (const directory of ["wal", "chain"]) {
     const path = join(network.homeOf(0), "data", directory);
     chmodSync(path, 0o500);
-    cluster.spawn(0, { wrapper: WITHOUT_ROOT_OVERRIDE });
+    network.startWith(0, { wrapper: WITHOUT_ROOT_OVERRIDE });
     expect(await network.exitCodeOf(0)).toBe(4);
     expect(network.outputOf(0)).toMatch(new RegExp(`STORE_IO: .*${path}`));
     chmodSync(path, 0o700);
   }
-  cluster.spawn(0, { wrapper: WITHOUT_ROOT_OVERRIDE });
+  network.startWith(0, { wrapper: WITHOUT_ROOT_OVERRIDE });
   await network.healthy(0);
-  await cluster.pay(0);
+  await network.pay(0);
 });
 
 test("S-7 a node logs a warning when the wall clock goes back an hour, and keeps working across a restart", async () => {
-  const { network } = cluster;
   await network.kill(0, "SIGTERM");
-  cluster.spawn(0, withClockShift(0, -HOUR_MS));
+  network.startWith(0, withClockShift(0, -HOUR_MS));
   await network.healthy(0);
   network.signal(0, "SIGUSR2");
-  await cluster.untilLogged(0, "system clock was stepped");
-  await cluster.pay(0);
+  await network.untilLogged(0, "system clock was stepped");
+  await network.pay(0);
   // After the restart, the node's clock continues from the last block, so it accepts a payment of that time.
-  const payment = cluster.payment(0, 1, 1);
-  await cluster.pay(0);
+  const payment = network.payment(0, 1, 1);
+  await network.pay(0);
   await network.kill(0);
-  cluster.spawn(0, withClockShift(-HOUR_MS));
+  network.startWith(0, withClockShift(-HOUR_MS));
   await network.healthy(0);
-  await cluster.pay(0, payment);
-  await cluster.expectOneChain();
+  await network.pay(0, payment);
+  await network.expectOneChain();
 });

@@ -1,8 +1,8 @@
 import { afterEach, test } from "vitest";
-import { Cluster } from "../../support/cluster.ts";
+import { TestNetwork } from "../../support/network.ts";
 import { killAtRandom } from "./support/kills.ts";
 
-afterEach(() => Cluster.stopAll());
+afterEach(() => TestNetwork.stopAll());
 
 test("P-7 2 kills and a kill of all nodes lose no acknowledged payment and cause no double signature", () =>
   killAtRandom({ kills: 2, clients: 2 }));

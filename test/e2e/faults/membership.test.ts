@@ -4,29 +4,29 @@ import { op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Cluster, NODES } from "../../support/cluster.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { NODES, TestNetwork } from "../../support/network.ts";
+import { launchNetwork } from "./support/fault-network.ts";
 import { Load } from "./support/load.ts";
 
 /** The tests in this file share one network and run in order. */
-let cluster: FaultCluster;
+let network: TestNetwork;
 const [LEAVER, VICTIM, JOINER] = [2, 3, 4];
 
 beforeAll(async () => {
-  cluster = await FaultCluster.launch({ validators: NODES });
+  network = await launchNetwork({ validators: NODES });
 });
 
-afterAll(() => Cluster.stopAll());
+afterAll(() => TestNetwork.stopAll());
 
 /** Makes payments until the set has the current keys of exactly these nodes. */
 async function untilSetIs(nodes: readonly number[]): Promise<void> {
-  const signers = await Promise.all(nodes.map((it) => cluster.network.currentSignerOf(it)));
+  const signers = await Promise.all(nodes.map((it) => network.currentSignerOf(it)));
   const expected = signers.map((it) => bytesToHex(it.publicKey));
   const currentSet = async () => {
-    const { items } = await cluster.api(0).call(listValidators);
+    const { items } = await network.api(0).call(listValidators);
     return new Set(items.filter((it) => it.isInSet).map((it) => bytesToHex(it.key)));
   };
-  const load = new Load(cluster, 1);
+  const load = new Load(network, 1);
   try {
     await expect.poll(currentSet, { timeout: 240_000, interval: 200 }).toEqual(new Set(expected));
   } finally {
@@ -35,54 +35,51 @@ async function untilSetIs(nodes: readonly number[]): Promise<void> {
 }
 
 async function proofOfPossession(node: number) {
-  const { network } = cluster;
   const signer = await network.currentSignerOf(node);
-  const proof = new ProofBuilder(network.genesis.chainId).validatorKey(signer, cluster.operatorOf(node));
+  const proof = new ProofBuilder(network.genesis.chainId).validatorKey(signer, network.operatorOf(node));
   return { key: signer.publicKey, proof };
 }
 
 test("E-2, S-3 a validator that lost its data cannot sign with its old key, and rejoins with a rotated key", async () => {
-  const { network } = cluster;
   const old = network.signerOf(VICTIM).publicKey;
   // With node 1 paused, this payment needs the victim's lane, so its peers then know that it has signed.
   network.signal(1, "SIGSTOP");
-  await cluster.pay(VICTIM);
+  await network.pay(VICTIM);
   network.signal(1, "SIGCONT");
-  await cluster.expectOneChain();
+  await network.expectOneChain();
   await network.kill(VICTIM);
   rmSync(network.homeOf(VICTIM), { recursive: true });
   // One peer address is enough: the node learns the others from its peers.
   await network.initNode(VICTIM, { peers: [0] });
-  cluster.spawn(VICTIM);
+  network.start(VICTIM);
   expect(await network.exitCodeOf(VICTIM)).toBe(3);
   expect(network.outputOf(VICTIM)).toMatch(/WAL_LOST.*batches of this node's lane/);
 
   const recovered = JSON.parse(network.command(VICTIM, "recover", "key", "--insecure-plain-keys"));
   expect(recovered.previousKey).toBe(bytesToHex(old));
-  await cluster.startNodes([VICTIM]);
+  await network.startNodes([VICTIM]);
   const { key: newKey, proof } = await proofOfPossession(VICTIM);
   const operator = must(network.registrars[VICTIM], "the validator's operator");
-  expect(await cluster.send(operator, op("validator.rotate", { key: old, newKey, proof }), 0)).toBe("ok");
-  await untilSetIs(cluster.validators);
+  expect(await network.send(operator, op("validator.rotate", { key: old, newKey, proof }), 0)).toBe("ok");
+  await untilSetIs(network.validators);
   expect(network.outputOf(VICTIM)).toContain("is now a validator key");
 });
 
 test("E-2 a vote adds a validator while payments continue", async () => {
-  await cluster.startNodes([await cluster.addNode([0])]);
-  const participant = cluster.operatorOf(JOINER);
-  await cluster.enact({ kind: "validator.add", participant, ...(await proofOfPossession(JOINER)) }, [1, 2]);
-  await untilSetIs([...cluster.validators, JOINER]);
+  await network.startNodes([await network.addNode([0])]);
+  const participant = network.operatorOf(JOINER);
+  await network.enact({ kind: "validator.add", participant, ...(await proofOfPossession(JOINER)) }, [1, 2]);
+  await untilSetIs([...network.validators, JOINER]);
 });
 
 test("E-2 a vote removes a validator, and the new keys then form a quorum with one original key", async () => {
-  const { network } = cluster;
-  await cluster.enact({ kind: "validator.remove", participant: cluster.operatorOf(LEAVER) }, [1, 3, 4]);
+  await network.enact({ kind: "validator.remove", participant: network.operatorOf(LEAVER) }, [1, 3, 4]);
   await untilSetIs([0, 1, VICTIM, JOINER]);
-  await cluster.pay(0);
-  await cluster.expectAtHead([1, VICTIM, JOINER]);
+  await network.pay(0);
+  await network.expectAtHead([1, VICTIM, JOINER]);
   for (const node of [LEAVER, 1]) await network.kill(node);
-  await cluster.pay(JOINER);
-  await cluster.expectOneChain([0, VICTIM, JOINER].map((it) => cluster.api(it)));
+  await network.pay(JOINER);
+  await network.expectOneChain([0, VICTIM, JOINER].map((it) => network.api(it)));
   for (const node of [0, 1, LEAVER, JOINER]) expect(network.errorsOf(node)).toEqual([]);
   expect(network.historyOf(VICTIM)).not.toMatch(/two conflicting batches|halted/);
 });

@@ -15,27 +15,26 @@ import { recipientToText } from "@touchmark/client/files";
 import { addEncryptionKey, writeKeyFile } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Cluster } from "../../support/cluster.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { TestNetwork } from "../../support/network.ts";
+import { launchNetwork } from "./support/fault-network.ts";
 import { HsmHost } from "./support/hsm.ts";
 import { Load } from "./support/load.ts";
 
 /** The tests in this file share one validator and run in order. The last test moves its key. */
 const VALIDATOR = 0;
 const CLI = join(import.meta.dirname, "../../../scripts/touchmark.ts");
-let cluster: FaultCluster;
+let network: TestNetwork;
 
 beforeAll(async () => {
-  cluster = await FaultCluster.launch({ validators: 1 }, "--p2p-max-followers", "4", "--log-level", "trace");
+  network = await launchNetwork({ validators: 1 }, "--p2p-max-followers", "4", "--log-level", "trace");
 });
 
-afterAll(() => Cluster.stopAll());
+afterAll(() => TestNetwork.stopAll());
 
 test("a backup taken under load verifies, and its restored home follows the chain with a new key", async () => {
-  const { network } = cluster;
   const [backup, restored] = [join(network.directory, "backup"), join(network.directory, "restored")];
   const home = network.homeOf(VALIDATOR);
-  const load = new Load(cluster, 4);
+  const load = new Load(network, 4);
   const identity = join(network.directory, "identity.txt");
   const recipient = recipientToText((await addEncryptionKey(identity)).publicKey);
   const backUp = () =>
@@ -65,19 +64,18 @@ test("a backup taken under load verifies, and its restored home follows the chai
   const node = network.addHome(restored);
   // The only validator has no peers in its configuration, so its backup has none.
   appendFileSync(join(restored, "config", "config.toml"), peerEntryOf(VALIDATOR));
-  await cluster.startNodes([node], "--port-base", `${network.portOf(node)}`);
-  await cluster.pay(node);
-  await cluster.expectAtHead([node]);
-  expect(await cluster.api(node).status()).toMatchObject({ isValidator: false });
+  await network.startNodes([node], "--port-base", `${network.portOf(node)}`);
+  await network.pay(node);
+  await network.expectAtHead([node]);
+  expect(await network.api(node).status()).toMatchObject({ isValidator: false });
   await network.kill(node);
 });
 
 function peerEntryOf(node: number): string {
-  return `\n[[peer]]\nkey = "${cluster.keyOf(node)}"\naddresses = ["${cluster.network.p2pAddressOf(node)}"]\n`;
+  return `\n[[peer]]\nkey = "${network.keyOf(node)}"\naddresses = ["${network.p2pAddressOf(node)}"]\n`;
 }
 
 test("the ledger secret is in no log, metric, status or diagnostic dump", async () => {
-  const { network } = cluster;
   const dump = join(network.directory, "dump.json");
   await network.run("debug", "dump", "--home", network.homeOf(VALIDATOR), "--to", dump);
   const outputs = [
@@ -101,65 +99,62 @@ test("the ledger secret is in no log, metric, status or diagnostic dump", async 
 });
 
 test("in members mode a listed follower receives the chain, also after it lost its WAL, and an unlisted one receives nothing", async () => {
-  const { network } = cluster;
-  const [listed, unlisted] = [await cluster.addNode([VALIDATOR]), await cluster.addNode([VALIDATOR])];
-  const height = await cluster.heightOf(VALIDATOR);
+  const [listed, unlisted] = [await network.addNode([VALIDATOR]), await network.addNode([VALIDATOR])];
+  const height = await network.heightOf(VALIDATOR);
   const reach = (target: number) =>
-    cluster.until("the follower", async () => (await cluster.heightOf(listed)) >= target);
+    network.until("the follower", async () => (await network.heightOf(listed)) >= target);
   await network.kill(VALIDATOR, "SIGTERM");
-  await cluster.startNodes(
+  await network.startNodes(
     [VALIDATOR],
     "--api-access",
     "members",
     "--p2p-allowed-followers",
-    cluster.keyOf(listed),
+    network.keyOf(listed),
   );
-  await cluster.startNodes([listed, unlisted]);
+  await network.startNodes([listed, unlisted]);
   await reach(height);
-  await cluster.untilLogged(unlisted, "UNKNOWN_KEY");
-  expect(await cluster.api(unlisted).status()).toMatchObject({ finalHeight: 0, peers: 0 });
+  await network.untilLogged(unlisted, "UNKNOWN_KEY");
+  expect(await network.api(unlisted).status()).toMatchObject({ finalHeight: 0, peers: 0 });
   for (const node of [listed, unlisted]) await network.kill(node);
   rmSync(join(network.homeOf(listed), "data", "wal"), { recursive: true });
-  await cluster.startNodes([listed]);
-  await cluster.pay(listed);
+  await network.startNodes([listed]);
+  await network.pay(listed);
   await reach(height + 1);
   await network.kill(listed);
 });
 
 /** Runs a payment that the node can finish only after `repair`, once it has halted. */
 async function expectHaltUntil(node: number, repair: () => void): Promise<void> {
-  const halts = () => cluster.network.outputOf(node).split("consensus halted").length;
-  const restarts = () => cluster.network.outputOf(node).split("is reachable again").length;
+  const halts = () => network.outputOf(node).split("consensus halted").length;
+  const restarts = () => network.outputOf(node).split("is reachable again").length;
   const before = restarts();
-  const paying = cluster.pay(node);
-  await cluster.until("the node to halt", () => halts() > before);
+  const paying = network.pay(node);
+  await network.until("the node to halt", () => halts() > before);
   repair();
   await paying;
   expect(restarts()).toBeGreaterThan(before);
 }
 
 async function replaceKey(hsm: HsmHost, node: number): Promise<void> {
-  const { network } = cluster;
   const cli = (...args: readonly string[]) => hsm.run([...args, "--home", "cli"], CLI);
   mkdirSync(hsm.path("cli/keys"), { recursive: true });
   await writeKeyFile(hsm.path("cli/keys/operator.json"), network.operatorKeyOf(VALIDATOR), undefined);
   const connection = ["--node", network.urlOf(VALIDATOR), "--trust", network.genesisFile];
   await cli("node", "validator", "replace", "hsm-key.json", "--as", "operator", ...connection);
-  const submitter = new Submitter({ apis: [cluster.api(VALIDATOR)] });
-  await cluster.until("the new key to be active", async () => {
+  const submitter = new Submitter({ apis: [network.api(VALIDATOR)] });
+  await network.until("the new key to be active", async () => {
     // Payments produce the blocks that end the epoch. The old node cannot finish the last of them.
-    await submitter.submit(cluster.payment(0, 1, 1), { timeoutMs: 1_000 }).catch(() => undefined);
-    return (await cluster.api(node).status()).isValidator;
+    await submitter.submit(network.payment(0, 1, 1), { timeoutMs: 1_000 }).catch(() => undefined);
+    return (await network.api(node).status()).isValidator;
   });
 }
 
 test("N-570 N-574 a validator moves to a key in an HSM and then behind a TLS signer, and survives the loss of each", async () => {
-  const { network } = cluster;
   const hsm = new HsmHost(join(network.directory, "hsm"), network.main);
   await network.kill(VALIDATOR, "SIGTERM");
-  await cluster.startNodes([VALIDATOR], "--p2p-max-followers", "4");
+  await network.startNodes([VALIDATOR], "--p2p-max-followers", "4");
   copyFileSync(join(network.homeOf(VALIDATOR), "config/validator_key.json"), hsm.path("validator_key.json"));
-  expect(await hsm.run(hsm.fromGuide("hsm import"))).toContain(cluster.keyOf(VALIDATOR));
+  expect(await hsm.run(hsm.fromGuide("hsm import"))).toContain(network.keyOf(VALIDATOR));
   await hsm.run(hsm.fromGuide("hsm generate"));
 
   const node = network.addHome(hsm.path("node"));
@@ -168,12 +163,12 @@ test("N-570 N-574 a validator moves to a key in an HSM and then behind a TLS sig
     ...["init", "--home", "node", "--validator-key", "hsm-key.json", "--api-access", "public"],
     ...["--genesis", network.genesisFile, "--ledger-secret", network.secretFile],
     ...["--port-base", `${network.portOf(node)}`],
-    ...["--peer", `${cluster.keyOf(VALIDATOR)}@${network.p2pAddressOf(VALIDATOR)}`],
+    ...["--peer", `${network.keyOf(VALIDATOR)}@${network.p2pAddressOf(VALIDATOR)}`],
   ]);
-  cluster.spawn(node, { env: hsm.env });
+  network.startWith(node, { env: hsm.env });
   await network.healthy(node);
   await replaceKey(hsm, node);
-  await cluster.pay(node);
+  await network.pay(node);
   await network.kill(VALIDATOR);
   hsm.unplug();
   await expectHaltUntil(node, () => hsm.plugIn());
@@ -185,10 +180,10 @@ test("N-570 N-574 a validator moves to a key in an HSM and then behind a TLS sig
   Object.assign(hsm.variables, { CHAIN: network.genesis.chainId, ...address });
   const command = hsm.fromGuide("signer --home");
   const signer = hsm.start(command);
-  await cluster.until("the signer", () => hsm.output.includes('"signing"'));
-  cluster.spawn(node, { env: hsm.env }, "--signer-address", JSON.parse(hsm.output).at);
+  await network.until("the signer", () => hsm.output.includes('"signing"'));
+  network.startWith(node, { env: hsm.env }, "--signer-address", JSON.parse(hsm.output).at);
   await network.healthy(node);
-  await cluster.pay(node);
+  await network.pay(node);
   hsm.unplug();
   await expectHaltUntil(node, () => hsm.plugIn());
   signer.kill("SIGKILL");

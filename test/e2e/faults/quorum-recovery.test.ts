@@ -7,8 +7,8 @@ import { LightClient, memoryTrustStore, trustGenesis } from "@touchmark/client/l
 import { addEncryptionKey } from "@touchmark/client/native";
 import { runNode } from "@touchmark/node";
 import { afterEach, expect, test, vi } from "vitest";
-import { Cluster, PARTIES } from "../../support/cluster.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { PARTIES, TestNetwork } from "../../support/network.ts";
+import { prepareNetwork } from "./support/fault-network.ts";
 import { TEST_PARAMS } from "./support/test-params.ts";
 
 const [SURVIVORS, LOST] = [
@@ -19,17 +19,17 @@ const PLAIN = "--insecure-plain-keys";
 /** Statements are dated this far back, so that the test need not wait for old transactions to expire. */
 const BACKDATED_MS = 6 * 60_000;
 
-afterEach(() => Cluster.stopAll());
+afterEach(() => TestNetwork.stopAll());
 
 class Operators {
-  readonly cluster: FaultCluster;
+  readonly network: TestNetwork;
 
-  constructor(cluster: FaultCluster) {
-    this.cluster = cluster;
+  constructor(network: TestNetwork) {
+    this.network = network;
   }
 
   path(name: string): string {
-    return join(this.cluster.network.directory, name);
+    return join(this.network.directory, name);
   }
 
   /** Runs `touchmark-node` in this process, and returns its JSON result or its error. */
@@ -45,7 +45,7 @@ class Operators {
       },
       onSignal: () => undefined,
     };
-    const home = ["--home", this.cluster.network.homeOf(node), "--json"];
+    const home = ["--home", this.network.homeOf(node), "--json"];
     const code = await runNode([...args, ...home], io, { params: TEST_PARAMS });
     return code === 0 ? JSON.parse(out) : { error: out + err };
   }
@@ -70,31 +70,31 @@ class Operators {
 }
 
 /** Pays through the validators that will be lost, until they are killed. Returns what they reported as final. */
-async function payUntilLoss(cluster: FaultCluster): Promise<readonly SignedTransaction[]> {
+async function payUntilLoss(network: TestNetwork): Promise<readonly SignedTransaction[]> {
   const final: SignedTransaction[] = [];
   const pay = async (node: number) => {
     for (let i = node; ; i++) {
-      const payment = cluster.payment(i % PARTIES, (i + 1) % PARTIES, 1);
-      if ((await cluster.api(node).submit(payment, { wait: "final" })).status === "ok") final.push(payment);
+      const payment = network.payment(i % PARTIES, (i + 1) % PARTIES, 1);
+      if ((await network.api(node).submit(payment, { wait: "final" })).status === "ok") final.push(payment);
     }
   };
   const clients = LOST.map((node) => pay(node).catch(() => undefined));
   // The chain then has a checkpoint, and blocks after it.
-  await cluster.until(
+  await network.until(
     "a checkpoint",
-    async () => (await cluster.heightOf(0)) > TEST_PARAMS.snapshotEvery + 2,
+    async () => (await network.heightOf(0)) > TEST_PARAMS.snapshotEvery + 2,
   );
-  await Promise.all(cluster.validators.map((it) => cluster.network.kill(it)));
+  await Promise.all(network.validators.map((it) => network.kill(it)));
   await Promise.all(clients);
   return final;
 }
 
 test("K-5 two of four validators lose their disks under load, and the chain continues with every final payment", async () => {
-  const cluster = await FaultCluster.prepare({ validators: 4 });
-  const { network, validators } = cluster;
-  const operators = new Operators(cluster);
-  const follower = await cluster.addNode([0]);
-  const allowed = ["--p2p-allowed-followers", cluster.keyOf(follower)];
+  const network = await prepareNetwork({ validators: 4 });
+  const { validators } = network;
+  const operators = new Operators(network);
+  const follower = await network.addNode([0]);
+  const allowed = ["--p2p-allowed-followers", network.keyOf(follower)];
   for (const node of validators) {
     const { key } = await operators.run(
       node,
@@ -104,18 +104,18 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
       operators.path(`recovery-${node}`),
       PLAIN,
     );
-    cluster.spawn(node, {}, "--recovery-key", key, ...allowed);
+    network.start(node, "--recovery-key", key, ...allowed);
   }
-  await cluster.startNodes([follower]);
-  await cluster.mint();
+  await network.startNodes([follower]);
+  await network.mint();
   const registered = async () =>
-    (await cluster.api(0).call(listValidators)).items.filter((it) => it.record.recovery).length;
-  await cluster.until("the recovery keys", async () => (await registered()) === validators.length);
+    (await network.api(0).call(listValidators)).items.filter((it) => it.record.recovery).length;
+  await network.until("the recovery keys", async () => (await registered()) === validators.length);
   const trusted = { ...trustGenesis(network.genesis.json), store: memoryTrustStore() };
-  await new LightClient(cluster.api(0), trusted).readHead();
-  await cluster.expectAtHead([follower]);
+  await new LightClient(network.api(0), trusted).readHead();
+  await network.expectAtHead([follower]);
   await network.kill(follower);
-  const final = await payUntilLoss(cluster);
+  const final = await payUntilLoss(network);
 
   const oldDisk = network.addHome();
   cpSync(network.homeOf(3), network.homeOf(oldDisk), {
@@ -158,20 +158,20 @@ test("K-5 two of four validators lose their disks under load, and the chain cont
     { status: "complete" },
   );
 
-  await cluster.startNodes(validators, ...allowed);
-  await cluster.startNodes([follower]);
-  cluster.spawn(oldDisk, {}, "--port-base", `${network.portOf(oldDisk)}`);
-  await cluster.pay(3);
+  await network.startNodes(validators, ...allowed);
+  await network.startNodes([follower]);
+  network.start(oldDisk, "--port-base", `${network.portOf(oldDisk)}`);
+  await network.pay(3);
   // Sending a final payment again must not repeat it.
-  for (const payment of final.slice(-LOST.length)) await cluster.pay(2, payment);
-  await cluster.expectAtHead([follower]);
-  const txids = await cluster.expectOneChain([...validators, follower].map((it) => cluster.api(it)));
+  for (const payment of final.slice(-LOST.length)) await network.pay(2, payment);
+  await network.expectAtHead([follower]);
+  const txids = await network.expectOneChain([...validators, follower].map((it) => network.api(it)));
   expect(new Set(txids).size).toBe(txids.length);
   expect(txids).toEqual(expect.arrayContaining(final.map((it) => Buffer.from(it.txid).toString("hex"))));
-  const light = new LightClient(cluster.api(follower), trusted);
+  const light = new LightClient(network.api(follower), trusted);
   await light.readHead();
   expect(light.trusted.epoch).toBe(1);
-  await cluster.until("the new keys' endorsements", async () => (await registered()) === validators.length);
+  await network.until("the new keys' endorsements", async () => (await registered()) === validators.length);
   for (const node of [...validators, follower]) expect(network.errorsOf(node)).toEqual([]);
   await network.kill(2, "SIGTERM");
   expect(await operators.run(2, "verify")).toMatchObject({ from: 0 });

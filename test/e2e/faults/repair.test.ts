@@ -4,7 +4,6 @@ import { Api, op, TransactionBuilder } from "@touchmark/client";
 import { Amount, bytesToHex, DAY, must, Nanos, toDigest } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
-import { claimPorts } from "../../support/ports.ts";
 import { submitAfterStart } from "../../support/submit.ts";
 
 /** Submits a transaction with a recognisable digest, and returns its txid once it is final. */
@@ -22,9 +21,8 @@ async function attest(network: TestNetwork, node: number, digest: Uint8Array): P
 
 test("a validator with a damaged block keeps voting, and repair fetches the block from its peer", async () => {
   // With two validators, nothing becomes final without the damaged one.
-  const network = new TestNetwork(2, 1, await claimPorts());
+  const network = await TestNetwork.create({ validators: 2, parties: 1 });
   onTestFinished(async () => void (await network.stop()));
-  await network.init();
   for (const i of [0, 1]) network.start(i, "--index-enabled", "false");
   for (const i of [0, 1]) await network.healthy(i);
   const digest = new Uint8Array(32).fill(0xa7);

@@ -7,7 +7,6 @@ import { Amount, Duration, Nanos, SECOND, toDigest } from "@touchmark/core";
 import { ledgerSecretToText } from "@touchmark/state";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
-import { claimPorts } from "../../support/ports.ts";
 import { submitAfterStart } from "../../support/submit.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
@@ -15,8 +14,7 @@ const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 let network: TestNetwork;
 
 beforeEach(async () => {
-  network = new TestNetwork(1, 1, await claimPorts());
-  await network.init();
+  network = await TestNetwork.create({ validators: 1, parties: 1 });
 });
 
 afterEach(async () => {
@@ -40,7 +38,7 @@ test("a mismatched genesis and foreign data are rejected and left unchanged", as
   const genesis = join(network.homeOf(0), "config", "genesis.json");
   const savedGenesis = join(network.directory, "kept.json");
   cpSync(genesis, savedGenesis);
-  const other = new TestNetwork(1, 2, network.portOf(0));
+  const other = await TestNetwork.create({ validators: 1, parties: 2 });
   cpSync(join(other.directory, "genesis.json"), genesis);
   const secret = join(network.homeOf(0), "config", "ledger.secret");
   writeFileSync(secret, ledgerSecretToText(other.secret));

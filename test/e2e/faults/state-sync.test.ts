@@ -6,10 +6,10 @@ import { Amount, addNanos, Height, MINUTE, Nanos, toTxid } from "@touchmark/core
 import { nativeHasher } from "@touchmark/core/native";
 import { envelopeSchema, registry, signTransaction } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { Cluster } from "../../support/cluster.ts";
+import { TestNetwork } from "../../support/network.ts";
 import { withClockShift } from "./support/clock-shift.ts";
 import { serveCorruptState } from "./support/corrupt-sync-peer.ts";
-import { FaultCluster } from "./support/fault-cluster.ts";
+import { launchNetwork } from "./support/fault-network.ts";
 import { TEST_PARAMS } from "./support/test-params.ts";
 
 /** Y-1: a node uses a snapshot that is more than `retainedHeights` ahead, unless it is an archive node. */
@@ -19,66 +19,63 @@ const NOT_ARCHIVE = ["--storage-archive", "false"];
 const TWO_DAYS_MS = 2 * 86_400_000;
 
 /** The tests in this file share one validator. The last test moves its clock. */
-let cluster: FaultCluster;
+let network: TestNetwork;
 
 beforeAll(async () => {
-  cluster = await FaultCluster.launch({ validators: 1 }, ...SERVES_FOLLOWERS);
-  while ((await cluster.heightOf(0)) < STATE_SYNC_HEIGHT) await cluster.pay(0);
+  network = await launchNetwork({ validators: 1 }, ...SERVES_FOLLOWERS);
+  while ((await network.heightOf(0)) < STATE_SYNC_HEIGHT) await network.pay(0);
 });
 
-afterAll(() => Cluster.stopAll());
+afterAll(() => TestNetwork.stopAll());
 
 test("Y-1 state sync bans a peer that sends corrupt chunks, and reaches the certified state", async () => {
-  const { network } = cluster;
-  const corrupt = await cluster.addNode([]);
+  const corrupt = await network.addNode([]);
   onTestFinished(await serveCorruptState(network, corrupt));
-  const node = await cluster.addNode([0, corrupt]);
+  const node = await network.addNode([0, corrupt]);
   // The validator waits, so that the corrupt peer is connected when the download starts.
   network.signal(0, "SIGSTOP");
-  await cluster.startNodes([node], ...NOT_ARCHIVE);
-  await cluster.untilLogged(node, "peer up");
+  await network.startNodes([node], ...NOT_ARCHIVE);
+  await network.untilLogged(node, "peer up");
   network.signal(0, "SIGCONT");
-  await cluster.untilLogged(node, "state sync complete");
+  await network.untilLogged(node, "state sync complete");
   expect(network.outputOf(node)).toMatch(/a peer sent an invalid snapshot chunk/);
   expect(network.outputOf(node)).toMatch(/"banned".*"CHUNK"/);
-  await cluster.pay(node);
-  await cluster.expectAtHead([node]);
-  await expect(cluster.api(node).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
+  await network.pay(node);
+  await network.expectAtHead([node]);
+  await expect(network.api(node).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
   await network.kill(node);
 });
 
 test("Y-1 an archive follower replays every block, and serves state sync to a follower without a validator link", async () => {
-  const { network } = cluster;
-  const bridge = await cluster.addNode([0]);
-  const last = await cluster.addNode([bridge]);
-  await cluster.startNodes([bridge], "--p2p-allowed-followers", cluster.keyOf(last));
-  await cluster.expectAtHead([bridge]);
+  const bridge = await network.addNode([0]);
+  const last = await network.addNode([bridge]);
+  await network.startNodes([bridge], "--p2p-allowed-followers", network.keyOf(last));
+  await network.expectAtHead([bridge]);
   expect(network.outputOf(bridge)).not.toContain("starting state sync");
-  await cluster.startNodes([last], ...NOT_ARCHIVE, "--p2p-dial-validators", "false");
-  await cluster.untilLogged(last, "state sync complete");
-  await cluster.pay(0);
-  await cluster.expectAtHead([bridge, last]);
+  await network.startNodes([last], ...NOT_ARCHIVE, "--p2p-dial-validators", "false");
+  await network.untilLogged(last, "state sync complete");
+  await network.pay(0);
+  await network.expectAtHead([bridge, last]);
   for (const node of [bridge, last]) await network.kill(node);
 });
 
 test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and old and new proofs verify", async () => {
-  const { network } = cluster;
-  const [running, late] = [await cluster.addNode([0]), await cluster.addNode([0])];
-  await cluster.startNodes([running]);
-  const [old, recent] = [cluster.payment(0, 1, 1), cluster.payment(0, 1, 2)];
-  await cluster.pay(running, old);
+  const [running, late] = [await network.addNode([0]), await network.addNode([0])];
+  await network.startNodes([running]);
+  const [old, recent] = [network.payment(0, 1, 1), network.payment(0, 1, 2)];
+  await network.pay(running, old);
   const { digest } = JSON.parse(await network.run("secret", "rotate", "--json", "--home", network.homeOf(0)));
   await network.kill(0, "SIGTERM");
-  await cluster.startNodes([0], ...SERVES_FOLLOWERS);
-  await cluster.until("the rotation", async () => {
-    await cluster.pay(0);
+  await network.startNodes([0], ...SERVES_FOLLOWERS);
+  await network.until("the rotation", async () => {
+    await network.pay(0);
     return network.historyOf(running).includes("SECRET_OUTDATED");
   });
   expect(await network.exitCodeOf(running)).toBe(3);
-  const rotatedAt = await cluster.heightOf(0);
-  while ((await cluster.heightOf(0)) < rotatedAt + 2 * TEST_PARAMS.snapshotEvery) await cluster.pay(0);
-  cluster.spawn(late, {}, ...NOT_ARCHIVE);
-  await cluster.untilLogged(late, "touchmark node secret install");
+  const rotatedAt = await network.heightOf(0);
+  while ((await network.heightOf(0)) < rotatedAt + 2 * TEST_PARAMS.snapshotEvery) await network.pay(0);
+  network.start(late, ...NOT_ARCHIVE);
+  await network.untilLogged(late, "touchmark node secret install");
   await network.kill(late, "SIGTERM");
   expect(network.historyOf(late)).not.toContain('"banned"');
 
@@ -87,12 +84,12 @@ test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and
   const pipe = ["secret", "install", "-", "--home", network.homeOf(late)];
   // The writer is slow, like `age` when it asks for a passphrase.
   execFileSync("sh", ["-c", '(sleep 2; cat "$0") | "$@"', file, process.execPath, network.main, ...pipe]);
-  await Promise.all([cluster.startNodes([running]), cluster.startNodes([late], ...NOT_ARCHIVE)]);
-  await cluster.pay(0, recent);
-  await cluster.expectAtHead([running, late]);
+  await Promise.all([network.startNodes([running]), network.startNodes([late], ...NOT_ARCHIVE)]);
+  await network.pay(0, recent);
+  await network.expectAtHead([running, late]);
   const doctor = await network.run("doctor", "--verbose", "--home", network.homeOf(running)).catch(String);
   expect(doctor).toContain(`The ledger secret ${digest} is in force`);
-  const api = cluster.api(running);
+  const api = network.api(running);
   const light = new LightClient(api, trustGenesis(network.genesis.json));
   for (const { txid } of [old, recent])
     expect(await proveReceipt(api, light, txid)).toMatchObject({ kind: "ok" });
@@ -102,28 +99,27 @@ test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and
 
 /** A `TransactionBuilder` would keep the later time for all following tests in this process. */
 function paymentInTwoDays() {
-  const { chainId } = cluster.network.genesis;
+  const { chainId } = network.genesis;
   const at = Nanos.of(BigInt(Date.now() + TWO_DAYS_MS) * 1_000_000n);
-  const to = cluster.network.genesis.idOf(cluster.party(1));
+  const to = network.genesis.idOf(network.party(1));
   const ops = [op("pay.transfer", { to, currency: "EUR", amount: Amount.of(1) })];
   const unsigned = { chainId, for: undefined, at, validUntil: addNanos(at, MINUTE), ops };
-  const bytes = signTransaction(envelopeSchema(registry), nativeHasher, cluster.party(0), unsigned);
+  const bytes = signTransaction(envelopeSchema(registry), nativeHasher, network.party(0), unsigned);
   return { ...unsigned, bytes, txid: toTxid(nativeHasher.sha256(bytes)) };
 }
 
 test("blocks older than storage.retention-days are pruned, and the rest verifies from an exported snapshot", async () => {
-  const { network } = cluster;
   const [home, snapshot] = [network.homeOf(0), join(network.directory, "snapshot")];
   await network.kill(0, "SIGTERM");
-  cluster.spawn(0, withClockShift(TWO_DAYS_MS), "--storage-retention-days", "1");
+  network.startWith(0, withClockShift(TWO_DAYS_MS), "--storage-retention-days", "1");
   await network.healthy(0);
-  const firstRecent = Height.of((await cluster.heightOf(0)) + 1);
-  await cluster.until("the first block to be pruned", async () => {
-    await cluster.api(0).submit(paymentInTwoDays(), { wait: "final" });
-    return (await cluster.metric(0, /^touchmark_height\{stage="earliest"/)) > 1;
+  const firstRecent = Height.of((await network.heightOf(0)) + 1);
+  await network.until("the first block to be pruned", async () => {
+    await network.api(0).submit(paymentInTwoDays(), { wait: "final" });
+    return (await network.metric(0, /^touchmark_height\{stage="earliest"/)) > 1;
   });
-  await expect(cluster.api(0).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
-  expect(await cluster.api(0).block(firstRecent)).toMatchObject({ height: firstRecent });
+  await expect(network.api(0).block(Height.of(1))).rejects.toMatchObject({ code: "BLOCK_PRUNED" });
+  expect(await network.api(0).block(firstRecent)).toMatchObject({ height: firstRecent });
   await network.run("snapshot", "export", "--home", home, "--to", snapshot);
   await network.kill(0, "SIGTERM");
   await network.run("verify", "--home", home, "--snapshot", snapshot);

@@ -8,7 +8,7 @@ import { setTimeout } from "node:timers/promises";
 import { writeKeyFile } from "@touchmark/client/native";
 import { idFromText, isRejection, must, secretKeyFromSeed } from "@touchmark/core";
 import { afterAll, expect, test } from "vitest";
-import { Cluster, NODES } from "../../support/cluster.ts";
+import { NODES, RAISED_BUDGET, TestNetwork } from "../../support/network.ts";
 
 const TOUCHMARK = join(import.meta.dirname, "../../../scripts/touchmark.ts");
 const MB = 1_000_000;
@@ -18,7 +18,7 @@ const EXTRA_MB_MAX = 200;
 const PARTY_SEED = 100;
 const NODE_INDEXES = Array.from({ length: NODES }, (_, i) => i);
 
-afterAll(() => Cluster.stopAll());
+afterAll(() => TestNetwork.stopAll());
 
 /** 0 once the process has exited. */
 function memoryMb(pid: number, field: "VmRSS" | "VmHWM"): number {
@@ -37,7 +37,7 @@ async function digestOf(path: string): Promise<string> {
 }
 
 /** Runs the CLI in its own process, and kills it as soon as `killWhen` is true. */
-async function runCli({ network }: Cluster, words: readonly string[], killWhen?: () => Promise<boolean>) {
+async function runCli(network: TestNetwork, words: readonly string[], killWhen?: () => Promise<boolean>) {
   const target = ["--node", network.urlOf(0), "--trust", join(network.directory, "genesis.json")];
   const flags = ["--home", join(network.directory, "user"), "--as", "owner", "--json", "--timeout", "10m"];
   const child = spawn(process.execPath, [TOUCHMARK, ...words, ...target, ...flags], {
@@ -59,11 +59,14 @@ async function runCli({ network }: Cluster, words: readonly string[], killWhen?:
 }
 
 /** Submits one payment after another to node 1, and returns the sorted latencies in milliseconds. */
-async function payUntil(cluster: Cluster, isDone: (count: number) => boolean): Promise<readonly number[]> {
+async function payUntil(
+  network: TestNetwork,
+  isDone: (count: number) => boolean,
+): Promise<readonly number[]> {
   const latencies: number[] = [];
   while (!isDone(latencies.length)) {
     const startedAt = performance.now();
-    expect(await cluster.submit(cluster.payment(1 + (latencies.length % 3), 0, 1), 1)).toBe("ok");
+    expect(await network.submit(network.payment(1 + (latencies.length % 3), 0, 1), 1)).toBe("ok");
     latencies.push(Math.round(performance.now() - startedAt));
     await setTimeout(200);
   }
@@ -75,10 +78,10 @@ function summaryOf(latencies: readonly number[]) {
 }
 
 test("F-2 F-3 500 MB go up and down in under 200 MB of extra memory, resume after kill -9, and do not stall finality", async () => {
-  const cluster = await Cluster.start();
-  const { network } = cluster;
+  const network = await TestNetwork.create({ parameters: RAISED_BUDGET });
+  await network.startNodes(network.validators);
   const pathOf = (...parts: readonly string[]) => join(network.directory, ...parts);
-  await cluster.mint();
+  await network.mint();
   mkdirSync(pathOf("user", "keys"), { recursive: true });
   const key = secretKeyFromSeed("ed25519", new Uint8Array(32).fill(PARTY_SEED));
   await writeKeyFile(pathOf("user", "keys", "owner.json"), key, undefined);
@@ -90,35 +93,35 @@ test("F-2 F-3 500 MB go up and down in under 200 MB of extra memory, resume afte
     return Number(new RegExp(`transferred_bytes_total{kind="${kind}"} (\\d+)`).exec(metrics)?.[1] ?? 0) / MB;
   }
 
-  const smallPut = await runCli(cluster, ["file", "create", pathOf("small")]);
-  const smallGet = await runCli(cluster, [
+  const smallPut = await runCli(network, ["file", "create", pathOf("small")]);
+  const smallGet = await runCli(network, [
     "file",
     "download",
     fileOf(smallPut),
     "--out",
     pathOf("small.copy"),
   ]);
-  const idle = await payUntil(cluster, (count) => count === 30);
+  const idle = await payUntil(network, (count) => count === 30);
   const baseMb = NODE_INDEXES.map((it) => memoryMb(network.pidOf(it), "VmRSS"));
   const extraMbOf = (node: number) => memoryMb(network.pidOf(node), "VmHWM") - must(baseMb[node], "a base");
   let isTransferred = false;
-  const payments = payUntil(cluster, () => isTransferred);
+  const payments = payUntil(network, () => isTransferred);
 
   const put = ["file", "create", pathOf("large")];
-  const killedPut = await runCli(cluster, put, async () => (await transferredMb("upload")) > 0.3 * SIZE_MB);
+  const killedPut = await runCli(network, put, async () => (await transferredMb("upload")) > 0.3 * SIZE_MB);
   const killedNodeMb = extraMbOf(0);
   await network.kill(0);
   network.start(0);
   await network.healthy(0);
-  const resumedPut = await runCli(cluster, put);
+  const resumedPut = await runCli(network, put);
   const uploadedAgainMb = await transferredMb("upload");
   const id = idFromText("file", fileOf(resumedPut));
   if (isRejection(id)) throw new Error(`${id}`);
 
   const get = ["file", "download", fileOf(resumedPut), "--out", pathOf("large.copy")];
-  const killedGet = await runCli(cluster, get, async () => (await transferredMb("download")) > 0.5 * SIZE_MB);
-  const resumedGet = await runCli(cluster, get);
-  await cluster.until("four copies", async () => (await cluster.apis[0]?.fileCopies(id))?.copies === NODES);
+  const killedGet = await runCli(network, get, async () => (await transferredMb("download")) > 0.5 * SIZE_MB);
+  const resumedGet = await runCli(network, get);
+  await network.until("four copies", async () => (await network.apis[0]?.fileCopies(id))?.copies === NODES);
   isTransferred = true;
   const busy = await payments;
 

@@ -21,7 +21,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { contentOf, randomFile, storedPath } from "../../../packages/node/test/files/fixtures.ts";
 import { testS3Store } from "../../../packages/node/test/files/s3-suite.ts";
-import { Cluster, NODES } from "../../support/cluster.ts";
+import { NODES, TestNetwork } from "../../support/network.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { type S3Server, startSeaweed } from "../../support/seaweed.ts";
 
@@ -32,13 +32,12 @@ const WITH_FOLLOWER = ["--p2p-max-followers", "1"];
 
 const user = new TestUser();
 let s3: S3Server;
-let cluster: Cluster;
+let network: TestNetwork;
 let follower: Api;
 
 beforeAll(async () => {
   const s3Ports = await claimPorts();
-  [s3, cluster] = await Promise.all([startSeaweed(s3Ports + 1), Cluster.create()]);
-  const { network } = cluster;
+  [s3, network] = await Promise.all([startSeaweed(s3Ports + 1), TestNetwork.create()]);
   const index = network.add([0, 1, 2, 3]);
   for (const node of [0, 1, 2]) network.start(node, ...WITH_FOLLOWER);
   network.start(index);
@@ -50,19 +49,19 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await Promise.all([Cluster.stopAll(), s3?.stop(), user.stop()]);
+  await Promise.all([TestNetwork.stopAll(), s3?.stop(), user.stop()]);
 });
 
 testS3Store(() => s3.settings);
 
 function apiOf(node: number): Api {
-  return must(cluster.apis[node], "an API");
+  return must(network.apis[node], "an API");
 }
 
 async function register(bytes: Uint8Array): Promise<StoredFile> {
   const content = contentOf(bytes);
   const registration = op("file.register", { ...content, mediaType: "model/stl", encryption: undefined });
-  expect(await cluster.send(cluster.party(0), registration, 0)).toBe("ok");
+  expect(await network.send(network.party(0), registration, 0)).toBe("ok");
   const { items } = await apiOf(0).list(files);
   return {
     id: must(
@@ -74,33 +73,24 @@ async function register(bytes: Uint8Array): Promise<StoredFile> {
 }
 
 function uploadOptions() {
-  return { chainId: cluster.network.genesis.chainId, signer: cluster.party(0) };
+  return { chainId: network.genesis.chainId, signer: network.party(0) };
 }
 
 function untilCopies(file: StoredFile, count: number): Promise<void> {
-  return cluster.until(`${count} copies`, async () => (await apiOf(0).fileCopies(file.id)).copies === count);
+  return network.until(`${count} copies`, async () => (await apiOf(0).fileCopies(file.id)).copies === count);
 }
 
 function pathOn(node: number, file: StoredFile): string {
-  return storedPath({ directory: join(cluster.network.homeOf(node), "data", "files") }, file);
+  return storedPath({ directory: join(network.homeOf(node), "data", "files") }, file);
 }
 
 async function admin(node: number, ...words: readonly string[]): Promise<string> {
-  const result = await user.runIn(
-    {},
-    "node",
-    "admin",
-    "file",
-    ...words,
-    "--home",
-    cluster.network.homeOf(node),
-  );
+  const result = await user.runIn({}, "node", "admin", "file", ...words, "--home", network.homeOf(node));
   expect(result.code, result.err).toBe(0);
   return result.out;
 }
 
 test("F-2 F-3 an upload resumes after kill -9, is replicated, and damaged copies are repaired", async () => {
-  const { network } = cluster;
   const file = await register(BYTES);
   const interruption = new AbortController();
   const interrupted = uploadFile(apiOf(0), file, bytesSource(BYTES), {
@@ -129,7 +119,7 @@ test("F-2 F-3 an upload resumes after kill -9, is replicated, and damaged copies
   rmSync(pathOn(1, file));
   writeFileSync(pathOn(2, file), BYTES.toReversed());
   for (const node of [1, 2]) await admin(node, "scrub");
-  await cluster.until("the repair", async () =>
+  await network.until("the repair", async () =>
     [1, 2].every((node) => readFileSync(pathOn(node, file)).equals(BYTES)),
   );
   for (let node = 0; node < NODES; node++) {
@@ -141,7 +131,7 @@ test("F-2 F-3 an upload resumes after kill -9, is replicated, and damaged copies
 test("a file uploaded to a follower can be blocked on one node, and is deleted with its record", async () => {
   const bytes = randomFile(100);
   const file = await register(bytes);
-  await cluster.until("the follower's record", async () => (await follower.fileCopies(file.id)).copies === 0);
+  await network.until("the follower's record", async () => (await follower.fileCopies(file.id)).copies === 0);
   await uploadFile(follower, file, bytesSource(bytes), uploadOptions());
   await untilCopies(file, NODES);
   const digest = bytesToHex(file.digest);
@@ -154,14 +144,13 @@ test("a file uploaded to a follower can be blocked on one node, and is deleted w
 
   const stored = async () => JSON.parse(await admin(S3_NODE, "status", "--json")).files as number;
   const before = await stored();
-  expect(await cluster.send(cluster.party(0), op("file.remove", { file: file.id }), 0)).toBe("ok");
-  await cluster.until("the deletion", async () => (await stored()) === before - 1);
+  expect(await network.send(network.party(0), op("file.remove", { file: file.id }), 0)).toBe("ok");
+  await network.until("the deletion", async () => (await stored()) === before - 1);
 });
 
 test("MS-5 a secret that is sent through a follower survives kill -9, and reaches a validator that was down", async () => {
-  const { network } = cluster;
   const trusted = trustGenesis(network.genesis.json);
-  const key = { ...cluster.party(0), decryptionKey: () => new Uint8Array(32).fill(1) };
+  const key = { ...network.party(0), decryptionKey: () => new Uint8Array(32).fill(1) };
   const clientOn = (api: Api) => new TaskClient({ apis: [api], trusted, key });
   const [secret, viaFollower] = [randomFile(100), clientOn(follower)];
   await setUpMessages(viaFollower, {});
@@ -172,7 +161,7 @@ test("MS-5 a secret that is sent through a follower survives kill -9, and reache
   for (const node of [1, 2]) {
     await network.healthy(node);
     const client = clientOn(apiOf(node));
-    await cluster.until("the copy", async () => (await loadSecret(client, "salt")) !== undefined);
+    await network.until("the copy", async () => (await loadSecret(client, "salt")) !== undefined);
     expect(await loadSecret(client, "salt")).toEqual(new Uint8Array(secret));
   }
 });

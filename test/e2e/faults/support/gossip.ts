@@ -4,8 +4,8 @@ import { bytesToHex, must } from "@touchmark/core";
 import type { PeerAddress } from "@touchmark/node";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { ATTACKER_KEY, startAttacker } from "../../../../packages/node/test/gossip/attacker.ts";
-import { Cluster } from "../../../support/cluster.ts";
-import { FaultCluster } from "./fault-cluster.ts";
+import { TestNetwork } from "../../../support/network.ts";
+import { prepareNetwork } from "./fault-network.ts";
 
 const ACCEPTED_BLOCKS = /gossip_messages_total.*topic="blocks",result="accept"/;
 const REJECTED = /gossip_messages_total.*result="reject"/;
@@ -20,145 +20,143 @@ const BRIDGES = [FIRST_BRIDGE, SECOND_BRIDGE];
  * Validators, two bridges, and inner followers that never dial a validator. Each inner follower is configured with
  * only one earlier follower, and must discover the rest. Only the validators list the followers' keys.
  */
-class GossipNetwork {
-  readonly cluster: FaultCluster;
+class Followers {
+  readonly network: TestNetwork;
   readonly inner: readonly number[];
   readonly followers: readonly number[];
 
-  private constructor(cluster: FaultCluster, inner: readonly number[]) {
-    this.cluster = cluster;
+  private constructor(network: TestNetwork, inner: readonly number[]) {
+    this.network = network;
     this.inner = inner;
     this.followers = [...BRIDGES, ...inner];
   }
 
-  static async launch(innerCount: number): Promise<GossipNetwork> {
-    const cluster = await FaultCluster.prepare({ validators: VALIDATORS });
-    for (const _ of BRIDGES) await cluster.addNode(cluster.validators);
+  static async launch(innerCount: number): Promise<Followers> {
+    const network = await prepareNetwork({ validators: VALIDATORS });
+    for (const _ of BRIDGES) await network.addNode(network.validators);
     const inner: number[] = [];
     for (let i = 0; i < innerCount; i++)
-      inner.push(await cluster.addNode([SECOND_BRIDGE + Math.floor(i / 2)]));
-    const net = new GossipNetwork(cluster, inner);
-    const allowed = [...net.followers.map((it) => cluster.keyOf(it)), bytesToHex(ATTACKER_KEY)].join();
-    await cluster.startNodes(cluster.validators, "--p2p-allowed-followers", allowed);
-    await cluster.mint();
+      inner.push(await network.addNode([SECOND_BRIDGE + Math.floor(i / 2)]));
+    const net = new Followers(network, inner);
+    const allowed = [...net.followers.map((it) => network.keyOf(it)), bytesToHex(ATTACKER_KEY)].join();
+    await network.startNodes(network.validators, "--p2p-allowed-followers", allowed);
+    await network.mint();
     await net.start(net.followers);
     return net;
   }
 
   async start(nodes: readonly number[]): Promise<void> {
-    for (const node of nodes)
-      this.cluster.spawn(node, {}, "--p2p-dial-validators", `${BRIDGES.includes(node)}`);
-    for (const node of nodes) await this.cluster.network.healthy(node);
+    for (const node of nodes) this.network.start(node, "--p2p-dial-validators", `${BRIDGES.includes(node)}`);
+    for (const node of nodes) await this.network.healthy(node);
   }
 
   addressOf(node: number): PeerAddress {
-    const { network } = this.cluster;
+    const { network } = this;
     const key = network.signerOf(node).publicKey;
     const addresses = [network.p2pAddressOf(node)];
     return { key: must(isValidatorKey(key) ? key : undefined, "a validator key"), addresses };
   }
 
   async isReady(node: number): Promise<boolean> {
-    return (await fetch(`http://127.0.0.1:${this.cluster.network.portOf(node) + 3}/ready`)).ok;
+    return (await fetch(`http://127.0.0.1:${this.network.portOf(node) + 3}/ready`)).ok;
   }
 
   /** Checks that the nodes can submit, reach the validators' state and report themselves ready. */
   async expectWorking(nodes: readonly number[]): Promise<void> {
-    const { cluster } = this;
-    await Promise.all(nodes.map((it) => cluster.pay(it)));
-    await cluster.expectAtHead(nodes);
-    for (const node of nodes) await cluster.until(`node ${node} to be ready`, () => this.isReady(node));
+    const { network } = this;
+    await Promise.all(nodes.map((it) => network.pay(it)));
+    await network.expectAtHead(nodes);
+    for (const node of nodes) await network.until(`node ${node} to be ready`, () => this.isReady(node));
   }
 }
 
-async function followByGossip(net: GossipNetwork): Promise<void> {
-  const { cluster, followers, inner } = net;
+async function followByGossip(net: Followers): Promise<void> {
+  const { network, followers, inner } = net;
   const peersMin = Math.min(GOSSIP_PEERS, followers.length - 1);
   for (const node of followers) {
-    const hasPeers = async () => (await cluster.metric(node, /^touchmark_gossip_peers/)) >= peersMin;
-    await cluster.until(`node ${node} to discover peers`, hasPeers);
+    const hasPeers = async () => (await network.metric(node, /^touchmark_gossip_peers/)) >= peersMin;
+    await network.until(`node ${node} to discover peers`, hasPeers);
   }
   await net.expectWorking(followers);
   // Requests for missing blocks would also keep the followers at the head, so check that gossip delivers blocks.
   for (const node of inner) {
-    await cluster.until(`node ${node} to receive a block by gossip`, async () => {
-      await cluster.pay(node);
-      return (await cluster.metric(node, ACCEPTED_BLOCKS)) > 0;
+    await network.until(`node ${node} to receive a block by gossip`, async () => {
+      await network.pay(node);
+      return (await network.metric(node, ACCEPTED_BLOCKS)) > 0;
     });
   }
-  const innerKeys = inner.map((it) => cluster.keyOf(it));
-  for (const api of cluster.apis)
+  const innerKeys = inner.map((it) => network.keyOf(it));
+  for (const api of network.apis)
     expect((await api.call(listPeers)).items.filter((it) => innerKeys.includes(bytesToHex(it.key)))).toEqual(
       [],
     );
 }
 
-async function banAttacker(net: GossipNetwork): Promise<void> {
-  const { cluster, followers, inner } = net;
+async function banAttacker(net: Followers): Promise<void> {
+  const { network, followers, inner } = net;
   const victim = must(inner.at(-1), "a follower");
-  const forged = () => cluster.payment(0, 1, 1).bytes;
-  const attacker = await startAttacker(cluster.network.genesis.chainId, [net.addressOf(victim)], forged);
+  const forged = () => network.payment(0, 1, 1).bytes;
+  const attacker = await startAttacker(network.genesis.chainId, [net.addressOf(victim)], forged);
   onTestFinished(() => attacker.close());
-  await cluster.until("the attacker's ban", async () => {
-    await cluster.pay(victim);
-    return (await cluster.api(victim).call(listPeers)).bans.some(
+  await network.until("the attacker's ban", async () => {
+    await network.pay(victim);
+    return (await network.api(victim).call(listPeers)).bans.some(
       (it) => it.target === bytesToHex(ATTACKER_KEY),
     );
   });
   await net.expectWorking(followers);
   // The victim forwarded nothing invalid, and no honest node was penalised.
   for (const node of followers) {
-    expect([node, (await cluster.metric(node, REJECTED)) > 0]).toEqual([node, node === victim]);
-    expect((await cluster.api(node).call(listPeers)).items.filter((it) => it.score > 0)).toEqual([]);
+    expect([node, (await network.metric(node, REJECTED)) > 0]).toEqual([node, node === victim]);
+    expect((await network.api(node).call(listPeers)).items.filter((it) => it.score > 0)).toEqual([]);
   }
 }
 
-async function surviveIsolation(net: GossipNetwork): Promise<void> {
-  const { cluster, inner } = net;
-  const { network } = cluster;
+async function surviveIsolation(net: Followers): Promise<void> {
+  const { network, inner } = net;
   const [last, others] = [must(inner.at(-1), "a follower"), inner.slice(0, -1)];
   await network.kill(SECOND_BRIDGE);
   await net.expectWorking(inner);
   await network.kill(FIRST_BRIDGE);
-  const payment = cluster.payment(0, 1, 1);
-  expect(await cluster.api(last).submit(payment, { wait: "received" })).toMatchObject({ status: "received" });
+  const payment = network.payment(0, 1, 1);
+  expect(await network.api(last).submit(payment, { wait: "received" })).toMatchObject({ status: "received" });
   for (const node of others) await network.kill(node);
-  const isIsolated = async () => (await cluster.api(last).status()).peers === 0 && !(await net.isReady(last));
-  await cluster.until("the isolated follower to report that it is not ready", isIsolated);
-  const refused = cluster.api(last).submit(cluster.payment(0, 1, 1), { wait: "received" });
+  const isIsolated = async () => (await network.api(last).status()).peers === 0 && !(await net.isReady(last));
+  await network.until("the isolated follower to report that it is not ready", isIsolated);
+  const refused = network.api(last).submit(network.payment(0, 1, 1), { wait: "received" });
   await expect(refused).rejects.toMatchObject({ code: "NODE_BUSY" });
   await network.kill(last);
   // The only configured peer of `last` stays down, so it must remember the address of the first bridge.
   await net.start([FIRST_BRIDGE, last]);
-  const isFinal = async () => (await cluster.api(0).transaction(payment.txid)).status === "ok";
-  await cluster.until("the payment to be final", isFinal);
-  await cluster.until(
+  const isFinal = async () => (await network.api(0).transaction(payment.txid)).status === "ok";
+  await network.until("the payment to be final", isFinal);
+  await network.until(
     "an empty outbox",
-    async () => (await cluster.metric(last, /outbox_transactions/)) === 0,
+    async () => (await network.metric(last, /outbox_transactions/)) === 0,
   );
 }
 
-async function followSetChange(net: GossipNetwork): Promise<void> {
-  const { cluster, inner, followers } = net;
+async function followSetChange(net: Followers): Promise<void> {
+  const { network, inner, followers } = net;
   const live = must(inner.at(-1), "a follower");
-  await cluster.enact({ kind: "validator.remove", participant: cluster.operatorOf(1) }, [1]);
-  await cluster.until("the new validator set", async () => {
-    await cluster.pay(live);
-    return (await cluster.api(live).status()).validators < VALIDATORS;
+  await network.enact({ kind: "validator.remove", participant: network.operatorOf(1) }, [1]);
+  await network.until("the new validator set", async () => {
+    await network.pay(live);
+    return (await network.api(live).status()).validators < VALIDATORS;
   });
   await net.start(followers.filter((it) => it !== FIRST_BRIDGE && it !== live));
   await net.expectWorking(followers);
-  for (const node of followers) expect(await cluster.metric(node, REJECTED)).toBe(0);
-  expect([0, ...followers].flatMap((it) => cluster.network.errorsOf(it))).toEqual([]);
+  for (const node of followers) expect(await network.metric(node, REJECTED)).toBe(0);
+  expect([0, ...followers].flatMap((it) => network.errorsOf(it))).toEqual([]);
 }
 
 /** Defines the gossip tests. They share one network and run in order. */
 export function testGossip({ innerFollowers }: { readonly innerFollowers: number }): void {
-  let net: GossipNetwork;
+  let net: Followers;
   beforeAll(async () => {
-    net = await GossipNetwork.launch(innerFollowers);
+    net = await Followers.launch(innerFollowers);
   });
-  afterAll(() => Cluster.stopAll());
+  afterAll(() => TestNetwork.stopAll());
 
   test("followers without a validator link discover each other, receive blocks by gossip and submit payments", () =>
     followByGossip(net));

@@ -4,8 +4,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { bytesToHex, Prng, type Txid } from "@touchmark/core";
 import { expect } from "vitest";
 import { losePower } from "../../../../packages/node/test/storage/torn-leveldb.ts";
-import { NODES } from "../../../support/cluster.ts";
-import { FaultCluster } from "./fault-cluster.ts";
+import { NODES, RAISED_BUDGET, type TestNetwork } from "../../../support/network.ts";
+import { prepareNetwork } from "./fault-network.ts";
 import { Load } from "./load.ts";
 
 /** The pause between the payments that are sent to one node only once. */
@@ -23,31 +23,31 @@ const INDEXING_NODE = 1;
 /** Records which writes were synced, so that the test can simulate a power loss. */
 const WATCHED_DISK = new URL("../../../../packages/node/test/storage/watched-disk.ts", import.meta.url);
 
-function witnessFileOf({ network }: FaultCluster): string {
+function witnessFileOf(network: TestNetwork): string {
   return join(network.homeOf(WITNESS), "witness");
 }
 
-async function startNode(cluster: FaultCluster, node: number): Promise<void> {
+async function startNode(network: TestNetwork, node: number): Promise<void> {
   const env = { NODE_OPTIONS: `--import=${WATCHED_DISK}` };
-  cluster.spawn(node, { env }, "--index-enabled", `${node === INDEXING_NODE}`);
+  network.startWith(node, { env }, "--index-enabled", `${node === INDEXING_NODE}`);
   // Otherwise a node that crashes by itself would show only as a timeout, without its output.
-  void cluster.network.exitCodeOf(node).then((code) => {
+  void network.exitCodeOf(node).then((code) => {
     if (code === null || code === 0) return;
-    const report = `node ${node} exited with code ${code}: ${cluster.network.outputOf(node)}\n`;
+    const report = `node ${node} exited with code ${code}: ${network.outputOf(node)}\n`;
     process.stderr.write(report);
     throw new Error(report);
   });
-  await cluster.network.healthy(node);
+  await network.healthy(node);
 }
 
 /**
  * Sends each payment once, to one node, and returns those that the node acknowledged. A payment that a node
  * acknowledges and then forgets therefore cannot reach the chain.
  */
-async function sendOnce(cluster: FaultCluster, stop: AbortSignal): Promise<readonly Txid[]> {
+async function sendOnce(network: TestNetwork, stop: AbortSignal): Promise<readonly Txid[]> {
   const received: Txid[] = [];
   for (let i = 0; !stop.aborted || received.length === 0; i++) {
-    const request = cluster.api(i % NODES).submit(cluster.payment(0, 1, 1), { wait: "received" });
+    const request = network.api(i % NODES).submit(network.payment(0, 1, 1), { wait: "received" });
     const response = await request.catch(() => undefined);
     if (response !== undefined) received.push(response.txid);
     await pause(SEND_ONCE_EVERY_MS);
@@ -55,17 +55,17 @@ async function sendOnce(cluster: FaultCluster, stop: AbortSignal): Promise<reado
   return received;
 }
 
-async function killAndRestart(cluster: FaultCluster, load: Load, random: Prng, kills: number): Promise<void> {
+async function killAndRestart(network: TestNetwork, load: Load, random: Prng, kills: number): Promise<void> {
   const restarts = new Map<number, Promise<void>>();
   /** Waits for progress, so that later kills hit a network that is doing work. */
   const waitForProgress = async (): Promise<void> => {
     await Promise.all(restarts.values());
     const before = load.final.length;
-    await cluster.until("a payment", () => load.final.length > before);
+    await network.until("a payment", () => load.final.length > before);
   };
   const restart = async (victim: number): Promise<void> => {
     await pause(random.between(20, DOWN_MAX_MS));
-    await startNode(cluster, victim);
+    await startNode(network, victim);
     restarts.delete(victim);
   };
   await waitForProgress();
@@ -73,22 +73,22 @@ async function killAndRestart(cluster: FaultCluster, load: Load, random: Prng, k
     const victim = random.below(NODES);
     await restarts.get(victim);
     await pause(random.between(20, BETWEEN_MAX_MS));
-    await cluster.network.kill(victim);
+    await network.kill(victim);
     // Each WAL write is synced, so only the chain database has writes to lose.
-    if (kill % 2 === 0) losePower(join(cluster.network.homeOf(victim), "data", "chain"), random);
+    if (kill % 2 === 0) losePower(join(network.homeOf(victim), "data", "chain"), random);
     restarts.set(victim, restart(victim));
     if (random.chance(RECOVERY_SHARE)) await waitForProgress();
   }
   await waitForProgress();
-  await Promise.all(cluster.validators.map((it) => cluster.network.kill(it)));
-  await Promise.all(cluster.validators.map((it) => startNode(cluster, it)));
+  await Promise.all(network.validators.map((it) => network.kill(it)));
+  await Promise.all(network.validators.map((it) => startNode(network, it)));
   await waitForProgress();
 }
 
 /** P-7, S-3: Ed25519 is deterministic, so two signatures in one slot mean two different messages. */
-function expectOneSignaturePerSlot(cluster: FaultCluster): void {
+function expectOneSignaturePerSlot(network: TestNetwork): void {
   // The last line may be incomplete, because the witness is still running.
-  const lines = new Set(readFileSync(witnessFileOf(cluster), "utf8").split("\n").slice(0, -1));
+  const lines = new Set(readFileSync(witnessFileOf(network), "utf8").split("\n").slice(0, -1));
   const bySlot = Map.groupBy(lines, (line) => line.slice(0, line.indexOf(" ")));
   expect([...bySlot.values()].filter((it) => it.length > 1)).toEqual([]);
   const voters = [...bySlot.keys()].filter((it) => it.startsWith("commit/")).map((it) => it.split("/")[1]);
@@ -104,11 +104,11 @@ export async function killAtRandom(size: {
   readonly kills: number;
   readonly clients: number;
 }): Promise<void> {
-  const cluster = await FaultCluster.prepare({ validators: NODES });
-  await expectNoLoss(cluster, {
+  const network = await prepareNetwork({ validators: NODES, parameters: RAISED_BUDGET });
+  await expectNoLoss(network, {
     clients: size.clients,
-    start: (node) => startNode(cluster, node),
-    injectFaults: (load) => killAndRestart(cluster, load, new Prng(size.kills), size.kills),
+    start: (node) => startNode(network, node),
+    injectFaults: (load) => killAndRestart(network, load, new Prng(size.kills), size.kills),
   });
 }
 
@@ -119,13 +119,13 @@ interface Scenario {
 }
 
 /** Injects faults under load. Then checks the acknowledged payments, the chains and the signatures. */
-export async function expectNoLoss(cluster: FaultCluster, scenario: Scenario): Promise<void> {
-  writeFileSync(witnessFileOf(cluster), "");
-  await Promise.all(cluster.validators.map(scenario.start));
-  await cluster.mint();
-  const load = new Load(cluster, scenario.clients);
+export async function expectNoLoss(network: TestNetwork, scenario: Scenario): Promise<void> {
+  writeFileSync(witnessFileOf(network), "");
+  await Promise.all(network.validators.map(scenario.start));
+  await network.mint();
+  const load = new Load(network, scenario.clients);
   const stop = new AbortController();
-  const sending = sendOnce(cluster, stop.signal);
+  const sending = sendOnce(network, stop.signal);
   try {
     await scenario.injectFaults(load);
   } finally {
@@ -134,16 +134,16 @@ export async function expectNoLoss(cluster: FaultCluster, scenario: Scenario): P
   }
   const received = await sending;
   for (const txid of received) {
-    const isFinal = async () => (await cluster.api(WITNESS).transaction(txid)).status === "ok";
-    await cluster.until(`the acknowledged payment ${bytesToHex(txid)}`, isFinal);
+    const isFinal = async () => (await network.api(WITNESS).transaction(txid)).status === "ok";
+    await network.until(`the acknowledged payment ${bytesToHex(txid)}`, isFinal);
   }
-  const txids = await cluster.expectOneChain();
+  const txids = await network.expectOneChain();
   const included = new Set(txids);
   expect(included.size).toBe(txids.length);
   expect([...load.final, ...received].map((it) => bytesToHex(it)).filter((it) => !included.has(it))).toEqual(
     [],
   );
-  expectOneSignaturePerSlot(cluster);
+  expectOneSignaturePerSlot(network);
   // S-5, P-7: no node logged an equivocation or a state mismatch.
-  for (let i = 0; i < NODES; i++) expect(cluster.network.errorsOf(i)).toEqual([]);
+  for (let i = 0; i < NODES; i++) expect(network.errorsOf(i)).toEqual([]);
 }

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Txid } from "@touchmark/core";
 import { expect } from "vitest";
-import { type Cluster, PARTIES } from "../../../support/cluster.ts";
+import { PARTIES, type TestNetwork } from "../../../support/network.ts";
 
 /** Without a pause, a single client would keep every node busy. */
 const PAUSE_MS = 200;
@@ -11,12 +11,12 @@ export class Load {
   /** The payments that a node reported as final. */
   readonly final: Txid[] = [];
   private readonly failures: string[] = [];
-  private readonly cluster: Cluster;
+  private readonly network: TestNetwork;
   private readonly clients: readonly Promise<void>[];
   private isStopped = false;
 
-  constructor(cluster: Cluster, clients: number) {
-    this.cluster = cluster;
+  constructor(network: TestNetwork, clients: number) {
+    this.network = network;
     this.clients = Array.from({ length: clients }, (_, i) => this.pay(i));
   }
 
@@ -29,8 +29,8 @@ export class Load {
 
   private async pay(client: number): Promise<void> {
     for (let i = client; !this.isStopped; i++) {
-      const payment = this.cluster.payment(i % PARTIES, (i + 1) % PARTIES, 1);
-      const outcome = await this.cluster.submitWithFailover(payment, i).catch(String);
+      const payment = this.network.payment(i % PARTIES, (i + 1) % PARTIES, 1);
+      const outcome = await this.network.submitWithFailover(payment, i).catch(String);
       if (outcome === "ok") this.final.push(payment.txid);
       else this.failures.push(outcome);
       await pause(PAUSE_MS);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { callRunningNode } from "@touchmark/node";
 import { expect } from "vitest";
-import type { FaultCluster } from "./fault-cluster.ts";
+import type { TestNetwork } from "../../../support/network.ts";
 
 const MIB = 1_048_576;
 const MOUNT = 'mount -t tmpfs -o size=160m,nr_inodes=2000 tmpfs "$0" && echo mounted && exec cat';
@@ -18,32 +18,32 @@ function ignoreFullDisk(write: () => void): void {
   }
 }
 
-/** A tmpfs in a private mount namespace that holds the data directories of all validators of a cluster. */
+/** A tmpfs in a private mount namespace that holds the data directories of all validators of a network. */
 export class SmallDisk {
-  private readonly cluster: FaultCluster;
+  private readonly network: TestNetwork;
   /** Keeps the namespace alive until its input closes, so the mount cannot outlive the test. */
   private readonly holder: ChildProcess;
   /** The mount point, as seen from outside the namespace. */
   private readonly root: string;
   private files = 0;
 
-  private constructor(cluster: FaultCluster, holder: ChildProcess, path: string) {
-    this.cluster = cluster;
+  private constructor(network: TestNetwork, holder: ChildProcess, path: string) {
+    this.network = network;
     this.holder = holder;
     this.root = `/proc/${holder.pid}/root${path}`;
   }
 
-  static async mount(cluster: FaultCluster): Promise<SmallDisk> {
-    const path = join(cluster.network.directory, "disk");
+  static async mount(network: TestNetwork): Promise<SmallDisk> {
+    const path = join(network.directory, "disk");
     mkdirSync(path);
     const holder = spawn("unshare", ["-Urm", "sh", "-c", MOUNT, path], {
       stdio: ["pipe", "pipe", "inherit"],
     });
     const [output] = await Promise.race([once(holder.stdout, "data"), once(holder, "exit")]);
     expect(`${output}`, "this test needs user namespaces").toContain("mounted");
-    const disk = new SmallDisk(cluster, holder, path);
-    for (const node of cluster.validators) {
-      const data = join(cluster.network.homeOf(node), "data");
+    const disk = new SmallDisk(network, holder, path);
+    for (const node of network.validators) {
+      const data = join(network.homeOf(node), "data");
       mkdirSync(join(disk.root, `${node}`, "data"), { recursive: true });
       rmSync(data, { recursive: true });
       symlinkSync(join(path, `${node}`, "data"), data);
@@ -77,7 +77,7 @@ export class SmallDisk {
 
   /** The status and text of a page on a node's metrics port. */
   async page(node: number, path: string): Promise<string> {
-    const response = await fetch(`http://127.0.0.1:${this.cluster.network.portOf(node) + 3}${path}`);
+    const response = await fetch(`http://127.0.0.1:${this.network.portOf(node) + 3}${path}`);
     return `${response.status} ${await response.text()}`;
   }
 
@@ -91,7 +91,7 @@ export class SmallDisk {
 
   /** Stops a node, and replays its blocks. Rejects if anything differs. */
   async verify(node: number): Promise<void> {
-    const { network } = this.cluster;
+    const { network } = this;
     expect(await network.kill(node, "SIGTERM")).toBe(0);
     const [program = "", ...args] = [...this.wrapper, process.execPath, network.main, "verify"];
     await promisify(execFile)(program, [...args, "--home", network.homeOf(node)]);

@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { directorySize } from "@touchmark/node";
 import { expect } from "vitest";
-import type { FaultCluster } from "./fault-cluster.ts";
+import type { TestNetwork } from "../../../support/network.ts";
 import { Load } from "./load.ts";
 
 const MIB = 1_048_576;
@@ -17,16 +17,16 @@ interface Size {
 }
 
 /** Makes payments, and checks that no validator's use of resources grows in the second half. */
-export async function expectNoLeaks(cluster: FaultCluster, { payments, clients }: Size): Promise<void> {
-  const { network, validators } = cluster;
-  const load = new Load(cluster, clients);
+export async function expectNoLeaks(network: TestNetwork, { payments, clients }: Size): Promise<void> {
+  const { validators } = network;
+  const load = new Load(network, clients);
   const usageOf = async (node: number) => ({
     payments: load.final.length,
     handles: readdirSync(`/proc/${network.pidOf(node)}/fd`).length,
     disk: directorySize(join(network.homeOf(node), "data")),
-    memory: await cluster.metric(node, /^touchmark_resident_memory_bytes/),
+    memory: await network.metric(node, /^touchmark_resident_memory_bytes/),
   });
-  const reach = (count: number) => cluster.until(`${count} payments`, () => load.final.length >= count);
+  const reach = (count: number) => network.until(`${count} payments`, () => load.final.length >= count);
   try {
     await reach(payments / 2);
     const halfway = await Promise.all(validators.map(usageOf));
@@ -41,5 +41,5 @@ export async function expectNoLeaks(cluster: FaultCluster, { payments, clients }
   } finally {
     await load.stop();
   }
-  await cluster.expectAtHead(validators);
+  await network.expectAtHead(validators);
 }

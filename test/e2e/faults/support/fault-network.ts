@@ -1,0 +1,38 @@
+import { existsSync, mkdtempSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { inject } from "vitest";
+import { bundle } from "../../../../scripts/bundle.ts";
+import { type NetworkOptions, TestNetwork } from "../../../support/network.ts";
+
+/** Bundles `test-node.ts` once per run. From source files, each start would take several times as long. */
+async function testNodeBundle(): Promise<string> {
+  const directory = join(inject("runDirectory"), "test-node");
+  if (!existsSync(directory)) {
+    const temporary = mkdtempSync(`${directory}-`);
+    await bundle({ programs: { "test-node": "test/e2e/faults/support/test-node.ts" }, directory: temporary });
+    try {
+      renameSync(temporary, directory);
+    } catch (error) {
+      // Otherwise another worker finished first.
+      if (!existsSync(directory)) throw error;
+    }
+  }
+  return join(directory, "test-node.mjs");
+}
+
+/** A network that has not been started. Its nodes run `test-node.ts`, without the index. */
+export async function prepareNetwork(options: NetworkOptions): Promise<TestNetwork> {
+  const flags = ["--index-enabled", "false"];
+  return await TestNetwork.create({ hasFastPeriods: true, main: await testNodeBundle(), flags, ...options });
+}
+
+/** Also starts the validators with these flags, and gives the parties their money. */
+export async function launchNetwork(
+  options: NetworkOptions,
+  ...flags: readonly string[]
+): Promise<TestNetwork> {
+  const network = await prepareNetwork(options);
+  await network.startNodes(network.validators, ...flags);
+  await network.mint();
+  return network;
+}
