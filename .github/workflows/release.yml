@@ -1,4 +1,4 @@
-# Builds a draft release from a tag such as v1.2.3. A maintainer reviews and publishes it.
+# Builds a draft release from a tag such as v1.2.3 or v1.3.0-rc.1. A maintainer reviews and publishes it.
 name: Release
 
 on:
@@ -78,4 +78,5 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
-        run: gh release create "$GITHUB_REF_NAME" x64/* --draft --verify-tag --title "Touchmark ${GITHUB_REF_NAME#v}" --notes "See CHANGELOG.md in the archive."
+          IS_CANDIDATE: ${{ contains(github.ref_name, '-rc.') }}
+        run: gh release create "$GITHUB_REF_NAME" x64/* --draft --prerelease="$IS_CANDIDATE" --verify-tag --title "Touchmark ${GITHUB_REF_NAME#v}" --notes "See CHANGELOG.md in the archive."

@@ -11,6 +11,7 @@ import { Amount } from "@touchmark/core";
 import { Actors, existingDevnet } from "@touchmark/devnet";
 import { interfaceNames } from "./interfaces.ts";
 import {
+  CANDIDATE,
   CURRENT_RELEASE,
   createIdentity,
   ENTRIES,
@@ -65,7 +66,7 @@ async function recordFiles(cwd: string): Promise<Uint8Array> {
 }
 
 const directory = join(RELEASES_DIRECTORY, CURRENT_RELEASE);
-if (existsSync(directory)) {
+if (CURRENT_RELEASE !== CANDIDATE && existsSync(directory)) {
   console.error(`Release ${CURRENT_RELEASE} is already recorded. Raise the version in the manifests first.`);
   process.exit(2);
 }
@@ -73,6 +74,7 @@ const scratch = mkdtempSync(join(tmpdir(), "touchmark-record-"));
 try {
   const files = await recordFiles(scratch);
   const names = [...(await interfaceNames())].sort((a, b) => a.localeCompare(b, "en"));
+  rmSync(join(RELEASES_DIRECTORY, CANDIDATE), { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
   writeFileSync(
     join(directory, FILES_ARCHIVE),

@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { RELEASE } from "@touchmark/node";
 
 /** A patch release changes no format, so only minor releases are recorded. */
-export const CURRENT_RELEASE = RELEASE.replace(/\.\d+$/, "");
+const MINOR_RELEASE = RELEASE.split(".").slice(0, 2).join(".");
+/** The candidates of a minor release share one recording, which each new recording replaces. */
+export const CANDIDATE = `${MINOR_RELEASE}-rc`;
+export const CURRENT_RELEASE = RELEASE.includes(".0-rc.") ? CANDIDATE : MINOR_RELEASE;
 export const RELEASES_DIRECTORY = join(import.meta.dirname, "releases");
 /** The lines of `interfaceNames`, compressed with Brotli. */
 export const INTERFACES_FILE = "interfaces.txt.br";

@@ -32,7 +32,7 @@ describe("the command line", () => {
   test("no arguments prints the version and the help", async () => {
     const { code, out, err } = await runWith();
     expect({ code, err }).toEqual({ code: 0, err: "" });
-    expect(out).toMatch(/^touchmark \d+\.\d+\.\d+\n/);
+    expect(out).toMatch(/^touchmark \d+\.\d+\.\d+(?:-rc\.\d+)?\n/);
     expect(out).toContain("Usage: touchmark");
   });
 

@@ -38,7 +38,7 @@ const COLUMNS = [
   ["LAG", 6],
   ["CLOCK", 10],
   ["PING", 9],
-  ["VERSION", 12],
+  ["VERSION", 16],
 ] as const;
 
 function count(value: number): string {

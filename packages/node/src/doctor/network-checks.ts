@@ -2,7 +2,7 @@
 import type { Overview } from "@touchmark/api";
 import { bytesToHex, equalBytes, MILLISECOND } from "@touchmark/core";
 import type { NodeReport } from "../admin/node-report.ts";
-import { RELEASE } from "../runtime/release.ts";
+import { isNewerRelease, RELEASE } from "../runtime/release.ts";
 import {
   countOf,
   critical,
@@ -218,12 +218,6 @@ export const checkLag = withNode(({ overview, report }, { limits, shell }) => {
   ];
 });
 
-/** Compares major, minor and patch numbers. Text that is no such version is never newer. */
-function isNewer(release: string, than: string): boolean {
-  const [a, b] = [release, than].map((it) => /^\d+\.\d+\.\d+/.exec(it)?.[0]);
-  return a !== undefined && b !== undefined && a.localeCompare(b, "en", { numeric: true }) > 0;
-}
-
 export const checkVersions = withNode(({ overview }, { shell }) => {
   const { status, ledger } = overview;
   const others = otherValidators(overview);
@@ -254,7 +248,7 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
         shell.andRestart(""),
       ),
     );
-  const newer = others.filter((it) => isNewer(it.health?.release ?? "", status.version));
+  const newer = others.filter((it) => isNewerRelease(it.health?.release ?? "", status.version));
   // Fewer could all be lying.
   if (3 * newer.length >= status.validators && status.version === RELEASE) {
     const message = `The node runs release ${status.version}, and ${countOf(newer.length, "validator")} a newer one, such as ${newer[0]?.health?.release}.`;

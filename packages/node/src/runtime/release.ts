@@ -2,3 +2,12 @@ import manifest from "../../package.json" with { type: "json" };
 
 /** The version of this binary. Ledger versions are numbered separately. */
 export const RELEASE: string = manifest.version;
+
+/** A release is newer than its candidates, such as 1.2.0-rc.1. Text that is not a version is never newer. */
+export function isNewerRelease(release: string, than: string): boolean {
+  const [a, b] = [release, than].map((it) => {
+    const [, numbers, candidate = Number.MAX_SAFE_INTEGER] = /^(\d+\.\d+\.\d+)(?:-rc\.(\d+))?/.exec(it) ?? [];
+    return numbers && `${numbers}.${candidate}`;
+  });
+  return a !== undefined && b !== undefined && a.localeCompare(b, "en", { numeric: true }) > 0;
+}
