@@ -11,6 +11,8 @@ export function outsideData(...path: readonly string[]): string {
 /** Returns false if `path` is absent, and prints which tests are skipped for that reason. */
 export function hasOutsideData(path: string, tests: string): boolean {
   if (existsSync(path)) return true;
-  process.stdout.write(`\nThe tests of ${tests} were NOT run: ${path} does not exist.\n`);
+  process.stdout.write(
+    `\nThe tests of ${tests} were NOT run: ${path} does not exist. See "Third-party test data" in CONTRIBUTING.md.\n`,
+  );
   return false;
 }

@@ -114,7 +114,7 @@ describe("third-party vectors", () => {
   if (directory === undefined) {
     process.stdout.write(
       "\nThird-party vectors (Wycheproof, speccheck) were NOT run: ../shared/vectors does not exist\n" +
-        "and TOUCHMARK_VECTORS is not set. The project's own vectors were run.\n",
+        "and TOUCHMARK_VECTORS is not set. Run `pnpm test-data` to download them.\n",
     );
   }
 
