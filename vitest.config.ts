@@ -1,4 +1,5 @@
 import { globSync, readFileSync } from "node:fs";
+import { availableParallelism, totalmem } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
@@ -45,17 +46,28 @@ function project(name: string, timeoutMs: number, options: Options): TestProject
   };
 }
 
+/** The memory of one worker with its nodes and its browser. */
+const WORKER_BYTES = 3 * 2 ** 30;
+const WORKERS = Math.max(2, Math.min(availableParallelism(), Math.floor(totalmem() / WORKER_BYTES)));
+
 const RUN_DIRECTORY = "test/support/run-directory.ts";
 /** Each worker is a process, so that it can change its directory and so that its nodes stop when it exits. */
-const REAL_PROCESSES: Options = { pool: "forks", globalSetup: [RUN_DIRECTORY] };
+const REAL_PROCESSES: Options = {
+  pool: "forks",
+  globalSetup: [RUN_DIRECTORY],
+  setupFiles: ["test/support/release-ports.ts"],
+  // These tests spend much of their time waiting for processes and timers, so one more worker keeps the cores busy.
+  maxWorkers: WORKERS + 1,
+  sequence: { groupOrder: 1 },
+};
 const BROWSER: Options = { ...REAL_PROCESSES, globalSetup: [RUN_DIRECTORY, "test/e2e/web/support/build.ts"] };
 
 export default defineConfig({
   test: {
-    // Threads start faster than processes. The smallest supported host has two cores.
+    // Threads start faster than processes.
     pool: "threads",
-    maxWorkers: 2,
-    // A worker loads each module once instead of once for each file, and its files can share a devnet.
+    maxWorkers: WORKERS,
+    // A worker loads each module once instead of once for each file.
     isolate: false,
     maxConcurrency: 4,
     sequence: { sequencer: SlowFilesFirst },

@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 
 const HELP = `Usage: pnpm test [vitest arguments]               unit, vector and simulator tests
@@ -7,12 +8,24 @@ const HELP = `Usage: pnpm test [vitest arguments]               unit, vector and
        pnpm test:long [vitest arguments]          unit and browser tests with full sample sizes, and *.long.test.ts
 
 Arguments are passed to vitest, for example part of a file path, or -t "part of a test name".
+Temporary files go to /dev/shm if it is large enough. Set TMPDIR to choose another directory.
 The last line counts the passed, failed and skipped tests. A run without any test fails.
 `;
 
 const ROOT = join(import.meta.dirname, "..");
 const COMPILE_CACHE = join(ROOT, "node_modules/.cache/compiled");
 const DEFAULT_PROJECTS = ["--project=unit", "--project=sim"];
+const MEMORY_DIRECTORY = "/dev/shm";
+const MEMORY_FREE_BYTES_MIN = 12 * 2 ** 30;
+
+/** Tests flush many small files, which takes a fifth of their time on a disk. Some tests also execute their files. */
+function canUseMemoryDirectory(): boolean {
+  if (process.platform !== "linux" || "TMPDIR" in process.env || !existsSync(MEMORY_DIRECTORY)) return false;
+  const mounts = readFileSync("/proc/mounts", "utf8").split("\n");
+  if (mounts.some((it) => it.includes(` ${MEMORY_DIRECTORY} `) && it.includes("noexec"))) return false;
+  const { bavail, bsize } = statfsSync(MEMORY_DIRECTORY);
+  return bavail * bsize >= MEMORY_FREE_BYTES_MIN;
+}
 
 function main(args: readonly string[]): number {
   if (args.includes("--help")) {
@@ -24,10 +37,17 @@ function main(args: readonly string[]): number {
   // A test that spawns `node` must get the version that runs this suite.
   const path = dirname(process.execPath) + delimiter + (process.env["PATH"] ?? "");
   const vitestArgs = [vitest, "run", ...projects, ...args.filter((arg) => arg !== "--")];
+  // The long tests write too much to keep it in memory.
+  const usesMemory = !args.includes("--project=long") && canUseMemoryDirectory();
   const run = spawnSync(process.execPath, vitestArgs, {
     cwd: ROOT,
     stdio: "inherit",
-    env: { NODE_COMPILE_CACHE: COMPILE_CACHE, ...process.env, PATH: path },
+    env: {
+      NODE_COMPILE_CACHE: COMPILE_CACHE,
+      ...process.env,
+      PATH: path,
+      ...(usesMemory && { TMPDIR: MEMORY_DIRECTORY }),
+    },
   });
   if (run.error !== undefined) throw run.error;
   return run.status ?? 1;

@@ -1,4 +1,4 @@
-/** Single-validator devnets for business tests, and the CLI that runs against them in the test's process. */
+/** Devnets for business tests, and the CLI that runs against them in the test's process. */
 import {
   cpSync,
   existsSync,
@@ -11,9 +11,24 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Actors, DevnetServers, existingDevnet } from "@touchmark/devnet";
-import { inject, vi } from "vitest";
-import { type RunOptions, type RunResult, TestUser } from "../../packages/cli/test/support/test-io.ts";
+import { genesisParameter } from "@touchmark/client";
+import {
+  Actors,
+  createDevnet,
+  DevnetServers,
+  existingDevnet,
+  nodeHome,
+  nodeInitialiser,
+  setUp,
+} from "@touchmark/devnet";
+import { expect, inject, vi } from "vitest";
+import {
+  type RunOptions,
+  type RunResult,
+  realNodeHost,
+  TestUser,
+} from "../../packages/cli/test/support/test-io.ts";
+import { InProcessChain, type NodeEnv } from "../../packages/node/test/in-process-chain.ts";
 import { claimPorts } from "./ports.ts";
 
 /**
@@ -22,11 +37,10 @@ import { claimPorts } from "./ports.ts";
  */
 type ChainName = "setup" | "manufacturing" | (string & {});
 type Access = "public" | "members";
-/** Environment variables for the node, such as `TOUCHMARK_INDEX_URL`. */
-type NodeEnv = Readonly<Record<string, string>>;
 
 const POLL_INTERVAL_MS = 100;
 const NEW_BLOCK_TIMEOUT_MS = 120_000;
+const PORTS_PER_NODE = 10;
 const CONFIRMATIONS = ["y", "y", "y"];
 
 /** Splits a command line at spaces. Quotes keep a phrase together. */
@@ -41,26 +55,33 @@ function runDevnetCommand(
   flags: readonly string[],
   options: RunOptions = {},
 ): Promise<RunResult> {
-  const { PATH, NODE_COMPILE_CACHE } = process.env;
-  const env = { PATH, NODE_COMPILE_CACHE, ...options.env };
-  return user.runIn({ hasRealNodes: true, ...options, env }, "devnet", ...flags);
+  return user.runIn({ hasRealNodes: true, ...options }, "devnet", ...flags);
 }
 
-/** Runs commands against a devnet, in this process. */
-export class DevnetCli {
+/** A devnet, and the commands that run against it in this process. */
+export class TestDevnet {
   /** The devnet's directory, which is also the home of its commands. */
   readonly home: string;
   /** The node's API. */
   readonly url: string;
   /** Runs tasks as the devnet's participants, which is faster than the CLI. */
   readonly actors: Actors;
-  protected readonly user = new TestUser(inject("runDirectory"));
+  /** The registrar's and the issuer's servers. A test that needs them calls `servers.start()`. */
+  readonly servers: DevnetServers;
+  /** Set after `startInProcess`. */
+  protected chain: InProcessChain | undefined;
+  private readonly user = new TestUser(inject("runDirectory"));
+  private readonly nodeEnv: NodeEnv;
+  /** `stop` runs these in reverse order. */
+  private readonly cleanups: (() => unknown)[] = [];
 
-  constructor(home: string) {
+  constructor(home: string, nodeEnv: NodeEnv = {}) {
     const devnet = existingDevnet(home);
     this.home = home;
     this.url = `http://127.0.0.1:${devnet.portBase + 2}`;
     this.actors = new Actors(devnet, new AbortController().signal);
+    this.servers = new DevnetServers(this.actors);
+    this.nodeEnv = nodeEnv;
   }
 
   /** Runs a `touchmark` command, and confirms its summaries unless `options.typed` says otherwise. */
@@ -93,21 +114,15 @@ export class DevnetCli {
     if (result.code === 0) return result;
     throw new Error(`touchmark ${line}\nexited with ${result.code}:\n${result.out}${result.err}`);
   }
-}
 
-/** A devnet whose `touchmark devnet` command runs in this process. Its node is a child process. */
-export class TestDevnet extends DevnetCli {
-  /** The registrar's and the issuer's servers. A test that needs them calls `servers.start()`. */
-  readonly servers = new DevnetServers(this.actors);
-  private readonly nodeEnv: NodeEnv;
-  private running: { readonly interrupt: AbortController; readonly ended: Promise<RunResult> } | undefined;
-
-  constructor(home: string, nodeEnv: NodeEnv = {}) {
-    super(home);
-    this.nodeEnv = nodeEnv;
+  /** Runs the chain in this process, without consensus. It has no log, metrics or admin socket. */
+  async startInProcess(): Promise<void> {
+    const { devnet } = this.actors;
+    const homes = devnet.keys.map((_, index) => nodeHome(devnet, index));
+    this.chain = await InProcessChain.start(homes, this.nodeEnv, (cleanup) => this.cleanups.push(cleanup));
   }
 
-  /** Starts or resumes the devnet. `flags` are passed to `touchmark devnet`. Returns its output so far. */
+  /** Runs `touchmark devnet` with these flags, which starts node processes. Returns its output so far. */
   start(...flags: readonly string[]): Promise<string> {
     const interrupt = new AbortController();
     return new Promise((resolve, reject) => {
@@ -118,16 +133,19 @@ export class TestDevnet extends DevnetCli {
       };
       const options = { interrupted: interrupt.signal, onOut, env: this.nodeEnv };
       const ended = runDevnetCommand(this.user, ["--home", this.home, "--no-servers", ...flags], options);
-      this.running = { interrupt, ended };
+      this.cleanups.push(
+        () => ended,
+        () => interrupt.abort("SIGINT"),
+      );
       ended.then(({ out, err }) => reject(new Error(`the devnet exited:\n${out}${err}`)), reject);
     });
   }
 
   async stop(): Promise<void> {
     await this.servers.stop();
-    this.running?.interrupt.abort("SIGINT");
-    await this.running?.ended;
-    this.running = undefined;
+    const failures = this.chain?.failures.splice(0) ?? [];
+    for (const cleanup of this.cleanups.splice(0).reverse()) await cleanup();
+    expect(failures, "internal errors of the node").toEqual([]);
   }
 }
 
@@ -151,13 +169,18 @@ function replaceIn(path: string, pattern: RegExp, replacement: string): void {
 async function copyDevnet(source: string, home: string, access: Access): Promise<void> {
   cpSync(source, home, { recursive: true });
   const portBase = await claimPorts();
-  const [settings, config] = [join(home, "devnet.json"), join(home, "node-0/config/config.toml")];
+  const settings = join(home, "devnet.json");
   writeFileSync(
     settings,
     JSON.stringify({ ...JSON.parse(readFileSync(settings, "utf8")), portBase, access }),
   );
-  replaceIn(config, /^port-base = .*/m, `port-base = ${portBase}`);
-  replaceIn(config, /^access = .*/m, `access = "${access}"`);
+  const networks = join(home, "networks.json");
+  if (existsSync(networks)) replaceIn(networks, /127\.0\.0\.1:\d+/, `127.0.0.1:${portBase + 2}`);
+  for (const index of existingDevnet(home).keys.keys()) {
+    const config = join(home, `node-${index}/config/config.toml`);
+    replaceIn(config, /^port-base = .*/m, `port-base = ${portBase + PORTS_PER_NODE * index}`);
+    replaceIn(config, /^access = .*/m, `access = "${access}"`);
+  }
 }
 
 async function buildChain(name: ChainName, home: string): Promise<void> {
@@ -175,7 +198,10 @@ async function buildChain(name: ChainName, home: string): Promise<void> {
  * Returns the directory of a stopped devnet. The first worker that needs a chain builds it, and the others wait.
  * TEST_CHAINS names a directory that keeps the chains between runs.
  */
-async function preparedChain(name: ChainName): Promise<string> {
+async function preparedChain(
+  name: ChainName,
+  build = (home: string) => buildChain(name, home),
+): Promise<string> {
   const chains = process.env["TEST_CHAINS"] ?? inject("runDirectory");
   const directory = join(chains, `chain-${name}`);
   const lock = join(inject("runDirectory"), `building-${name}`);
@@ -187,9 +213,11 @@ async function preparedChain(name: ChainName): Promise<string> {
     }
     try {
       if (existsSync(directory)) break;
-      await buildChain(name, join(lock, "net"));
+      await build(join(lock, "net"));
       mkdirSync(chains, { recursive: true });
-      renameSync(join(lock, "net"), directory);
+      // TEST_CHAINS can be on another file system. The rename marks the chain as complete.
+      cpSync(join(lock, "net"), `${directory}.new`, { recursive: true });
+      renameSync(`${directory}.new`, directory);
     } finally {
       rmSync(lock, { recursive: true, force: true });
     }
@@ -208,7 +236,7 @@ export async function stoppedDevnet(
   return new TestDevnet(home, nodeEnv);
 }
 
-/** Starts a copy of a prepared chain, for tests that stop the node or change the whole ledger. Stop it afterwards. */
+/** Starts a copy of a prepared chain on a real node, for tests that need the node process. Stop it afterwards. */
 export async function privateDevnet(...args: Parameters<typeof stoppedDevnet>): Promise<TestDevnet> {
   const devnet = await stoppedDevnet(...args);
   await devnet.start();
@@ -218,14 +246,24 @@ export async function privateDevnet(...args: Parameters<typeof stoppedDevnet>): 
   return devnet;
 }
 
-let shared: Promise<TestDevnet> | undefined;
+/** Starts a copy of a prepared chain in this process. Business tests use it. Stop it afterwards. */
+export async function inProcessDevnet(...args: Parameters<typeof stoppedDevnet>): Promise<TestDevnet> {
+  const devnet = await stoppedDevnet(...args);
+  await devnet.startInProcess();
+  return devnet;
+}
 
-/**
- * The devnet that all files of this worker share. It starts from the `setup` chain in members mode, and its node
- * stops when the worker exits. Other files have used it before, so a test must choose names of its own and compare
- * balances and lists with their earlier values.
- */
-export function sharedDevnet(): Promise<TestDevnet> {
-  shared ??= privateDevnet();
-  return shared;
+/** The home of a stopped devnet for a story. It is like the `setup` chain, but it runs only in the test's process. */
+export async function storyHome(validators: number): Promise<string> {
+  const prepared = await preparedChain(`story-${validators}`, async (directory) => {
+    const plan = { directory, validators, portBase: await claimPorts(), access: "members" } as const;
+    // L-54: a story skips days with one block. With this parameter, the gap does not extend deadlines.
+    await createDevnet(plan, nodeInitialiser(realNodeHost()), [genesisParameter("outageGap", "36500d")]);
+    const devnet = new TestDevnet(directory);
+    await devnet.startInProcess();
+    await setUp(devnet.actors).finally(() => devnet.stop());
+  });
+  const home = join(scratchDirectory(), "net");
+  await copyDevnet(prepared, home, "members");
+  return home;
 }

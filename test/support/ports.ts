@@ -21,19 +21,27 @@ async function isFree(port: number): Promise<boolean> {
   return true;
 }
 
+const claims: Server[] = [];
+
+/** A range stays unavailable for as long as a process listens on any of its ports. */
+export function releasePorts(): void {
+  for (const claim of claims.splice(0)) claim.close();
+}
+
 async function claimRange(base: number): Promise<boolean> {
   const claim = await listenOn(base);
   if (claim === undefined) return false;
   claim.unref();
   const others = Array.from({ length: RANGE_SIZE - 1 }, (_, i) => isFree(base + 1 + i));
-  if ((await Promise.all(others)).every(Boolean)) return true;
-  claim.close();
-  return false;
+  const isClaimed = (await Promise.all(others)).every(Boolean);
+  if (isClaimed) claims.push(claim);
+  else claim.close();
+  return isClaimed;
 }
 
 /**
  * Reserves at least `count` free ports and returns the first, for use as `--port-base`. The reservation is a listener on
- * every hundredth port, which nodes do not use. It lasts until the calling thread exits.
+ * every hundredth port, which nodes do not use. It lasts until the test file or the thread ends.
  */
 export async function claimPorts(count = RANGE_SIZE): Promise<number> {
   let first = LOWEST;

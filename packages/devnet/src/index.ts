@@ -16,6 +16,7 @@ export {
   existingDevnet,
   mailViewerUrl,
   nodeHome,
+  nodeInitialiser,
   openDevnet,
   openFollower,
   openTestnet,

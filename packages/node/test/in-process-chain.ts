@@ -1,17 +1,19 @@
 /**
  * A chain without consensus in the test's process. The executor, the certificates, the HTTP API, the search index,
- * the file storage and the key custody are real. Each submission gets its block at once, at the time `Date.now()`.
+ * the file storage and the key custody are real, and use the settings and the data of node homes. Each submission
+ * gets its block at once, at the time `Date.now()`.
  */
-import { join } from "node:path";
-import type { EncryptionKeyPair } from "@touchmark/client/files";
+import { mkdirSync } from "node:fs";
 import { finalDigest, isValidatorIndex, type SubmitResult, validatorsHash } from "@touchmark/consensus";
 import {
+  assert,
   Epoch,
   equalBytes,
   Height,
   MILLISECOND,
   must,
   Nanos,
+  SECOND,
   type Signer,
   utf8ToBytes,
 } from "@touchmark/core";
@@ -21,30 +23,22 @@ import { vi } from "vitest";
 import type { NodeLink, NodeStatus } from "../src/api/node-link.ts";
 import { PEER_REQUESTS } from "../src/api/peer-requests.ts";
 import { ApiServer } from "../src/api/server.ts";
-import { readGenesis } from "../src/config/home.ts";
-import { readSecretFile } from "../src/config/secret-file.ts";
+import { apiConfigOf } from "../src/app/api-config.ts";
+import { type OpenedHome, openHome } from "../src/config/home.ts";
 import type { BlockExecutor } from "../src/execution/block-executor.ts";
 import { ChainReader } from "../src/execution/chain-reader.ts";
 import type { OutcomeRecord } from "../src/execution/tables.ts";
 import { Indexer } from "../src/indexer/indexer.ts";
+import { RELEASE } from "../src/runtime/release.ts";
 import { verifyTransaction } from "../src/verify/verify-transaction.ts";
 import { openExecutor } from "./api/executor.ts";
 import type { OnFinished } from "./execution/threads.ts";
-import { testFileSettings, testMessageSettings } from "./files/settings.ts";
 
-export interface ValidatorPlan {
+/** Environment variables of the nodes, such as `TOUCHMARK_API_CORS_ORIGINS`. */
+export type NodeEnv = Readonly<Record<string, string>>;
+
+interface Validator extends OpenedHome {
   readonly signer: Signer;
-  readonly encryptionKeys: readonly EncryptionKeyPair[];
-  /** The port of the validator's API. */
-  readonly port: number;
-}
-
-export interface ChainPlan {
-  /** Holds the databases and the stored files. */
-  readonly directory: string;
-  readonly genesisFile: string;
-  readonly secretFile: string;
-  readonly validators: readonly ValidatorPlan[];
 }
 
 interface Submitted {
@@ -52,10 +46,20 @@ interface Submitted {
   readonly bytes: Uint8Array;
 }
 
+const TIMER_CHECK_INTERVAL_MS = 50;
+/** An idle chain adds a block at this interval, so that light clients do not reject its last block as stale. */
+const IDLE_INTERVAL = 30n * SECOND;
 const TRAFFIC = { bytesIn: 0, bytesOut: 0, framesIn: 0, framesOut: 0, queuedBytes: 0, framesDropped: 0 };
 
 function now(): Nanos {
   return Nanos.of(BigInt(Date.now()) * MILLISECOND);
+}
+
+async function openValidator(directory: string, env: NodeEnv): Promise<Validator> {
+  const home = await openHome(directory, { flags: {}, env, passphrase: () => Promise.resolve("") });
+  assert("sign" in home.validatorKey, "the validator key must be in a file");
+  mkdirSync(home.paths.chain, { recursive: true });
+  return { ...home, signer: home.validatorKey };
 }
 
 export class InProcessChain {
@@ -63,22 +67,26 @@ export class InProcessChain {
   readonly failures: unknown[] = [];
   /** Called after a transaction has succeeded, and before its sender gets a response. */
   onSuccess: (transaction: Transaction) => void = () => undefined;
-  private readonly plan: ChainPlan;
+  private readonly validators: readonly Validator[];
   private readonly executor: BlockExecutor;
   private readonly reader: ChainReader;
   private readonly index: Indexer;
-  /** In the order of `plan.validators`. They share the database, but each stores its own files. */
+  /** In the order of `validators`. They share the database, but each stores its own files. */
   private readonly servers: ApiServer[] = [];
-  private epoch = Epoch.of(0);
+  private epoch: Epoch;
+  private time: Nanos;
   private last: OutcomeRecord | undefined;
 
-  private constructor(plan: ChainPlan, executor: BlockExecutor, reader: ChainReader) {
-    this.plan = plan;
+  private constructor(validators: readonly Validator[], executor: BlockExecutor, reader: ChainReader) {
+    this.validators = validators;
+    this.last = reader.outcome(reader.height);
+    this.epoch = this.last?.epoch ?? Epoch.of(0);
+    this.time = reader.block(reader.height)?.horizon ?? Nanos.of(0n);
     this.executor = executor;
     this.reader = reader;
     executor.onFault = (report) => this.failures.push(report);
     this.index = new Indexer({
-      path: join(plan.directory, "index.sqlite"),
+      path: must(validators[0], "a validator").paths.index,
       url: "",
       chainId: this.chainId,
       chain: reader,
@@ -89,23 +97,39 @@ export class InProcessChain {
     });
   }
 
-  /** The test must have faked `Date`. */
-  static async start(plan: ChainPlan, onFinished: OnFinished): Promise<InProcessChain> {
-    const path = join(plan.directory, "chain");
-    const genesis = readGenesis(plan.genesisFile);
-    const secrets = readSecretFile(plan.secretFile, genesis);
+  /**
+   * Continues the chain in the first home. A real node cannot start from these homes afterwards. A test that fakes
+   * `Date` must do so first, and call `runTimers` whenever it moves the clock.
+   */
+  static async start(
+    homes: readonly string[],
+    env: NodeEnv,
+    onFinished: OnFinished,
+  ): Promise<InProcessChain> {
+    const validators = await Promise.all(homes.map((it) => openValidator(it, env)));
+    const { paths, genesis, secrets } = must(validators[0], "a validator");
+    const path = paths.chain;
     const executor = await openExecutor({ path, genesis: genesis.bytes, ...secrets }, onFinished);
     const reader = await ChainReader.open(path);
     onFinished(() => reader.close());
-    const chain = new InProcessChain(plan, executor, reader);
+    const chain = new InProcessChain(validators, executor, reader);
     onFinished(() => chain.index.close());
-    for (const validator of plan.validators) {
-      const server = await chain.startServer(validator);
+    for (const validator of validators) {
+      const server = await chain.startServer(validator, env);
       onFinished(() => server.close());
       chain.servers.push(server);
     }
     chain.runTimers();
+    if (!vi.isFakeTimers()) {
+      const interval = setInterval(() => chain.addDueBlocks(), TIMER_CHECK_INTERVAL_MS);
+      onFinished(() => clearInterval(interval));
+    }
     return chain;
+  }
+
+  private addDueBlocks(): void {
+    const due = this.last?.nextTimerDue;
+    if ((due !== undefined && due <= now()) || this.time + IDLE_INTERVAL <= now()) this.runTimers();
   }
 
   /** Adds empty blocks until every timer that is due at `Date.now()` has run. */
@@ -119,18 +143,15 @@ export class InProcessChain {
     return this.executor.start.chain.chainId;
   }
 
-  private startServer({ signer, encryptionKeys, port }: ValidatorPlan): Promise<ApiServer> {
+  private startServer(validator: Validator, env: NodeEnv): Promise<ApiServer> {
+    const config = apiConfigOf(validator, env);
     return ApiServer.start({
-      listen: { host: "127.0.0.1", port },
-      access: "members",
+      ...config,
+      listen: config.api,
       chain: this.reader,
-      ledger: this.executor.start.chain,
-      link: this.linkOf(signer.publicKey),
+      link: this.linkOf(validator.signer.publicKey),
       index: this.index,
-      files: testFileSettings({}, join(this.plan.directory, `files-${port}`)),
-      messages: testMessageSettings(join(this.plan.directory, `files-${port}`)),
-      encryptionKeys,
-      finalHeight: Height.of(0),
+      finalHeight: this.reader.height,
       hasher: nativeHasher,
       onFailure: (error) => this.failures.push(error),
     });
@@ -169,8 +190,7 @@ export class InProcessChain {
       prove: async (entry) => executor.prove(entry),
       proveAll: async (entries) => entries.map((it) => executor.prove(it)),
       requestPeer: async (to, name, body) => {
-        const peer =
-          this.servers[this.plan.validators.findIndex((it) => equalBytes(it.signer.publicKey, to))];
+        const peer = this.servers[this.validators.findIndex((it) => equalBytes(it.signer.publicKey, to))];
         return peer && (await PEER_REQUESTS[name](peer.service, self, body));
       },
       log: () => undefined,
@@ -184,7 +204,7 @@ export class InProcessChain {
       key,
       chainId: this.chainId,
       genesis: digest,
-      version: "0.1.0",
+      version: RELEASE,
       isValidator: true,
       epoch: this.epoch,
       finalHeight: height,
@@ -211,10 +231,11 @@ export class InProcessChain {
     });
   }
 
-  /** Each block takes one millisecond, so that no two blocks have the same time. */
   private addBlock(submitted: readonly Submitted[]): OutcomeRecord {
-    vi.setSystemTime(Date.now() + 1);
-    const time = now();
+    if (vi.isFakeTimers()) vi.setSystemTime(Date.now() + 1);
+    // No two blocks may have the same time.
+    const time = now() > this.time ? now() : Nanos.of(this.time + 1n);
+    this.time = time;
     const height = Height.of(this.executor.store.height + 1);
     const digest = nativeHasher.sha256(utf8ToBytes(`block ${height}`));
     const block = {
@@ -233,7 +254,7 @@ export class InProcessChain {
     return this.last;
   }
 
-  /** A change of the validator set ends the epoch at once. Only the validators of the plan can sign. */
+  /** A change of the validator set ends the epoch at once. Only the validators of the genesis can sign. */
   private finalise({ height, epoch, blockHash, stateRoot, validators, nextValidators }: OutcomeRecord): void {
     const { chain } = this.executor.start;
     const nextValidatorsHash = nextValidators && validatorsHash(chain, epoch, nextValidators);
@@ -248,7 +269,7 @@ export class InProcessChain {
     };
     const digest = finalDigest(chain, body);
     const signers = validators.flatMap((key, validator) => {
-      const local = this.plan.validators.find((it) => equalBytes(it.signer.publicKey, key));
+      const local = this.validators.find((it) => equalBytes(it.signer.publicKey, key));
       return local && isValidatorIndex(validator)
         ? [{ validator, signature: local.signer.sign(digest) }]
         : [];

@@ -3,7 +3,7 @@ import { publishProduct } from "@touchmark/devnet";
 import { rfqs } from "@touchmark/state";
 import { cancelRfq, createOrder, receiveOrder } from "@touchmark/tasks/trade";
 import { expect, onTestFinished, test } from "vitest";
-import { privateDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";
 import { AgentProcess } from "./support/agent-process.ts";
 
@@ -22,7 +22,7 @@ const AGENT_TRANSACTIONS = 10;
 const TEST_TRANSACTIONS = 4;
 
 test("an agent that is killed after signing each transaction delivers an assembly, and repeats no step", async () => {
-  const devnet = await privateDevnet("setup", "public");
+  const devnet = await inProcessDevnet("setup", "public");
   onTestFinished(() => devnet.stop());
   const { actors } = devnet;
   const [cy, mia] = [await actors.as("cy"), await actors.as("mia")];

@@ -11,13 +11,13 @@ import { repriceDesign } from "@touchmark/tasks/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
 import { cancelRfq, createOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { afterAll, expect, test, vi } from "vitest";
-import { privateDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { provenBalance, waitFor } from "./support/agent.ts";
 
 const LIMITS = "limits: { per-order: 50.00, per-day: 100.00, open-orders: 3 }";
 /** Only the clock can close bidding that has a winner. An agent needs a small part of this time for its bid. */
 const BIDDING_SECONDS = 8n;
-const devnet = await privateDevnet();
+const devnet = await inProcessDevnet();
 const { actors } = devnet;
 
 afterAll(() => devnet.stop());

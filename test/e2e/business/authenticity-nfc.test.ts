@@ -18,13 +18,13 @@ import { type Id, toJson } from "@touchmark/core";
 import { type Op, publicSeals, seals as sealRecords } from "@touchmark/state";
 import { checkTap, submitTap } from "@touchmark/tasks";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { privateDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { guidePart, TagWorkshop, type Verifier } from "./support/nfc.ts";
 
 /** Two tags on one unit. Either verifier can attest the taps of the first, and the second needs both. */
 const [EITHER, BOTH] = ["either.json", "both.json"];
-const devnet = await privateDevnet("setup", "public");
+const devnet = await inProcessDevnet("setup", "public");
 const { actors } = devnet;
 const workshop = new TagWorkshop(devnet);
 const cy = await actors.as("cy");
@@ -247,6 +247,6 @@ test("a tap during a node outage is reported as not checked, and remains unused"
   const page = await fetch(url);
   expect([page.status, await page.text()]).toEqual([503, expect.stringContaining("Not checked")]);
   await expect(checkTap(cy, seal, url)).rejects.toMatchObject({ code: "LEDGER_UNAVAILABLE" });
-  await devnet.start();
+  await devnet.startInProcess();
   expect(await check(url)).toBe("executed");
 });

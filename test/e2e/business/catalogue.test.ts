@@ -10,16 +10,17 @@ import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
 import { type Input, memoryStore, readMetadata, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
-import { expect, test, vi } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import {
   BOX_TRIANGLES,
   binaryStl,
   modelXml,
   threeMf,
 } from "../../../packages/client/test/catalogue/models.ts";
-import { scratchDirectory, scratchFile, sharedDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
 
-const devnet = await sharedDevnet();
+const devnet = await inProcessDevnet();
+afterAll(() => devnet.stop());
 const directory = scratchDirectory();
 
 /** A model with contents that no other test uses. */

@@ -2,11 +2,12 @@ import { globSync } from "node:fs";
 import { op, TransactionError } from "@touchmark/client";
 import { Amount } from "@touchmark/core";
 import { TaskClient } from "@touchmark/tasks";
-import { expect, test, vi } from "vitest";
+import { afterAll, expect, test, vi } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
-import { scratchFile, sharedDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
 
-const devnet = await sharedDevnet();
+const devnet = await inProcessDevnet();
+afterAll(() => devnet.stop());
 
 function storedFiles(): readonly string[] {
   return globSync("{keys,chips,runs,sent,pending,spool}/**", { cwd: devnet.home }).sort();

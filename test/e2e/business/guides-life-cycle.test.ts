@@ -1,9 +1,9 @@
 import { afterAll, test } from "vitest";
-import { privateDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { runGuide } from "../../support/guides/run-page.ts";
 import { LIFE_CYCLE_PAGES } from "./support/guide-groups.ts";
 
-const devnet = await privateDevnet("setup", "public");
+const devnet = await inProcessDevnet("setup", "public");
 
 afterAll(() => devnet.stop());
 

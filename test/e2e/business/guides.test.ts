@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
-import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
 import { parsePage } from "../../support/guides/page.ts";
 import { readGuide, runGuide, runMarkdown } from "../../support/guides/run-page.ts";
 import { OTHER_PAGES } from "./support/guide-groups.ts";
@@ -11,7 +11,7 @@ import { OTHER_PAGES } from "./support/guide-groups.ts";
 /** The tutorial runs last, so it also shows that no other page makes its names ambiguous. */
 const PAGES = ["files.md", ...OTHER_PAGES, "tutorial.md"];
 
-const devnet = await privateDevnet("setup", "public");
+const devnet = await inProcessDevnet("setup", "public");
 
 afterAll(() => devnet.stop());
 

@@ -1,11 +1,13 @@
 import { join } from "node:path";
-import { expect, test } from "vitest";
-import { sharedDevnet } from "../../support/devnet.ts";
+import { afterAll, expect, test } from "vitest";
+import { privateDevnet } from "../../support/devnet.ts";
+
+const devnet = await privateDevnet();
+afterAll(() => devnet.stop());
 
 const EXAMPLE = join(import.meta.dirname, "../../../examples/load/manufacturing.yaml");
 
 test("the example workload completes its orders and retires its machines on a node in members mode", async () => {
-  const devnet = await sharedDevnet();
   // The preflight takes every step. The run is too short for that, so its orders are completed afterwards.
   const output = await devnet.run(`load ${EXAMPLE} --rate 4 --seconds 1 --p99 10m --json`);
   const report: unknown = JSON.parse(output.trim().split("\n").at(-1) ?? "");
@@ -14,6 +16,5 @@ test("the example workload completes its orders and retires its machines on a no
 });
 
 test("a key that cannot act is rejected before its transactions time out", async () => {
-  const devnet = await sharedDevnet();
   expect(await devnet.failure("load --as cy,fund --currency EUR")).toContain("community fund");
 });

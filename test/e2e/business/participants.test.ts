@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../../../packages/cli/test/support/test-io.ts";
-import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
 
 /** The how-to pages cover the usual paths with public access. These tests use members mode, and change parameters. */
-const devnet = await privateDevnet();
+const devnet = await inProcessDevnet();
 const directory = scratchDirectory();
 
 afterAll(() => devnet.stop());

@@ -3,10 +3,10 @@ import { copyFileSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT, type RunOptions } from "../../../packages/cli/test/support/test-io.ts";
-import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
 
 /** Private, because Mia gets a second machine. */
-const devnet = await privateDevnet();
+const devnet = await inProcessDevnet();
 const { home } = devnet;
 const directory = scratchDirectory();
 

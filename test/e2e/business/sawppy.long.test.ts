@@ -14,7 +14,7 @@ import { createDesign } from "@touchmark/tasks/designs";
 import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
 import { awardedOrder, createRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";
 import { AgentProcess } from "./support/agent-process.ts";
@@ -79,7 +79,7 @@ async function equip(actors: Actors, maker: Maker) {
 
 describe.skipIf(isAbsent)("the Sawppy rover", () => {
   test("the cheapest of three agents sources and delivers an assembly, although it is killed after every transaction", async () => {
-    const devnet = await privateDevnet("setup", "public");
+    const devnet = await inProcessDevnet("setup", "public");
     onTestFinished(() => devnet.stop());
     const { actors } = devnet;
     const [cy, mia] = [await actors.as("cy"), await actors.as("mia")];

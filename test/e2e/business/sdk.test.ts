@@ -9,10 +9,10 @@ import { idToText } from "@touchmark/core";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { bundleClient } from "../../../scripts/bundle-client.ts";
 import { launchChromium } from "../../support/chromium.ts";
-import { privateDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { readGuide } from "../../support/guides/run-page.ts";
 
-const devnet = await privateDevnet("manufacturing", "public", { TOUCHMARK_API_CORS_ORIGINS: "*" });
+const devnet = await inProcessDevnet("manufacturing", "public", { TOUCHMARK_API_CORS_ORIGINS: "*" });
 
 afterAll(() => devnet.stop());
 

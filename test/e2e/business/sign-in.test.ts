@@ -3,12 +3,13 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
-import { scratchDirectory, scratchFile, sharedDevnet } from "../../support/devnet.ts";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { privateDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
 
 const EXIT_USAGE = 2;
 const EXIT_DENIED = 12;
-const devnet = await sharedDevnet();
+const devnet = await privateDevnet();
+afterAll(() => devnet.stop());
 const { home, url } = devnet;
 
 function denied(advice: string) {

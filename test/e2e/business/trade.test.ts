@@ -1,10 +1,11 @@
 /** The trade commands in members mode. The how-to pages cover the usual paths in public mode. */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, test } from "vitest";
-import { scratchDirectory, scratchFile, sharedDevnet } from "../../support/devnet.ts";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { inProcessDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
 
-const devnet = await sharedDevnet();
+const devnet = await inProcessDevnet();
+afterAll(() => devnet.stop());
 
 async function create(field: string, line: string): Promise<string | undefined> {
   return (await devnet.json(line))[field];

@@ -9,10 +9,11 @@ import { Amount, idFromText, idToText, isRejection, must, ZERO_DIGEST } from "@t
 import { designs, designVersions, type Op } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { registerPart } from "@touchmark/tasks/designs";
-import { expect, test } from "vitest";
-import { scratchDirectory, sharedDevnet } from "../../support/devnet.ts";
+import { afterAll, expect, test } from "vitest";
+import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
 
-const devnet = await sharedDevnet();
+const devnet = await inProcessDevnet();
+afterAll(() => devnet.stop());
 
 async function clientOf(name: string): Promise<TaskClient> {
   const signer = await devnet.actors.signer(name);

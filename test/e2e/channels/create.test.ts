@@ -1,9 +1,12 @@
 import { join } from "node:path";
 import { createChannel, joinChannel } from "@touchmark/tasks/channels";
-import { expect, test } from "vitest";
-import { scratchDirectory, sharedDevnet, stoppedDevnet } from "../../support/devnet.ts";
+import { afterAll, expect, test } from "vitest";
+import { inProcessDevnet, scratchDirectory, stoppedDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { runExample } from "./support/examples.ts";
+
+const devnet = await inProcessDevnet();
+afterAll(() => devnet.stop());
 
 test.each([
   ["text", "", "Warning: "],
@@ -11,7 +14,6 @@ test.each([
 ])(
   "channel create warns in %s output that fewer than four validators tolerate no failure",
   async (format, flag, prefix) => {
-    const devnet = await sharedDevnet();
     const flags = `--arbiter arbiter --insecure-plain-keys --out ${join(scratchDirectory(), "invitation.json")}`;
     expect(await devnet.run(`channel create small-${format} ${flags} --as sue --yes ${flag}`)).toContain(
       `${prefix}A channel of fewer than four validators tolerates no failure, and this one has 1.`,
@@ -20,7 +22,7 @@ test.each([
 );
 
 test("an interrupted channel create or channel join resumes, and signs once", async () => {
-  const mia = await sharedDevnet();
+  const mia = devnet;
   // Each member needs its own home. A copy of the devnet's directory has the same keys.
   const max = { home: (await stoppedDevnet()).home, url: mia.url };
   const directory = scratchDirectory();

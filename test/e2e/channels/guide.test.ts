@@ -13,7 +13,7 @@ import { resolveParticipant, TaskClient } from "@touchmark/tasks";
 import { addChannelMember } from "@touchmark/tasks/channels";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
-import { privateDevnet, scratchDirectory } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
 import { runExample } from "./support/examples.ts";
 import { Organisation } from "./support/organisation.ts";
 
@@ -28,7 +28,7 @@ const originalDirectory = process.cwd();
 const [mia, max, sue, moe] = [host("mia"), host("max"), host("sue"), host("moe")];
 const [otto, guest] = [host("otto"), host("backup")];
 const ALL = [mia, max, sue, moe, otto, guest];
-const mainChain = await privateDevnet();
+const mainChain = await inProcessDevnet();
 const main = mainChain.actors;
 let channel: Id<"chan">;
 

@@ -250,10 +250,12 @@ test("one member closes a channel that never anchors, and the arbiter divides it
   for (const name of ["channelGrace", "payoutAgreementTerm"])
     await succeeds(`governance proposal create set ${name} 1s --as operator-0 -y`);
   const show = () => succeeds("channel show silent --as arbiter");
-  await expect.poll(show, PATIENT).toContain("The anchor timeout has passed");
+  // The command compares deadlines with the time of the last block, and an idle chain makes one block a minute.
+  const showAfterBlock = () => succeeds("pay transfer max 0.01 --as mia -y").then(show);
+  await expect.poll(showAfterBlock, PATIENT).toContain("The anchor timeout has passed");
   await fails("channel close silent --request --as mia -y", "only sue can");
   expect(await succeeds("channel close silent --request --as sue -y")).toContain("Requested the closure");
-  await expect.poll(show, PATIENT).toContain("The arbiter can rule now");
+  await expect.poll(showAfterBlock, PATIENT).toContain("The arbiter can rule now");
   expect(await succeeds("channel list --as arbiter")).toMatch(/silent .* CLOSED .* arbiter/);
   expect(await succeeds(`channel settle ${silentChannel} --pay sue=50 --as arbiter -y`)).toContain(
     "Paid out",

@@ -7,11 +7,10 @@ import { claimPorts } from "../../support/ports.ts";
 const TENDERMINT = join(import.meta.dirname, "../../../examples/consensus-fork/src/index.ts");
 
 test("M-3 four nodes run the Tendermint example, and a client proves its payments", async () => {
-  const { PATH, NODE_COMPILE_CACHE } = process.env;
   const network = ["--home", scratchDirectory(), "--port-base", `${await claimPorts()}`];
   const devnet = (...flags: readonly string[]) =>
     new TestUser(inject("runDirectory")).runIn(
-      { hasRealNodes: true, env: { PATH, NODE_COMPILE_CACHE } },
+      { hasRealNodes: true },
       ...["devnet", ...network, ...flags, "--exit"],
     );
   const { out, err } = await devnet("--protocol", TENDERMINT, "--demo", "payments");

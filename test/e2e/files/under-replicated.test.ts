@@ -1,6 +1,9 @@
 import { Api, systemTimer } from "@touchmark/client";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { scratchFile, sharedDevnet } from "../../support/devnet.ts";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
+import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
+
+const devnet = await inProcessDevnet();
+afterAll(() => devnet.stop());
 
 /** Makes the node report too few copies of every file, and skips the pause after each report. */
 function reportTooFewCopies(): void {
@@ -15,7 +18,6 @@ function reportTooFewCopies(): void {
 }
 
 test("F-3 an under-replicated upload reports that its transaction took effect, and a repeat keeps the record", async () => {
-  const devnet = await sharedDevnet();
   const command = `file create ${scratchFile("report.pdf", "An under-replicated report")} --as sue`;
   reportTooFewCopies();
   expect(await devnet.failure(command)).toMatch(/the transaction took effect.*\n +Repeat this exact command/);

@@ -24,7 +24,7 @@ import {
   statementXml,
 } from "../../support/bank-files.ts";
 import { schemaErrors } from "../../support/bank-schemas.ts";
-import { privateDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
 import { eventually } from "./support/command.ts";
 import { TestServer } from "./support/server.ts";
@@ -33,7 +33,7 @@ const hasSamples = hasOutsideData(outsideData("bank"), "third-party bank files")
 let devnet: TestDevnet;
 
 beforeAll(async () => {
-  devnet = await privateDevnet();
+  devnet = await inProcessDevnet();
   await devnet.servers.start();
 });
 

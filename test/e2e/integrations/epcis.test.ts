@@ -8,7 +8,7 @@ import { FILE_CHARGE_BYTES_MIN } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { documentOf, observation } from "../../../packages/integrations/test/epcis/support.ts";
 import { examples, isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/conformance-data.ts";
-import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { Caller, isLedgerEvent, kindsOf, validLedgerEvents } from "./support/epcis.ts";
 import { TestServer } from "./support/server.ts";
 
@@ -32,7 +32,7 @@ async function countFiles(): Promise<number> {
 }
 
 beforeAll(async () => {
-  devnet = await privateDevnet("manufacturing");
+  devnet = await inProcessDevnet("manufacturing");
   server = await serve("mia");
   erp = await Caller.create(server, "erp", "read", "capture");
   acme = await Caller.create(server, "acme", "capture");

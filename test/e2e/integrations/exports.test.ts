@@ -6,7 +6,7 @@ import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { csvCommandPaths } from "../../../packages/cli/test/support/csv-commands.ts";
 import { textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
-import { privateDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory, type TestDevnet } from "../../support/devnet.ts";
 import { runGuide } from "../../support/guides/run-page.ts";
 import { TestServer } from "./support/server.ts";
 
@@ -16,7 +16,7 @@ const directory = scratchDirectory();
 let devnet: TestDevnet;
 
 beforeAll(async () => {
-  devnet = await privateDevnet("manufacturing");
+  devnet = await inProcessDevnet("manufacturing");
 });
 
 afterAll(() => devnet?.stop());

@@ -1,15 +1,18 @@
-import { test } from "vitest";
-import { sharedDevnet } from "../../support/devnet.ts";
+import { afterAll, test } from "vitest";
+import { inProcessDevnet } from "../../support/devnet.ts";
 import { runGuide, runMarkdown } from "../../support/guides/run-page.ts";
+
+const devnet = await inProcessDevnet();
+afterAll(() => devnet.stop());
 
 async function expectOutput(commands: readonly string[], lines: readonly string[]): Promise<void> {
   const script = commands.map((it) => `touchmark ${it}`);
   const page = ["```sh", ...script, "```", "```text", ...lines, "```"].join("\n");
-  await runMarkdown(await sharedDevnet(), page, "gtin");
+  await runMarkdown(devnet, page, "gtin");
 }
 
 test("the commands in gtin.md succeed and print the output shown", async () => {
-  await runGuide(await sharedDevnet(), "integrations/gtin.md");
+  await runGuide(devnet, "integrations/gtin.md");
 });
 
 test("a maker with a devnet prefix labels a job with its own serial numbers, and can repeat that", async () => {

@@ -9,7 +9,7 @@ import { resolveUnit } from "@touchmark/tasks";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { decodeJwt, jwtVerify } from "jose";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { privateDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { runGuide } from "../../support/guides/run-page.ts";
 import { aasErrors, hasPassportSchemas, schemaErrors } from "../../support/passport-schemas.ts";
 import { TestServer } from "./support/server.ts";
@@ -26,7 +26,7 @@ let unit: string;
 const servers = new Map<string, TestServer>();
 
 beforeAll(async () => {
-  devnet = await privateDevnet("manufacturing");
+  devnet = await inProcessDevnet("manufacturing");
   ({ actors } = devnet);
   hinge = await resolveUnit(await actors.as("mia"), SERIAL, { maker: actors.account("mia") });
   unit = idToText("unit", hinge.id);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Amount } from "@touchmark/core";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { privateDevnet, type TestDevnet } from "../../support/devnet.ts";
+import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
 import { eventually } from "./support/command.ts";
 import { Caller } from "./support/epcis.ts";
@@ -18,7 +18,7 @@ let receiverPort: number;
 let erp: { authorization: string };
 
 beforeAll(async () => {
-  devnet = await privateDevnet();
+  devnet = await inProcessDevnet();
   receiverPort = (await claimPorts()) + 1;
   const example = readFileSync(join(EXAMPLE, "integrations.yaml"), "utf8").replace("9000", `${receiverPort}`);
   server = await (

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Io, run } from "@touchmark/cli";
+import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { scratchDirectory } from "../devnet.ts";
 import { missingLines, parsePage, type ShellCommand } from "./page.ts";
 import { createSampleFiles } from "./sample-files.ts";
@@ -39,7 +40,7 @@ export function runGuide(shell: Shell, page: string): Promise<string> {
 export async function runMarkdown(shell: Shell, markdown: string, name = "page"): Promise<string> {
   const blocks = parsePage(markdown);
   if (blocks.length === 0) throw new Error(`${name} has no sh block`);
-  const page = { name, env: { PATH: process.env["PATH"], TOUCHMARK_HOME: shell.home } };
+  const page = { name, env: { ...realNodeHost().env, TOUCHMARK_HOME: shell.home } };
   const previous = process.cwd();
   let transcript = "";
   process.chdir(shell.directory ?? scratchDirectory());
@@ -94,13 +95,12 @@ async function execute(
       if (first === "devnet" && (second === "" || second.startsWith("-"))) return 0;
       createSampleFiles(name, args);
       return await run(args, {
+        ...realNodeHost(),
         ...{ out, err, env, homeDirectory: process.cwd(), isTerminal: false },
         flush: () => Promise.resolve(undefined),
         readInput: () => Promise.resolve(Buffer.from(input)),
         promptHidden: () => Promise.resolve(undefined),
         confirm: () => Promise.resolve(true),
-        nodeBinary: join(ROOT, "scripts/touchmark-node.ts"),
-        interrupted: new AbortController().signal,
       });
     case "cat":
       out(first === "" ? input : readFileSync(first, "utf8"));

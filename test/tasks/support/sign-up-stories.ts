@@ -9,8 +9,8 @@ import { People } from "@touchmark/integrations";
 import { participants } from "@touchmark/state";
 import * as identity from "@touchmark/tasks/identity";
 import { expect, onTestFinished } from "vitest";
-import { storyScope } from "./network.ts";
 import type { Story } from "./story.ts";
+import { storyScope } from "./story.ts";
 
 const [NAME, EMAIL] = ["Dana Quillfeather", "quillfeather@example.org"];
 const CUSTOMER = `--name "${NAME}" --country DE --key dana`;

@@ -1,13 +1,16 @@
 /** Stories run the help examples of tasks on an in-process devnet. finance.integration.test.ts explains how to write one. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { setImmediate } from "node:timers/promises";
+import { systemTimer } from "@touchmark/client";
 import { durationFromText, MILLISECOND, must } from "@touchmark/core";
-import { balances, type Transaction } from "@touchmark/state";
+import { balances, CLAIM_AGE_MIN, type Transaction } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
-import { DevnetCli, scratchDirectory, wordsOf } from "../../support/devnet.ts";
+import { scratchDirectory, storyHome, TestDevnet, wordsOf } from "../../support/devnet.ts";
 import { createSampleFiles } from "../../support/guides/sample-files.ts";
-import { InProcessNetwork, storyScope } from "./network.ts";
 import { type Attempt, repeatUntilFinished } from "./signed-once.ts";
 
 export interface StoryOptions {
@@ -20,6 +23,12 @@ type Fields = Record<string, string>;
 /** Time passes before each repetition, so that a resume key which depends on the time changes. */
 const RETRY_DELAY_MS = 1_000;
 
+/** A client subtracts real time from its wait for a design claim, but the chain's clock has not moved in that time. */
+const SLEEP_MS_MIN = Number(CLAIM_AGE_MIN / MILLISECOND);
+
+/** Set for the code that a story runs. */
+export const storyScope = new AsyncLocalStorage<true>();
+
 function exampleLine(task: AnyTask, replacements: Readonly<Fields>): string {
   let args = task.examples[0];
   for (const [placeholder, value] of Object.entries(replacements)) {
@@ -29,26 +38,41 @@ function exampleLine(task: AnyTask, replacements: Readonly<Fields>): string {
   return `${task.name.replaceAll(".", " ")} ${args}`;
 }
 
-export class Story extends DevnetCli {
+/** A devnet whose clock the test controls. `Date.now()` is the chain's time, and it does not pass by itself. */
+export class Story extends TestDevnet {
   /** The names of the tasks whose example has passed. */
   readonly covered = new Set<string>();
-  private readonly network: InProcessNetwork;
-
-  private constructor(network: InProcessNetwork) {
-    super(network.actors.devnet.directory);
-    this.network = network;
-  }
 
   /** Starts a new devnet, and changes to an empty working directory, until the test ends. */
   static async start({ validators = 1 }: StoryOptions = {}): Promise<Story> {
-    const network = await InProcessNetwork.start(validators);
+    const story = new Story(await storyHome(validators));
     const previous = process.cwd();
     process.chdir(scratchDirectory());
+    vi.useFakeTimers({ toFake: ["Date"] });
     onTestFinished(() => {
       process.chdir(previous);
-      expect(network.chain.failures, "internal errors of the node").toEqual([]);
+      return story.stop().finally(() => vi.useRealTimers());
     });
-    return new Story(network);
+    await story.startInProcess();
+    story.skipSleeps();
+    return story;
+  }
+
+  /** A client that waits for a delay of the ledger, such as a proposal's, moves the clock instead. */
+  private skipSleeps(): void {
+    const { sleep } = systemTimer;
+    const spy = vi.spyOn(systemTimer, "sleep").mockImplementation(async (ms, signal) => {
+      // Servers run in this process too, and their waits must not move the story's clock.
+      if (storyScope.getStore() === undefined) return await sleep(ms, signal);
+      if (!signal.aborted) this.advanceMs(Math.max(Math.ceil(ms), SLEEP_MS_MIN));
+      await setImmediate();
+    });
+    onTestFinished(() => spy.mockRestore());
+  }
+
+  private advanceMs(ms: number): void {
+    vi.setSystemTime(Date.now() + ms);
+    this.chain?.runTimers();
   }
 
   /** Creates the models, documents and images that the command names, unless they exist. */
@@ -59,7 +83,7 @@ export class Story extends DevnetCli {
 
   /** Removes and returns the node's internal errors, for a story that causes some on purpose. */
   takeFailures(): readonly unknown[] {
-    return this.network.chain.failures.splice(0);
+    return must(this.chain, "a started chain").failures.splice(0);
   }
 
   /** The SDK client of a participant. */
@@ -88,7 +112,7 @@ export class Story extends DevnetCli {
 
   /** Moves the time of the chain and of all clients, such as by "3d", and runs the timers that become due. */
   advance(duration: string): void {
-    this.network.advance(Number(must(durationFromText(duration), `the duration ${duration}`) / MILLISECOND));
+    this.advanceMs(Number(must(durationFromText(duration), `the duration ${duration}`) / MILLISECOND));
   }
 
   /** Runs the task's first help example with `interrupted`. `replacements` maps its placeholders to real values. */
@@ -113,7 +137,7 @@ export class Story extends DevnetCli {
     const { out } = await repeatUntilFinished(line, (earlier) => {
       if (earlier.length > 0) {
         beforeRetry();
-        this.network.advance(RETRY_DELAY_MS);
+        this.advanceMs(RETRY_DELAY_MS);
       }
       return this.runUntilExecuted(`${line} --json`);
     });
@@ -122,7 +146,7 @@ export class Story extends DevnetCli {
 
   /** Interrupts a command once a transaction has executed. */
   async runUntilExecuted(line: string): Promise<Attempt> {
-    const { chain } = this.network;
+    const chain = must(this.chain, "a started chain");
     const interrupt = new AbortController();
     const executed: Transaction[] = [];
     chain.onSuccess = (transaction) => {

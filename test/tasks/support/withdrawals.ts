@@ -8,8 +8,8 @@ import { resolve } from "@touchmark/tasks";
 import { onTestFinished } from "vitest";
 import { ISSUER_IBAN } from "../../support/bank-files.ts";
 import { claimPorts } from "../../support/ports.ts";
-import { storyScope } from "./network.ts";
 import type { Story } from "./story.ts";
+import { storyScope } from "./story.ts";
 
 /** The server answers requests. It signs nothing by itself, which would look like a step of the story's command. */
 export async function startBankServer(story: Story): Promise<void> {

@@ -2,12 +2,23 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { NodeHost } from "@touchmark/client/native";
 import { type Io, run } from "../../src/index.ts";
 import { stubApi } from "./stub-api.ts";
 
 export { EXIT } from "../../src/index.ts";
 
 const REAL_NODE = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
+
+/** Starts real nodes. They share the compile cache of the tests, which saves about a second for each start. */
+export function realNodeHost(): NodeHost {
+  const { PATH, NODE_COMPILE_CACHE } = process.env;
+  return {
+    env: { PATH, NODE_COMPILE_CACHE },
+    nodeBinary: REAL_NODE,
+    interrupted: new AbortController().signal,
+  };
+}
 
 export interface RunResult {
   readonly code: number;
@@ -94,7 +105,7 @@ export class TestUser {
         err += text;
         onErr?.(text);
       },
-      env: { TOUCHMARK_NODE: this.url, ...env },
+      env: { TOUCHMARK_NODE: this.url, ...(hasRealNodes === true && realNodeHost().env), ...env },
       homeDirectory: this.directory,
       isTerminal: false,
       readInput: () => Promise.resolve(Buffer.from(input)),

@@ -16,7 +16,6 @@ import { Admin, startAdminServer } from "../admin/admin-server.ts";
 import { ApiKeyStore } from "../admin/api-keys.ts";
 import { watchLedgerVersion } from "../admin/version-watch.ts";
 import { ApiThread } from "../api/api-thread.ts";
-import { webSettingsOf } from "../api/http/web-app.ts";
 import { API_REQUESTS, type NodeStatus, type ValidatorClocks } from "../api/node-link.ts";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
@@ -30,10 +29,8 @@ import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
 import { reconcileWithWal } from "../execution/restart.ts";
 import { interruptedImport } from "../execution/state-import.ts";
-import { fileSettingsOf } from "../files/file-settings.ts";
 import { MEMBER_REQUESTS, Membership, type MembershipOptions } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
-import { messageSettingsOf } from "../messages/message-service.ts";
 import { listenAddress } from "../p2p/addresses.ts";
 import { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import { PeerManager } from "../p2p/peer-manager.ts";
@@ -49,6 +46,7 @@ import { SnapshotUnavailable, StateSync } from "../sync/state-sync.ts";
 import type { Log } from "../telemetry/log.ts";
 import { NodeMetrics } from "../telemetry/node-metrics.ts";
 import { VerifierPool } from "../verify/verifier-pool.ts";
+import { apiConfigOf } from "./api-config.ts";
 import { peerRequester, withApiRequests } from "./api-requests.ts";
 import { logDamage } from "./damage-log.ts";
 import { type DiagnosticSources, networkViewOf, reportOf } from "./diagnostics.ts";
@@ -491,36 +489,12 @@ export class TouchmarkNode {
     apiKeys: ApiKeyStore,
     replayHeight: Height,
   ): Promise<ApiThread> {
-    const { paths, config, genesis, secrets, tls, encryptionKeys } = sources.home;
     const { loop, mempool, follower, submit } = sources.protocol;
     return ApiThread.start({
-      path: paths.chain,
+      ...apiConfigOf(sources.home, process.env),
       finalHeight: this.finalHeights.latest,
       replayHeight,
-      api: { host: config["api.host"], port: config["api.port"] },
-      metrics: { host: config["metrics.host"], port: config["metrics.port"] },
-      index: config["index.enabled"]
-        ? {
-            path: paths.index,
-            url: config["index.url"],
-            chainId: genesis.chainId,
-            freeBytesMin: thresholdsOf(config).reserve.bytes,
-          }
-        : undefined,
-      access: config["api.access"],
-      anchorTimeout: genesis.channel?.anchorTimeout,
       apiKeys: apiKeys.digests,
-      ledger: { chainId: genesis.chainId, ...secrets },
-      encryptionKeys,
-      files: fileSettingsOf({ paths, config, genesis }, process.env),
-      messages: messageSettingsOf({ paths, config }),
-      web: webSettingsOf({ config, genesis, paths }),
-      readsPerSecond: config["api.reads-per-second"],
-      transactionsPerSecond: config["api.transactions-per-second"],
-      tls,
-      hosts: splitList(config["api.hosts"]),
-      proxies: splitList(config["api.trusted-proxies"]),
-      origins: splitList(config["api.cors-origins"]),
       host: {
         submit,
         pendingTransaction: (txid) => Promise.resolve(mempool.bodyOf(txid) ?? follower.outbox.bodyOf(txid)),

@@ -11,6 +11,5 @@ export const LIFE_CYCLE_DEMOS = NAMED_DEMOS.filter((it) => !TRADE_DEMOS.includes
 /** Runs demos on a new single-validator devnet. Each demo checks its own results, and sets the exit code. */
 export async function runDemos(names: readonly string[]): Promise<RunResult> {
   const devnet = await stoppedDevnet();
-  const env = { NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"] };
-  return await devnet.attempt(`devnet --exit --demo ${names.join(" ")}`, { env });
+  return await devnet.attempt(`devnet --exit --demo ${names.join(" ")}`);
 }

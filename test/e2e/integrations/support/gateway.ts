@@ -9,7 +9,7 @@ import { toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
 import { expect } from "vitest";
 import { EXIT } from "../../../../packages/cli/test/support/test-io.ts";
-import { privateDevnet, scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory, type TestDevnet } from "../../../support/devnet.ts";
 import { type Ending, eventually, RunningCommand } from "./command.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
 
@@ -30,7 +30,7 @@ export class Factory {
 
   /** The devnet is private, because a gateway needs a machine without other jobs and conditions. */
   static async start(): Promise<Factory> {
-    const devnet = await privateDevnet();
+    const devnet = await inProcessDevnet();
     return new Factory(devnet, await TcpProxy.start(Number(new URL(devnet.url).port)));
   }
 
