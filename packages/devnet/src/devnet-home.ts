@@ -68,8 +68,6 @@ const PARAMETERS = {
   fastPeriods: "1",
   // N-157: a devnet must still work after months without use.
   trustPeriod: "3650d",
-  // L-55: enough for load tests.
-  dailyBudgetMiB: "16777216",
   parametersDelay: "2s",
   roleDelay: "2s",
   versionDelay: "2s",
@@ -208,7 +206,7 @@ export async function createDevnet(
   initialise: NodeInitialiser,
   parameters: ReturnType<typeof devnetParameters> = [],
 ): Promise<Devnet> {
-  const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "public" } = plan;
+  const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "members" } = plan;
   const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
   const people = [
     ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() })),

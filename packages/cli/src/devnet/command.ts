@@ -65,7 +65,7 @@ export function addDevnetCommand(
     .option("--validators <count>", "Number of validators (default: 4)")
     .option("--port-base <port>", "First port of the range that the nodes use (default: 7700)")
     .addOption(
-      new Option("--access <mode>", "With members, private records need sign-in (default: public)").choices(
+      new Option("--access <mode>", "With public, anyone reads private records (default: members)").choices(
         ACCESS_MODES,
       ),
     )

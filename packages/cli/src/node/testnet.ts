@@ -16,7 +16,7 @@ export const addTestnetCommand = command("node testnet <directory> <hosts...>", 
   if (hosts.length > HOSTS_MAX || new Set(hosts).size < hosts.length)
     throw usageError("invalid list of hosts", `Name up to ${HOSTS_MAX} hosts, each once.`);
   const directory = resolve(path);
-  const plan = { directory, portBase: parsePortBase(flags.portBase), access: undefined };
+  const plan = { directory, portBase: parsePortBase(flags.portBase), access: "public" } as const;
   // The devnet and its demos are large, and no other `node` command needs them.
   const { openTestnet } = await import("@touchmark/devnet");
   const { chainId } = await openTestnet(io, plan, hosts);
