@@ -182,8 +182,9 @@ export class ByzantineProxy {
     const chunks: Uint8Array[] = [];
     for await (const chunk of request) chunks.push(chunk);
     const forward = async (): Promise<ProxyReply> => {
-      const headers = { "content-type": request.headers["content-type"] ?? "" };
-      const init = method === "GET" ? {} : { method, headers, body: Buffer.concat(chunks) };
+      const { authorization, "content-type": type = "" } = request.headers;
+      const headers = { "content-type": type, ...(authorization && { authorization }) };
+      const init = method === "GET" ? { headers } : { method, headers, body: Buffer.concat(chunks) };
       const honest = await fetch(`${this.target}${url}`, init);
       return { status: honest.status, json: JSON.parse(await honest.text()) };
     };

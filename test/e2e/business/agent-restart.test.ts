@@ -22,7 +22,7 @@ const AGENT_TRANSACTIONS = 10;
 const TEST_TRANSACTIONS = 4;
 
 test("an agent that is killed after signing each transaction delivers an assembly, and repeats no step", async () => {
-  const devnet = await inProcessDevnet("setup", "public");
+  const devnet = await inProcessDevnet();
   onTestFinished(() => devnet.stop());
   const { actors } = devnet;
   const [cy, mia] = [await actors.as("cy"), await actors.as("mia")];

@@ -24,7 +24,7 @@ import { guidePart, TagWorkshop, type Verifier } from "./support/nfc.ts";
 
 /** Two tags on one unit. Either verifier can attest the taps of the first, and the second needs both. */
 const [EITHER, BOTH] = ["either.json", "both.json"];
-const devnet = await inProcessDevnet("setup", "public");
+const devnet = await inProcessDevnet();
 const { actors } = devnet;
 const workshop = new TagWorkshop(devnet);
 const cy = await actors.as("cy");

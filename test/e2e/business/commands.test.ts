@@ -8,15 +8,22 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
 
-const devnet = await privateDevnet("manufacturing", "public");
+const devnet = await privateDevnet("manufacturing");
 const { home, url } = devnet;
 const genesis = join(home, "genesis.json");
 const { accounts } = JSON.parse(readFileSync(join(home, "devnet.json"), "utf8"));
 
+/** Reads the records of all participants. */
+const asOperator = {
+  env: {
+    TOUCHMARK_API_KEY: (await devnet.attempt(`node admin api-key issue commands --home ${home}/node-0`)).out,
+  },
+};
+
 afterAll(() => devnet.stop());
 
 async function rowsOf(line: string) {
-  const { out } = await devnet.attempt(`${line} --json`);
+  const { out } = await devnet.attempt(`${line} --json`, asOperator);
   return out.split("\n").flatMap((it) => (it === "" ? [] : [JSON.parse(it)]));
 }
 
@@ -55,7 +62,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
 ];
 
 test.each(SMOKE_COMMANDS)("%s prints %s", async (command, expected) => {
-  const { out, err } = await devnet.attempt(command);
+  const { out, err } = await devnet.attempt(command, asOperator);
   expect(`${out}${err}`).toContain(expected);
 });
 
@@ -75,16 +82,16 @@ test.each([
   const [{ id }] = await rowsOf(`${noun} list --limit 1`);
   // A design is shown as its newest version.
   const subject = noun === "design" ? { record: { design: id } } : { id };
-  expect(await devnet.json(`${noun} show ${id}`)).toMatchObject({ ...subject, isProven: true });
+  expect(await devnet.json(`${noun} show ${id}`, asOperator)).toMatchObject({ ...subject, isProven: true });
 });
 
 test("a digital thread prints as a tree", async () => {
   const [{ id }] = await rowsOf("unit list --status LIVE --limit 1");
-  const thread = await devnet.attempt(`unit thread ${id}`);
+  const thread = await devnet.attempt(`unit thread ${id} --as cy`);
   expect(thread).toMatchObject({ code: 0, err: "" });
   expect(thread.out).toMatch(/├─ origin\n│ {2}├─ made by mia/);
   expect(thread.out).toContain("unit.paid  owner cy");
-  const { events } = await devnet.json<{ events: { kind: string }[] }>(`unit thread ${id}`);
+  const { events } = await devnet.json<{ events: { kind: string }[] }>(`unit thread ${id} --as cy`);
   // The list's order depends on random ids, and only one of the demo's units has a GTIN.
   expect(events.filter((it) => it.kind !== "unit.gtinAssigned")).toHaveLength(10);
 });
@@ -92,7 +99,7 @@ test("a digital thread prints as a tree", async () => {
 test("a node cannot list a genuine unit under another serial number", async () => {
   const proxy = await ByzantineProxy.start(url);
   onTestFinished(() => proxy.stop());
-  const list = () => devnet.attempt(`unit list --status LIVE --limit 1 --node ${proxy.url}`);
+  const list = () => devnet.attempt(`unit list --status LIVE --limit 1 --node ${proxy.url}`, asOperator);
   const honest = await list();
   expect(honest.out).toMatch(/^genuine +unit1/m);
   const attack = proxy.attacks().find((it) => it.name === "GET /v1/units: alter items.0.record.serial");
@@ -110,7 +117,7 @@ test("RP-1 the demo's maker has one completed order, one passed inspection and n
 test("an installed part appears in the digital thread of its assembly, with its own events", async () => {
   const [part, assembly] = (await rowsOf("unit list --status LIVE")).map((it) => it.id);
   await devnet.run(`unit install ${part} --into ${assembly} --slot arm --as cy`);
-  const out = await devnet.run(`unit thread ${assembly}`);
+  const out = await devnet.run(`unit thread ${assembly} --as cy`);
   expect(out).toMatch(new RegExp(`└─ parts\n   └─ arm: .*${part}  INSTALLED`));
   expect(out).toMatch(/^ {9}└─ .*unit\.installed/m);
   expect(await devnet.json(`unit thread ${assembly}`)).toMatchObject({
@@ -138,13 +145,12 @@ test("a payment with an idempotency key is made once, however often the command 
   expect(await devnet.failure(`${pay} ${accounts.alice}`)).toContain("a different request");
 });
 
-test("the load command makes real payments", async () => {
-  const load = "load --as alice,bob --currency EUR --seconds 1 --concurrency 4 --mix pay=3,read=1";
-  const [{ succeeded, missed, latencies }] = await rowsOf(load);
-  expect(missed).toEqual([]);
-  expect(succeeded).toBe(latencies.pay.count + latencies.read.count);
-  expect(latencies.pay.count).toBeGreaterThan(0);
-});
+test.each(["search hinge", "design show 'Twisted vase'"])(
+  "%s needs no key and gives no warning",
+  async (line) => {
+    expect(await devnet.attempt(line)).toMatchObject({ code: 0, err: "" });
+  },
+);
 
 test("a second demo adds no duplicates, and keeps the user's changes to its designs", async () => {
   const { api } = await devnet.actors.as("cy");

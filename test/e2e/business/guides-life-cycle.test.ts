@@ -3,7 +3,7 @@ import { inProcessDevnet } from "../../support/devnet.ts";
 import { runGuide } from "../../support/guides/run-page.ts";
 import { LIFE_CYCLE_PAGES } from "./support/guide-groups.ts";
 
-const devnet = await inProcessDevnet("setup", "public");
+const devnet = await inProcessDevnet();
 
 afterAll(() => devnet.stop());
 

@@ -11,7 +11,7 @@ import { OTHER_PAGES } from "./support/guide-groups.ts";
 /** The tutorial runs last, so it also shows that no other page makes its names ambiguous. */
 const PAGES = ["files.md", ...OTHER_PAGES, "tutorial.md"];
 
-const devnet = await inProcessDevnet("setup", "public");
+const devnet = await inProcessDevnet();
 
 afterAll(() => devnet.stop());
 

@@ -79,7 +79,7 @@ async function equip(actors: Actors, maker: Maker) {
 
 describe.skipIf(isAbsent)("the Sawppy rover", () => {
   test("the cheapest of three agents sources and delivers an assembly, although it is killed after every transaction", async () => {
-    const devnet = await inProcessDevnet("setup", "public");
+    const devnet = await inProcessDevnet();
     onTestFinished(() => devnet.stop());
     const { actors } = devnet;
     const [cy, mia] = [await actors.as("cy"), await actors.as("mia")];

@@ -12,7 +12,7 @@ import { launchChromium } from "../../support/chromium.ts";
 import { inProcessDevnet } from "../../support/devnet.ts";
 import { readGuide } from "../../support/guides/run-page.ts";
 
-const devnet = await inProcessDevnet("manufacturing", "public", { TOUCHMARK_API_CORS_ORIGINS: "*" });
+const devnet = await inProcessDevnet("manufacturing", "members", { TOUCHMARK_API_CORS_ORIGINS: "*" });
 
 afterAll(() => devnet.stop());
 

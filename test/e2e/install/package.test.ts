@@ -37,7 +37,7 @@ const [{ directory, touchmark: TOUCHMARK }, archive] = await Promise.all([
   installPackages(),
   unpackArchive(),
 ]);
-const { home } = await stoppedDevnet("setup", "public");
+const { home } = await stoppedDevnet();
 const devnet = await startDevnetWith(TOUCHMARK, home, []);
 
 afterAll(() => devnet.stop());

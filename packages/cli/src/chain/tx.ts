@@ -107,6 +107,7 @@ const getCommand = command("chain tx get <txid>", {
   const bytes = hexToBytes(text);
   if (bytes?.length !== TXID_BYTES)
     throw usageError(`invalid txid ${text}`, "A txid is 64 hexadecimal digits.");
+  session.readAccess.warnIfAnonymous();
   const claim = await session.api.transaction(toTxid(bytes));
   const proven = await provenResponse(session, claim);
   const [response, isProven] = [proven ?? claim, proven !== undefined];

@@ -30,6 +30,7 @@ export interface ReadAccessOptions {
 export class ReadAccess {
   private readonly options: ReadAccessOptions;
   private preferred: string | undefined;
+  private showsPrivateData = false;
 
   constructor(options: ReadAccessOptions) {
     this.options = options;
@@ -38,6 +39,11 @@ export class ReadAccess {
   /** Signs in with this local key unless --as names another. */
   prefer(name: string): void {
     if (this.options.keys.names().includes(name)) this.preferred = name;
+  }
+
+  /** For a command that prints less without sign-in. Others only look up public names and files. */
+  warnIfAnonymous(): void {
+    this.showsPrivateData = true;
   }
 
   get hasApiKey(): boolean {
@@ -80,7 +86,7 @@ export class ReadAccess {
       return bytesToHex((await this.signIn(api, name)).token);
     } catch (error) {
       if (isRequired || !this.mayReadAnonymously(error)) throw error;
-      this.warn(error instanceof CliError ? error.advice : `${error.message}`);
+      if (this.showsPrivateData) this.warn(error instanceof CliError ? error.advice : `${error.message}`);
       return undefined;
     }
   }

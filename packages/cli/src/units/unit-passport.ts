@@ -137,6 +137,7 @@ const threadCommand = command("unit thread <unit>", {
   examples: ["unit thread WHEEL-HUB-1"],
   flags: [makerOption()],
 }).onRead(async (cli, text: string, flags: UnitFlags) => {
+  cli.session.readAccess.warnIfAnonymous();
   const { id } = await findUnit(cli, text, flags);
   const formatter = new ThreadFormatter(cli.client.api, cli.client.light.trusted);
   if (cli.session.isJson) return cli.out.record(await formatter.json(id));

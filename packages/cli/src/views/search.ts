@@ -86,7 +86,7 @@ export const addSearchCommands = command("search [words...]", {
   examples: [
     'search "wheel hub"',
     "search --designer ada --max-price 5 --sort price",
-    "search --makers --process fdm --region EU",
+    "search --makers --process fdm --region EU --as cy",
   ],
   flags: [
     ["--makers", "Find makers instead of designs, by most completed orders"],

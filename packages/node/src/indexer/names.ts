@@ -1,7 +1,7 @@
 /** Finds the records that a name or an id prefix refers to. */
 import { NAMES_MAX, type NamesResponse } from "@touchmark/api";
-import type { Id } from "@touchmark/core";
-import type { StateView } from "@touchmark/state";
+import { equalBytes, type Id } from "@touchmark/core";
+import { programmes, publicLots, routeOf, type StateView } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import { numberIn, type Row, type Sql, type SqlValue, textIn } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
@@ -40,6 +40,14 @@ function matching(kind: string, text: string, isPrefix: boolean): readonly [stri
   ];
 }
 
+/** N-174: a lot's supplier and certifier must find it to recall or block it. Its public record leads to both. */
+function isResponsibleFor(state: StateView, participant: Id<"acct"> | undefined, id: Id<"lot">): boolean {
+  const lot = state.get(publicLots, id);
+  if (participant === undefined || lot?.supplier === undefined) return false;
+  const certifier = lot.programme && state.get(programmes, lot.programme)?.certifier;
+  return [lot.supplier, certifier].some((it) => it !== undefined && equalBytes(it, participant));
+}
+
 export async function findNames(
   sql: Sql,
   state: StateView,
@@ -50,7 +58,8 @@ export async function findNames(
   const isPrefix = new RegExp(`^${kind}1[02-9ac-hj-np-z]+$`).test(text);
   // U-21: anyone may look up a unit by its serial number, but not list units by prefix.
   const seesAll = viewer.canSeeAll(entity.visibility) || (kind === "unit" && !isPrefix);
-  if (!seesAll && viewer.participant === undefined) throw viewer.denial();
+  if (!seesAll && viewer.participant === undefined && !viewer.isMachineOn(routeOf(entity)))
+    throw viewer.denial();
   const [ids, ...parameters] = matching(kind, text, isPrefix);
   const rows = await sql.query(
     `SELECT r.id, r.name, m.title, r.first_height, r.first_position FROM records r
@@ -69,8 +78,9 @@ export async function findNames(
     return seesAll || viewer.canSeeEntry(entity, id, state.get(entity, id));
   };
   const by = (column: string, a: Row, b: Row) => numberIn(b, column) - numberIn(a, column);
-  const items = rows
-    .filter(isVisible)
+  const isResponsible = (row: Row) =>
+    kind === "lot" && isResponsibleFor(state, viewer.participant, storedId("lot", textIn(row, "id")));
+  const items = [...new Set([...rows.filter(isVisible), ...rows.filter(isResponsible)])]
     .slice(0, NAMES_MAX)
     .sort((a, b) => by("first_height", a, b) || by("first_position", a, b))
     .map((it) => ({ id: textIn(it, "id"), name: textIn(it, "name") || textIn(it, "title") || entity.noun }));
