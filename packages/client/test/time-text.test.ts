@@ -30,6 +30,7 @@ test.each(["+30d", "30", "2027-01-31T12:00:00Z", `${NOW}`])("a duration field re
 
 test.each([
   ["+0s", NOW],
+  ["2026-09-21", NOW - (NOW % DAY)],
   ["+1h30m", NOW + HOUR + 30n * MINUTE],
   [`${NOW + 1n}`, NOW + 1n],
   ["2026-09-21T14:13Z", NOW - 20_000_000_000n],
@@ -37,11 +38,14 @@ test.each([
   ["2026-09-21T14:13:20.000000007Z", NOW + 7n],
 ])("%s is a time", (text, time) => expect(timeFromText(text, NOW_MS)).toBe(time));
 
-test.each(["30d", "30", "+30", `${NOW_MS}`, "1969-01-01T00:00Z"])("a time field rejects %s", (text) => {
-  const action = { kind: "params.set", parameter: 62, value: { kind: "duration", value: "60d" } };
-  expect(propose(action)).toMatchObject({ closesAt: NOW + DAY, action: { value: { value: 60n * DAY } } });
-  expect(propose(action, text)).toMatchObject({ data: { path: ".closesAt", want: TIME_EXPECTED } });
-});
+test.each(["30d", "30", "+30", `${NOW_MS}`, "1969-01-01T00:00Z", "2027-02-30"])(
+  "a time field rejects %s",
+  (text) => {
+    const action = { kind: "params.set", parameter: 62, value: { kind: "duration", value: "60d" } };
+    expect(propose(action)).toMatchObject({ closesAt: NOW + DAY, action: { value: { value: 60n * DAY } } });
+    expect(propose(action, text)).toMatchObject({ data: { path: ".closesAt", want: TIME_EXPECTED } });
+  },
+);
 
 test("a time inside a nested value is parsed like any other", () => {
   const participant = idToText("acct", toId("acct", new Uint8Array(ID_BYTES)));

@@ -13,9 +13,11 @@ import {
   type Shape,
 } from "@touchmark/core";
 
-export const TIME_FORMAT = "time, such as 2027-01-31T12:00:00Z, or +30m for 30 minutes from now";
+export const TIME_FORMAT = "time, such as 2027-01-31, 2027-01-31T12:00:00Z, or +30m for 30 minutes from now";
 
 const ISO_TIME = /^(\d{4}-\d\d-\d\dT\d\d:\d\d)(?:(:\d\d)(?:\.(\d{1,9}))?)?Z$/;
+const ISO_DATE = /^\d{4}-\d\d-\d\d$/;
+const TIME_OF_DAY = { start: "T00:00Z", end: "T23:59:59Z" } as const;
 const FRACTION_DIGITS = 9;
 /** A shorter number is before 2001, so it is probably a count of days, seconds or milliseconds. */
 const UNIX_NANOSECONDS = /^[1-9]\d{18,19}$/;
@@ -28,13 +30,21 @@ function nanosecondsOf(text: string, nowMs: number): bigint | undefined {
   }
   const [, minute, seconds = "", fraction = ""] = ISO_TIME.exec(text) ?? [];
   const ms = minute === undefined ? Number.NaN : Date.parse(`${minute}${seconds}Z`);
-  if (Number.isNaN(ms)) return undefined;
+  // `Date.parse` accepts 30 February.
+  if (Number.isNaN(ms) || !new Date(ms).toISOString().startsWith(`${minute}`)) return undefined;
   return BigInt(ms) * MILLISECOND + BigInt(fraction.padEnd(FRACTION_DIGITS, "0"));
 }
 
-/** Parses an ISO 8601 time in UTC, a time relative to `nowMs` such as `+1h30m`, or Unix nanoseconds. */
-export function timeFromText(text: string, nowMs: number): Nanos | undefined {
-  const time = nanosecondsOf(text, nowMs);
+/**
+ * Parses an ISO 8601 date or time in UTC, a time relative to `nowMs` such as `+1h30m`, or Unix nanoseconds.
+ * A date means the start or the end of its day.
+ */
+export function timeFromText(
+  text: string,
+  nowMs: number,
+  ofDay: "start" | "end" = "start",
+): Nanos | undefined {
+  const time = nanosecondsOf(ISO_DATE.test(text) ? text + TIME_OF_DAY[ofDay] : text, nowMs);
   return Nanos.is(time) ? time : undefined;
 }
 

@@ -32,7 +32,7 @@ export const createAccreditation = task({
     holder: field.participant("Participant", "Who is accredited").positional(),
     standard: ownStandardField,
     office: field.choice("Office", "What the participant may do under the standard", OFFICES),
-    validFor: field.duration("Valid for").default("365d"),
+    validFor: field.deadline("Valid for").default("365d"),
   },
   async execute(client, { validFor, ...key }, run) {
     const receipt = await run.submitOnly(() =>

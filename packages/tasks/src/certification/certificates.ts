@@ -44,7 +44,7 @@ export const VERDICTS = { pass: "PASS", fail: "FAIL" } as const;
 export const CERTIFICATE_FIELDS = {
   standard: accreditedStandardField,
   report: field.file("Report", "The certificate's text. It is public").optional(),
-  validFor: field.duration("Valid for", "Leave it out for a certificate that does not expire").optional(),
+  validFor: field.deadline("Valid for", "Leave it out for a certificate that does not expire").optional(),
 };
 
 /** `encryptionKey` is the key of a machine to which restricted files are released (F-6). */

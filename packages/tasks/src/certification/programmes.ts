@@ -52,13 +52,18 @@ export const createProgramme = task({
       where: (it, viewer) => it.status === "CURRENT" && viewerHasRole(viewer, "supplier"),
     }),
     capacity: measurementField("Capacity", "The most that you will register in total, such as 500kg"),
-    validFor: field.duration("Valid for", "How long the programme runs").default("365d"),
+    validFor: field.deadline("Valid for", "How long the programme runs").default("365d"),
   },
   async execute(client, { standard, material, capacity, validFor }, run) {
     const receipt = await run.submitOnly(async () => {
       const unit = storageUnitOf(capacity.unit || "pcs");
       const from = (await client.light.readHead()).header.time;
-      const terms = { unit, capacity: quantityIn(capacity, unit), from, to: addNanos(from, validFor) };
+      const terms = {
+        unit,
+        capacity: quantityIn(capacity, unit),
+        from,
+        to: typeof validFor === "bigint" ? addNanos(from, validFor) : validFor.at,
+      };
       return op("programme.apply", { standard, class: material, ...terms });
     });
     return { programme: receipt.id("prog", "programme.applied", "programme") };

@@ -50,7 +50,7 @@ const TRANSFER_FIELDS = {
   ...MONEY_FIELDS,
   // The default is below the lowest possible `transferTermMax`.
   deadline: option(
-    field.duration("Deadline", "Refund the transfer if it has not arrived after this long").default("30m"),
+    field.deadline("Deadline", "Refund the transfer if it has not arrived after this long").default("30m"),
   ),
   sendOnly: option(field.flag("Only send", "Leave the delivery to a relayer")),
 };
@@ -192,7 +192,7 @@ async function confirmTransfer(
     title: from === "main" ? `Deposit to channel ${record.name}` : `Withdraw from channel ${record.name}`,
     lines: [await moneyLine(source, from === "main" ? "You deposit" : "You withdraw", amount, currency)],
     notes: [
-      `It is refunded if it does not arrive within ${durationInWords(deadlineIn)}.`,
+      `It is refunded if it does not arrive within ${durationInWords(source.timeUntil(deadlineIn))}.`,
       ...(from === "main" ? [risk] : []),
     ],
   });

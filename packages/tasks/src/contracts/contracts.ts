@@ -194,7 +194,7 @@ export const createContract = task({
     arbiter: field
       .participant("Arbiter", "Rules on disputes. The default is the first independent arbiter", "arbiter")
       .optional(),
-    validFor: field.duration("Valid for", "How long the customer has to accept").default("7d").flag("valid"),
+    validFor: field.deadline("Valid for", "How long the customer has to accept").default("7d").flag("valid"),
     document: field
       .file("Document", "The written contract, which is stored for the customer and the arbiter")
       .optional(),

@@ -29,7 +29,7 @@ function unitsField(label: string, hint: string) {
   return field.integer(label, hint, 1, UNITS_MAX);
 }
 
-const VALID_FOR = field.duration("Valid for", "How long the licence lasts").default("90d").flag("valid");
+const VALID_FOR = field.deadline("Valid for", "How long the licence lasts").default("90d").flag("valid");
 const GRANTEE = field
   .participant("Maker", "The maker, which can then download the files", "maker")
   .flag("to");

@@ -35,7 +35,7 @@ export const createDesignSale = task({
     to: field.participant("Buyer"),
     price: field.money("Price", "What the buyer pays, or 0 for a gift", { mayBeZero: true }),
     currency: field.currency("The currency of the price, if it is not the design's"),
-    validFor: field.duration("Valid for", "How long the buyer can accept").default("7d").flag("valid"),
+    validFor: field.deadline("Valid for", "How long the buyer can accept").default("7d").flag("valid"),
     sharesKeys: field
       .flag("Share the keys", "Let the buyer check the files first. It can then read them without paying")
       .flag("share-keys"),

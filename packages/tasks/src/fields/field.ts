@@ -7,16 +7,18 @@ import {
   parseShare,
   readAllBytes,
 } from "@touchmark/client/files";
-import { durationInWords, formatMoney, parseMoney } from "@touchmark/client/text";
+import { durationInWords, formatMoney, parseMoney, timeFromText } from "@touchmark/client/text";
 import {
   type Amount,
   DAY,
   Duration,
   durationFromText,
   durationToText,
+  Nanos,
   SECOND,
   utf8Length,
 } from "@touchmark/core";
+import type { Deadline } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext } from "../runtime/field.ts";
 import { splitAmount } from "../runtime/input.ts";
 import { parsed } from "./parsed.ts";
@@ -91,7 +93,7 @@ function currency(hint = "Needed only if the network has several"): Field<string
   return new Field<string, false>(kind, { ...options, isRequired: false, isInferred: true });
 }
 
-/** A length of time, such as "14d". A deadline is also a duration, so that a retry is the same request. */
+/** A length of time, such as "14d". */
 function duration(label: string, hint?: string, { min = SECOND, max = DURATION_MAX }: DurationRange = {}) {
   return parsed<Duration>(label, hint, {
     control: { kind: "duration" },
@@ -103,6 +105,31 @@ function duration(label: string, hint?: string, { min = SECOND, max = DURATION_M
       throw invalid(label, it, `Expected a duration with a unit, from ${from} to ${to}.`);
     },
     display: (it) => durationInWords(it),
+  });
+}
+
+/** A length of time from now, a UTC time, or a date, which means the end of that day in UTC. */
+function deadline(label: string, hint?: string, { min = SECOND, max = DURATION_MAX }: DurationRange = {}) {
+  const [from, to] = [min, max].map((limit) => durationToText(Duration.of(limit)));
+  const advice = `Expected a duration such as 14d or a date such as 2027-02-01, between ${from} and ${to} from now.`;
+  return parsed<Deadline>(label, hint, {
+    control: { kind: "duration", acceptsDate: true },
+    argument: "duration|date",
+    async parse(it, context) {
+      const isInRange = (left: Duration) => left >= min && left <= max;
+      const length = durationFromText(it);
+      if (length !== undefined && isInRange(length)) return length;
+      // A retry skips these checks, so that it can resume after the time has passed.
+      const time = await context.lookUp(`${label} ${it}`, () => {
+        const at = timeFromText(it, Date.now(), "end");
+        if (at !== undefined && at < context.client.now())
+          throw new InputError(`${it} is in the past`, advice);
+        if (at !== undefined && isInRange(context.client.timeUntil({ at }))) return Promise.resolve(`${at}`);
+        throw new InputError(`invalid deadline ${JSON.stringify(it)}`, advice);
+      });
+      return { at: Nanos.of(BigInt(time)) };
+    },
+    display: (it, { client }) => durationInWords(client.timeUntil(it)),
   });
 }
 
@@ -197,6 +224,7 @@ function provided<V extends object | string | number | bigint | boolean>(
 export const field = {
   choice,
   currency,
+  deadline,
   duration,
   file,
   flag,

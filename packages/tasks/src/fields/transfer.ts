@@ -23,7 +23,7 @@ export const TRANSFER_FIELDS = {
   to: field.participant("Recipient", "Who may accept"),
   price: priceField("Price", "What the recipient pays on accepting. Leave it out for a free transfer"),
   currency: field.currency().optional(),
-  expires: field.duration("Expires", "How long the recipient has to accept").default("7d"),
+  expires: field.deadline("Expires", "How long the recipient has to accept").default("7d"),
 };
 
 /** The fields of the operation that makes the offer. A price of zero is no price. */

@@ -87,7 +87,7 @@ const OFFER_OPTIONS = {
     .money("Face value", "The part to offer, which is split off. Leave it out to offer all")
     .optional(),
   recourse: field.flag("With recourse", "Promise to pay what the debtor does not"),
-  expires: field.duration("Expires", "How long the offer stays open").default("7d"),
+  expires: field.deadline("Expires", "How long the offer stays open").default("7d"),
 };
 
 interface Offer extends Values<typeof OFFER_FIELDS & typeof OFFER_OPTIONS> {

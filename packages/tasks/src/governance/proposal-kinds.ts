@@ -151,7 +151,7 @@ export const proposeRoleGrant = proposalTask({
       ROLES.filter((it) => !TRADING_ROLES.has(it)),
     ).positional(),
     validFor: field
-      .duration("Valid for", "How long the role lasts, from now. By default it does not expire")
+      .deadline("Valid for", "How long the role lasts, from now. By default it does not expire")
       .optional()
       .flag("expires"),
   },

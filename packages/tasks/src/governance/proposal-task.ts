@@ -11,7 +11,7 @@ import { submitProposal } from "./proposals.ts";
 
 export const VOTING_FIELDS = {
   votingPeriod: field
-    .duration(
+    .deadline(
       "Voting period",
       "How long validators can vote. The default is the longest period that the network allows",
     )

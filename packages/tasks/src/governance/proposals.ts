@@ -19,7 +19,7 @@ import {
 } from "@touchmark/state";
 import type { KeyRequestOf } from "../identity/key-requests.ts";
 import { type Found, participantName, resolve } from "../records/names.ts";
-import type { TaskClient } from "../runtime/client.ts";
+import type { Deadline, TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 import { activationOutlook, checkActivation } from "./activation.ts";
@@ -135,7 +135,7 @@ export async function findProposal(client: TaskClient, text: string): Promise<Fo
 export interface ProposalInput {
   readonly action: Action;
   /** The default is the longest period that the network allows. */
-  readonly votingPeriod?: Duration | undefined;
+  readonly votingPeriod?: Deadline | undefined;
 }
 
 /** Opens a proposal for any action, such as a change of a channel's members. */
@@ -153,7 +153,7 @@ export async function submitProposal(
   client: TaskClient,
   run: Run,
   actionOf: () => Action | Promise<Action>,
-  votingPeriod: Duration | undefined,
+  votingPeriod: Deadline | undefined,
 ): Promise<{ readonly proposal: ProposalId }> {
   const receipt = await run.submit("open", async () => {
     const action = await actionOf();

@@ -19,7 +19,7 @@ export const createCredential = task({
       .positional(),
     type: field.text("Type", "What the document states, in a few words"),
     validFor: field
-      .duration("Valid for", "How long the credential is valid. By default it does not expire")
+      .deadline("Valid for", "How long the credential is valid. By default it does not expire")
       .optional()
       .flag("expires"),
   },

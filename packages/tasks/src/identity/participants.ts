@@ -78,7 +78,7 @@ export const grantRoles = task({
     participant: managedParticipant((it) => it.status === "VERIFIED"),
     roles: rolesField,
     validFor: field
-      .duration("Valid for", "How long the roles last. By default they do not expire")
+      .deadline("Valid for", "How long the roles last. By default they do not expire")
       .optional()
       .flag("expires"),
   },

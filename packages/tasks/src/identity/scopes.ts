@@ -54,7 +54,7 @@ export function scopeFields(defaultPeriod: string) {
       .list()
       .optional()
       .flag("only"),
-    validFor: field.duration("Valid for", "How long it lasts").default(defaultPeriod).flag("expires"),
+    validFor: field.deadline("Valid for", "How long it lasts").default(defaultPeriod).flag("expires"),
   };
 }
 
@@ -99,9 +99,9 @@ export async function buildScope(
 ): Promise<Scope> {
   const { operations, objects, limits = [], validFor } = input;
   const max = await client.parameter("sessionMax");
-  if (validFor > max)
+  if (client.timeUntil(validFor) > max)
     throw new InputError(
-      `${durationToText(validFor)} is too long`,
+      `${durationToText(client.timeUntil(validFor))} is too long`,
       `This network allows at most ${durationToText(max)}.`,
     );
   return {

@@ -37,7 +37,7 @@ export const createSession = task({
       const scope = await buildScope(client, { ...input, operations }, "session");
       const notes = mayRead ? ["The key can read everything that you can read."] : [];
       const lines = await describeScope(client, scope, input.operationsText);
-      const title = `Grant a session for ${durationToText(input.validFor)}`;
+      const title = `Grant a session for ${durationToText(client.timeUntil(input.validFor))}`;
       await client.confirm({ title, lines, notes });
       const proof = await client.proofs.sessionKey(signer, await client.me());
       return op("session.grant", { key, ...scope, read: mayRead, proof });

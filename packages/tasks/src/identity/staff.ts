@@ -99,7 +99,7 @@ export const inviteStaff = task({
       .duration("Period", "The limit applies to any period of this length", TERM_RANGE)
       .default("30d"),
     validFor: field
-      .duration("Valid for", "How long the appointment lasts", TERM_RANGE)
+      .deadline("Valid for", "How long the appointment lasts", TERM_RANGE)
       .default("365d")
       .flag("expires"),
   },

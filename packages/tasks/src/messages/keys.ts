@@ -201,7 +201,7 @@ async function register(client: TaskClient, run: Run, owner: Id<"acct">): Promis
 export async function ensureMessageKey(client: TaskClient, run: Run): Promise<void> {
   const owner = await keyHolder(client);
   if ((await activeMessageKey(client, owner)) === undefined) await register(client, run, owner);
-  else if (await run.isSigned(REGISTRATION_STEP)) client.reportResumed();
+  else if (await run.isSignedEarlier(REGISTRATION_STEP)) client.reportResumed();
 }
 
 /** Like `ensureMessageKey`, but it also replaces active keys that the client's key cannot derive. */

@@ -20,7 +20,7 @@ export const attestReserves = task({
     ...MONEY_FIELDS,
     report: field.file("Report", "Your report, which is stored as a public file"),
     expires: field
-      .duration("Expires", "How long the attestation lasts. By default, nine tenths of the network's limit")
+      .deadline("Expires", "How long the attestation lasts. By default, nine tenths of the network's limit")
       .optional(),
   },
   async execute(client, { amount, currency, expires, ...input }, run) {

@@ -20,7 +20,7 @@ export const createHold = task({
     payee: field.participant("Payee", "The participant's name or id").positional(),
     ...MONEY_FIELDS,
     releaser: field.participant("Releaser", "Who decides how much is paid. By default, you do").optional(),
-    expires: field.duration("Expires", "When the rest returns to you").default("30d"),
+    expires: field.deadline("Expires", "When the rest returns to you").default("30d"),
   },
   async execute(client, { payee, amount, currency, ...input }, run) {
     const receipt = await run.submitOnly(async () => {

@@ -89,7 +89,7 @@ const FINISH_FIELDS = {
     )
     .optional()
     .under("Details"),
-  shelfLife: field.duration("Shelf life", "How long the units may be used").optional().under("Details"),
+  shelfLife: field.deadline("Shelf life", "How long the units may be used").optional().under("Details"),
 };
 
 type Output = Values<typeof FINISH_FIELDS>;

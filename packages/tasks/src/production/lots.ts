@@ -66,7 +66,7 @@ async function programmeFor(client: TaskClient, { material, programme }: Values<
 
 async function productionTime(client: TaskClient, text: string | undefined): Promise<Nanos> {
   if (text === undefined) return (await client.light.readHead()).header.time;
-  const time = timeFromText(text.includes("T") ? text : `${text}T00:00Z`, Date.now());
+  const time = timeFromText(text, Date.now());
   if (time !== undefined) return time;
   throw new InputError(
     `invalid production date ${JSON.stringify(text)}`,

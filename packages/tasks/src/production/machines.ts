@@ -276,7 +276,7 @@ function assessedMachineField(role: Role) {
   }).positional();
 }
 
-const validForField = field.duration("Valid for").default("365d");
+const validForField = field.deadline("Valid for").default("365d");
 
 export const calibrateMachine = task({
   name: "production.machine.calibrate",

@@ -90,7 +90,7 @@ export const offerRemedy = task({
       "Refund",
       "Offers a refund, and adds its amount to the fund. Only a unit made after the recall or from a recycled unit needs an offer",
     ),
-    expires: field.duration("Expires", "How long the owner has to accept").default("90d"),
+    expires: field.deadline("Expires", "How long the owner has to accept").default("90d"),
   },
   async execute(client, { recall, unit, repair, replacement, refund, expires }, run) {
     if ([repair, replacement, refund].filter(Boolean).length !== 1)

@@ -67,12 +67,12 @@ export interface Extension {
 const EXAMPLE = '"May crack in frost"';
 
 /** A time such as "2d" is relative, so a retry uses the time that it meant at first. */
-function timeField(label: string, hint: string) {
+function timeField(label: string, hint: string, ofDay: "start" | "end") {
   return field
-    .parsed<Nanos>(label, `${hint}, such as 2026-03-31T12:00Z`, {
+    .parsed<Nanos>(label, `${hint}, such as 2026-03-31 or 2026-03-31T12:00Z`, {
       argument: "time",
       async parse(text, context) {
-        const time = timeFromText(text, Date.now());
+        const time = timeFromText(text, Date.now(), ofDay);
         if (time === undefined)
           throw new InputError(
             `${JSON.stringify(text)} is not a time`,
@@ -94,8 +94,8 @@ const SOURCE_FIELDS = {
   design: versionField({ hint: "A version of your design, by its title or id" }).optional(),
   job: field.record(jobs, { hint: "A job that you ran, or that made your design" }).optional(),
   machine: machineField({ hint: "Your machine. The jobs that it ran in a period are recalled" }).optional(),
-  from: timeField("From", "The start of the machine's period"),
-  to: timeField("To", "The end of the machine's period"),
+  from: timeField("From", "The start of the machine's period", "start"),
+  to: timeField("To", "The end of the machine's period", "end"),
   units: unitField(
     { label: "Units", hint: `Up to ${RECALL_UNITS_MAX} units, by serial number or id` },
     makerField,
@@ -269,7 +269,7 @@ export const fundRecall = task({
     perUnit: field.money("Refund per unit", "The refund for one unit"),
     units: field.integer("Number of refunds", "How many refunds to escrow", 1, Number.MAX_SAFE_INTEGER),
     currency: field.currency(),
-    expires: field.duration("Open for", "When the unclaimed money returns to you").default("180d"),
+    expires: field.deadline("Open for", "When the unclaimed money returns to you").default("180d"),
   },
   execute: (client, { recall, currency, perUnit, units, expires }, run) =>
     run.submitOnly(async () => {

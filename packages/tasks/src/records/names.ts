@@ -189,7 +189,7 @@ async function listChoices<Kind extends IdKind, V>(
     const { left, unit } = fields;
     if (typeof left === "number" && typeof unit === "string") parts.push(formatMeasurement(left, unit));
     for (const field of PARTY_FIELDS) {
-      const party = fields[field];
+      const party: unknown = fields[field] ?? (entity.idKind === "ordr" && Object(fields["terms"])[field]);
       if (party instanceof Uint8Array)
         parts.push(`${field} ${await participantName(client, toId("acct", party))}`);
     }

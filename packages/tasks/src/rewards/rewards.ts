@@ -79,7 +79,7 @@ export const createReward = task({
     currency: field.currency(),
     budget: field.money("Budget", "The total that the programme can pay"),
     cap: field.money("Cap for each legal entity", "The most that one legal entity can receive"),
-    ends: field.duration("Open for", "How long claims can be made").default("90d"),
+    ends: field.deadline("Open for", "How long claims can be made").default("90d"),
     production: rateField("production", "each unit made in one of the regions"),
     kit: rateField("kit", "the first tested kit for a design version and machine model"),
     repair: rateField("repair", "each repaired unit"),

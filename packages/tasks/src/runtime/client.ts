@@ -31,11 +31,12 @@ import {
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import {
   addNanos,
-  type Duration,
+  Duration,
   type Id,
   MILLISECOND,
   Nanos,
   portableHasher,
+  SECOND,
   type StreamHasher,
 } from "@touchmark/core";
 import {
@@ -102,6 +103,9 @@ export interface StepToSign {
   /** N-614: a message that lets others act in the participant's name. It needs the participant's own key. */
   readonly isAuthorization?: boolean;
 }
+
+/** A length of time from now, or a fixed time. Neither changes when a request is repeated. */
+export type Deadline = Duration | { readonly at: Nanos };
 
 export interface Progress {
   /** The current activity, for example "Uploading hub.stl". */
@@ -360,9 +364,16 @@ export class TaskClient {
     return { now, paused: pausedUpTo(latest, now) };
   }
 
-  /** The time that is this long from now. */
-  after(duration: Duration): Nanos {
-    return addNanos(this.now(), duration);
+  /** The time of a deadline. A duration starts now. */
+  after(deadline: Deadline): Nanos {
+    return typeof deadline === "bigint" ? addNanos(this.now(), deadline) : deadline.at;
+  }
+
+  /** The time that is left until a deadline. For a fixed time, it is rounded down to seconds. */
+  timeUntil(deadline: Deadline): Duration {
+    if (typeof deadline === "bigint") return deadline;
+    const left = deadline.at - this.now();
+    return Duration.of(left > 0n ? left - (left % SECOND) : 0n);
   }
 
   async sleep(ms: number): Promise<void> {

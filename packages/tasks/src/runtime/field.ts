@@ -29,7 +29,8 @@ export interface ControlOption {
 
 /** How the CLI and the web app ask for a value. */
 export type Control =
-  | { readonly kind: "text" | "paragraph" | "number" | "money" | "currency" | "duration" | "flag" }
+  | { readonly kind: "text" | "paragraph" | "number" | "money" | "currency" | "flag" }
+  | { readonly kind: "duration"; readonly acceptsDate?: boolean }
   | { readonly kind: "choice"; readonly choices: readonly string[]; readonly isFlags: boolean }
   /** A form lists the values that `load` returns. A command takes text. */
   | {

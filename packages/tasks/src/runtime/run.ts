@@ -76,6 +76,8 @@ export class Run {
   private readonly outbox: RunOutbox;
   private readonly submitStep: (request: StepRequest) => Promise<StepReceipt>;
   private readonly started = new Set<string>();
+  /** Sending one of these steps again would make this attempt look like a resumed one. */
+  private readonly executed = new Map<string, StepReceipt>();
   /** The transactions that provably never execute. */
   private readonly failed: Uint8Array[] = [];
   /** The values and executed steps that this attempt relies on. They change only if the run is deleted. */
@@ -127,6 +129,11 @@ export class Run {
     return (await this.outbox.get(keyOf(step))) !== undefined;
   }
 
+  /** Whether another attempt has signed the step, and this one has not submitted it. */
+  async isSignedEarlier(step: string): Promise<boolean> {
+    return !this.started.has(keyOf(step)) && (await this.isSigned(step));
+  }
+
   /**
    * Executes one transaction at most once, and throws `TransactionError` unless it succeeds. If an earlier attempt
    * signed the step, `build` is called only after that transaction has provably failed.
@@ -140,17 +147,21 @@ export class Run {
       return built;
     };
     try {
-      return await this.submitStep({
-        outbox: { get: (it) => this.outbox.get(it), replace: (...change) => this.storeStep(...change) },
-        key,
-        build: buildAgain,
-        isOnly: step === ONLY_STEP,
-        onOutcome: (stored, bytes, outcome) => {
-          if (isSafeToSignAgain(outcome)) this.failed.push(bytes);
-          else if (outcome.kind === "ok") this.required.set(stored, { fingerprint: stored, bytes });
-        },
-        ...options,
-      });
+      const receipt =
+        this.executed.get(key) ??
+        (await this.submitStep({
+          outbox: { get: (it) => this.outbox.get(it), replace: (...change) => this.storeStep(...change) },
+          key,
+          build: buildAgain,
+          isOnly: step === ONLY_STEP,
+          onOutcome: (stored, bytes, outcome) => {
+            if (isSafeToSignAgain(outcome)) this.failed.push(bytes);
+            else if (outcome.kind === "ok") this.required.set(stored, { fingerprint: stored, bytes });
+          },
+          ...options,
+        }));
+      this.executed.set(key, receipt);
+      return receipt;
     } catch (error) {
       const code = error instanceof InputError ? error.code : undefined;
       // Without further steps there is nothing to resume, and the same payment next month must be a new one.

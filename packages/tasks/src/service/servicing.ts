@@ -196,7 +196,7 @@ export const authoriseService = task({
     organisation: field
       .participant("Workshop or certifier", "Who may work on the units and their parts")
       .flag("to"),
-    validFor: field.duration("Valid for", "How long it lasts, unless the unit is sold first").default("30d"),
+    validFor: field.deadline("Valid for", "How long it lasts, unless the unit is sold first").default("30d"),
   },
   inbox: ["unit.certifyUsage"],
   execute: (client, { organisation, validFor, ...named }, run) =>

@@ -118,7 +118,7 @@ export const createBid = task({
       .money("Price per unit", "Your price per unit, including royalties and fees", { mayBeZero: true })
       .flag("price"),
     dueIn: field
-      .duration("Deliver within", "The time until you deliver. Default: the RFQ's due date")
+      .deadline("Deliver within", "The time until you deliver. Default: the RFQ's due date")
       .flag("due")
       .optional(),
     shouldWait: field

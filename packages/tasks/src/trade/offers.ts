@@ -57,7 +57,7 @@ export const createOffer = task({
       .integer("Units on offer", "The most units that you offer, across all orders", 1, QTY_MAX)
       .default("100"),
     leadTime: field.duration("Lead time", "The time from an order to its delivery").default("14d"),
-    expiresIn: field.duration("Open for", "How long the offer stays open").flag("expires").default("30d"),
+    expiresIn: field.deadline("Open for", "How long the offer stays open").flag("expires").default("30d"),
     machine: fabricatorField("The machine whose model and region buyers see, if you have several kinds"),
     isFirm: field
       .flag("Accept orders automatically", "Accept every order automatically. Each one holds your bond")

@@ -6,7 +6,7 @@ import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Order, orderOutcomes, orders, type Terms } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
-import { participantName, preferring, resolve } from "../records/names.ts";
+import { candidates, participantName, preferring, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
@@ -63,14 +63,18 @@ export async function requireOwnOrder(
   parties: readonly OrderParty[],
 ): Promise<Order> {
   const order = await client.require(orders, id);
-  if (isParty(order, await client.me(), parties)) return order;
+  const me = await client.me();
+  if (isParty(order, me, parties)) return order;
+  const role = ORDER_PARTIES.find((it) => isParty(order, me, [it]));
+  const step = nextOrderStep(order);
   const names = await Promise.all(
     parties.flatMap((it) => order.terms[it] ?? []).map((it) => participantName(client, it)),
   );
   throw new InputError(
-    `you are not the ${partyText(parties)} of order ${shortId("ordr", id)}`,
+    `you are not the ${partyText(parties)} of order ${shortId("ordr", id)}${role === undefined ? "" : `, but its ${partyText([role])}`}`,
     names.length === 0 ? "The order names none." : `Only ${names.join(" or ")} can do this.`,
     "NOT_YOURS",
+    { fix: step !== undefined && step.by === role ? suggest(step.task, idToText("ordr", id)) : undefined },
   );
 }
 
@@ -211,7 +215,20 @@ export function orderField(
         order.until !== undefined && (await isOwn(order, id));
       return preferring(resolve(client, orders, text, { where: isOpen }), () =>
         resolve(client, orders, text, { where: isOwn, that }),
-      );
+      ).catch(async (error: unknown) => {
+        if (error instanceof InputError && error.code === "NOT_FOUND")
+          await rejectOtherRole(client, text, action);
+        throw error;
+      });
     },
   });
+}
+
+/** Throws NOT_YOURS if the user is a party to orders with this name, but never the one that may take the action. */
+async function rejectOtherRole(client: TaskClient, name: string, { by }: OrderAction): Promise<void> {
+  const me = await client.me();
+  const own = (await candidates(client, orders, name)).filter((it) => isParty(it.record, me, ORDER_PARTIES));
+  const order = own.find((it) => it.record.until !== undefined) ?? own[0];
+  if (order !== undefined && !own.some((it) => isParty(it.record, me, by)))
+    await requireOwnOrder(client, order.id, by);
 }

@@ -336,7 +336,7 @@ const proposalFields = {
     .flag("price")
     .optional(),
   dueIn: field
-    .duration("New time until delivery", "The new time until delivery, from now")
+    .deadline("New time until delivery", "The new time until delivery, from now")
     .flag("due")
     .optional(),
   isCancellation: field.flag("Cancel the order", "Cancel the order and return all money").flag("cancel"),

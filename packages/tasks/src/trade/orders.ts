@@ -29,7 +29,7 @@ import { requireFunds } from "../payments/payments.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
-import type { TaskClient } from "../runtime/client.ts";
+import type { Deadline, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { type Entries, readEntries } from "../runtime/input.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -90,7 +90,7 @@ const orderFields = {
     .optional(),
   currency: currencyField,
   dueIn: field
-    .duration("Deliver within", "The time until delivery. Default: the offer's lead time, or 14d")
+    .deadline("Deliver within", "The time until delivery. Default: the offer's lead time, or 14d")
     .flag("due")
     .optional(),
   configuration: configurationField(READERS),
@@ -100,7 +100,7 @@ const orderFields = {
     .optional()
     .under(OTHER_OPTIONS),
   acceptWithin: field
-    .duration("Time to accept", "How long the maker has to accept. Default: up to 3d")
+    .deadline("Time to accept", "How long the maker has to accept. Default: up to 3d")
     .optional()
     .under(OTHER_OPTIONS),
   kit: dealKitField((context) => context.valueOf(designField)),
@@ -152,12 +152,12 @@ async function draftOrder(client: TaskClient, input: OrderInput) {
   const configDigest = input.configuration?.digest;
   const agreed = await completeTerms(client, { ...deal, contract }, chosenTerms(input), offer?.agreement);
   const agreement = { ...agreed, qty, configDigest };
-  const isTaken = offer !== undefined && takesAsOffered(input, offer);
+  const isTaken = offer !== undefined && takesAsOffered(client, input, offer);
   if (isTaken && qty > offer.qtyLeft)
     throw new InputError("the offer has too few units left", `Order at most ${offer.qtyLeft}.`);
   const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
   const dueAt = client.after(dueIn);
-  const answerBy = client.after(acceptancePeriod(input, dueIn));
+  const answerBy = client.after(acceptanceDeadline(client, input, client.timeUntil(dueIn)));
   const acceptBy = isTaken ? (offer.until < dueAt ? offer.until : dueAt) : answerBy;
   const terms = { ...agreement, ...dues, ...deal, acceptBy, dueAt };
   const maxDuesPerUnit = royaltiesAndKitFee(dues);
@@ -192,20 +192,21 @@ export async function needsLicenceGrant(
 }
 
 /** Any change makes the order a new request, which the maker may reject even if its offer is firm. */
-function takesAsOffered(input: OrderInput, offer: Offer): boolean {
+function takesAsOffered(client: TaskClient, input: OrderInput, offer: Offer): boolean {
   const { unitPrice, kit, contract, acceptWithin, dueIn } = input;
   const isChanged =
     Object.keys(chosenTerms(input)).length > 0 ||
     [unitPrice, kit, contract, acceptWithin].some((it) => it !== undefined);
-  return !isChanged && (dueIn === undefined || (offer.firm && offer.leadTime <= dueIn));
+  return !isChanged && (dueIn === undefined || (offer.firm && offer.leadTime <= client.timeUntil(dueIn)));
 }
 
-function acceptancePeriod({ acceptWithin }: OrderInput, dueIn: Duration): Duration {
+function acceptanceDeadline(client: TaskClient, { acceptWithin }: OrderInput, dueIn: Duration): Deadline {
   const usual = Duration.of(DEFAULT_ACCEPT_DAYS * DAY);
   if (acceptWithin === undefined) return usual < dueIn / 2n ? usual : Duration.of(dueIn / 2n);
-  if (acceptWithin < dueIn) return acceptWithin;
+  const period = client.timeUntil(acceptWithin);
+  if (period < dueIn) return acceptWithin;
   throw new InputError(
-    `the maker has ${durationToText(acceptWithin)} to accept, but the order is due in ${durationToText(dueIn)}`,
+    `the maker has ${durationToText(period)} to accept, but the order is due in ${durationToText(dueIn)}`,
     "Make the time to accept shorter than the time until delivery.",
   );
 }

@@ -57,12 +57,12 @@ const rfqFields = {
     .flag("max-price"),
   currency: currencyField,
   dueIn: field
-    .duration("Deliver within", "The longest time until delivery, including the bidding")
+    .deadline("Deliver within", "The longest time until delivery, including the bidding")
     .flag("due")
     .default("14d"),
   configuration: configurationField(READERS),
   closesIn: field
-    .duration("Time to bid", "How long makers can bid. Default: up to 3d")
+    .deadline("Time to bid", "How long makers can bid. Default: up to 3d")
     .flag("closes")
     .optional(),
   isSealed: field.flag("Sealed bids", "Keep the prices secret until bidding closes").flag("sealed"),
@@ -216,7 +216,7 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
   });
   return () => {
     // The time spent on the confirmation must not shorten a brief bidding period.
-    const closesAt = client.after(closesIn);
+    const closesAt = client.after(input.closesIn ?? closesIn);
     const deadlines = { closesAt, revealsBy: addNanos(closesAt, revealWithin), dueAt };
     return publication(input, agreement, royaltiesAndKitFee(dues), deadlines);
   };
@@ -264,10 +264,11 @@ function publication(
   });
 }
 
-async function periodsOf(client: TaskClient, { dueIn, isSealed, chooseWithin, ...input }: RfqInput) {
+async function periodsOf(client: TaskClient, { isSealed, chooseWithin, ...input }: RfqInput) {
+  const dueIn = client.timeUntil(input.dueIn);
   const atMost = (days: bigint) =>
     Duration.of(days * DAY < dueIn / PERIODS_UNTIL_DUE ? days * DAY : dueIn / PERIODS_UNTIL_DUE);
-  const closesIn = input.closesIn ?? atMost(DEFAULT_BIDDING_DAYS);
+  const closesIn = client.timeUntil(input.closesIn ?? atMost(DEFAULT_BIDDING_DAYS));
   let revealWithin = Duration.of(0n);
   if (isSealed) {
     const [min, usual] = [await client.parameter("revealMin"), atMost(DEFAULT_REVEAL_DAYS)];

@@ -27,7 +27,7 @@ function hintOf({ kind: { control }, options: { hint, isList } }: AnyField, isCh
   const notes = [
     hint,
     isList && control.kind !== "file" && !isChosen && !hint?.includes("commas") && "Write one on each line",
-    control.kind === "duration" && "For example 14d, 12h or 30m",
+    control.kind === "duration" && `For example 14d, 12h or ${control.acceptsDate ? "2027-02-01" : "30m"}`,
   ];
   return notes.flatMap((it) => (it ? `${it}.` : [])).join(" ");
 }
