@@ -9,7 +9,7 @@ const HELP = `Usage: pnpm release
 
 Builds a release for this host's architecture in out/release. Needs Linux and GNU tar.
 
-  touchmark-VERSION-linux-ARCH.tar.gz     the programs with their own Node runtime, deploy/ and docs/
+  touchmark-VERSION-linux-ARCH.tar.gz     the programs with their own Node runtime, deploy/, docs/ and examples/
   touchmark-VERSION-linux-ARCH.cdx.json   the archive's software bill of materials (CycloneDX)
   touchmark-NAME-VERSION.tgz              the npm packages
   touchmark-client.js                     the client for browsers, with a file of its licences

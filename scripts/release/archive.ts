@@ -10,7 +10,17 @@ import { copyRuntime } from "./runtime.ts";
 import { sbomOf } from "./sbom.ts";
 
 const STAGING = join(ROOT, "out/archive");
-const FROM_CHECKOUT = ["CHANGELOG.md", "LICENSE", "README.md", "SECURITY.md", "deploy", "docs"];
+const FROM_CHECKOUT = [
+  "ARCHITECTURE.md",
+  "CHANGELOG.md",
+  "CONTRIBUTING.md",
+  "LICENSE",
+  "README.md",
+  "SECURITY.md",
+  "deploy",
+  "docs",
+  "examples",
+];
 /** The programs find each other and the web app by these relative paths, as in an npm installation. */
 const FROM_PACKAGES = [
   ...["cli", "node"].flatMap((it) => [`${it}/package.json`, `${it}/src/main.js`, `${it}/bundles`]),

@@ -4,6 +4,7 @@ import { once } from "node:events";
 import {
   appendFileSync,
   cpSync,
+  existsSync,
   globSync,
   readdirSync,
   readFileSync,
@@ -132,6 +133,18 @@ describe("the archive", () => {
         .split("\n")
         .filter((it) => !usual.test(it)),
     ).toEqual([]);
+  });
+
+  test("it has every example, deployment file and page that its guides and its programs name", () => {
+    const named = globSync(["docs/{guide,start}/**/*.md", "lib/cli/bundles/*.{js,mjs}"], {
+      cwd: archive,
+    }).flatMap(
+      (it) =>
+        readFileSync(join(archive, it), "utf8").match(/\b(?:examples|deploy|docs)\/[\w/-]+\.\w+/g) ?? [],
+    );
+    const inCheckout = named.filter((it) => existsSync(join(import.meta.dirname, "../../..", it)));
+    expect(inCheckout).toContain("examples/load/manufacturing.yaml");
+    expect(inCheckout.filter((it) => !existsSync(join(archive, it)))).toEqual([]);
   });
 
   test("the SBOM is valid, and it and the licences name Node and every copied or bundled package", async () => {
